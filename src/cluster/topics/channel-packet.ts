@@ -12,6 +12,8 @@ export interface ChannelPacket {
   readonly tab: string;
   /** How many values that tab has sent on all channels, with this one. */
   readonly count: number;
+  /** The sender knew of the revocations up to this revision. Absent: it knew of none, or runs 0.7.0 or older. */
+  readonly grantsRevision?: number | undefined;
 }
 
 /** A packet as a message has it. Only the functions below read or write its positions. */
@@ -21,12 +23,29 @@ export type EncodedPacket = readonly [
   json: string,
   tab: string,
   count: number,
+  grantsRevision?: number,
 ];
 
-export function encodePacket({ channel, from, json, tab, count }: ChannelPacket): EncodedPacket {
-  return [channel, from, json, tab, count];
+export function encodePacket({
+  channel,
+  from,
+  json,
+  tab,
+  count,
+  grantsRevision,
+}: ChannelPacket): EncodedPacket {
+  return grantsRevision
+    ? [channel, from, json, tab, count, grantsRevision]
+    : [channel, from, json, tab, count];
 }
 
-export function decodePacket([channel, from, json, tab, count]: EncodedPacket): ChannelPacket {
-  return { channel, from, json, tab, count };
+export function decodePacket([
+  channel,
+  from,
+  json,
+  tab,
+  count,
+  grantsRevision,
+]: EncodedPacket): ChannelPacket {
+  return { channel, from, json, tab, count, grantsRevision };
 }

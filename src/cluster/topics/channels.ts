@@ -35,6 +35,8 @@ export class Channels {
   #count = 0;
   /** Gets each value that this tab sends or receives. */
   onPacket: (packet: ChannelPacket) => void = () => undefined;
+  /** This tab knows of the revocations up to this revision. */
+  grantsRevision: () => number = () => 0;
 
   constructor(
     clock: Clock,
@@ -104,7 +106,14 @@ export class Channels {
     const { page } = this.topics;
     if (page === null || !this.#budget.take(costOf(json))) return false;
     this.#count += 1;
-    const packet = { channel: name, from: this.selfId, json, tab: page, count: this.#count };
+    const packet = {
+      channel: name,
+      from: this.selfId,
+      json,
+      tab: page,
+      count: this.#count,
+      grantsRevision: this.grantsRevision(),
+    };
     this.topics.broadcast(CHANNEL_TOPIC, encodePacket(packet), true);
     this.onPacket(packet);
     return true;

@@ -29,6 +29,7 @@ import {
   type RoomProblem,
 } from '../protocol/messages.ts';
 import { CallRouter } from './call-router.ts';
+import { ChannelGate } from './channel-gate.ts';
 import { ExpiryIndex } from './expiry-index.ts';
 import { GuestAdmission } from './guest-admission.ts';
 import { GuestDirectory } from './guest-directory.ts';
@@ -71,6 +72,7 @@ export class GuestServer<V> implements ServingMember<V> {
   readonly confirmer: Confirmer;
   readonly directory: GuestDirectory;
   readonly calls: CallRouter<V>;
+  readonly channelGate: ChannelGate;
   /** Each mirror has its own. */
   expiries = new ExpiryIndex();
   readonly #admission: GuestAdmission<V>;
@@ -118,9 +120,7 @@ export class GuestServer<V> implements ServingMember<V> {
     this.calls = new CallRouter(topics, this.#admission.sessions);
     const isLeader = (): boolean => tab.supervisor.run?.status?.role === 'leader';
     this.#leftovers = new LeftoverCollector(data, isLeader, this.limits.sweptKeys);
-    channels.onPacket = (packet) => {
-      for (const session of this.#admission.sessions.values()) session.channels.toGuest(packet);
-    };
+    this.channelGate = this.#connectChannels(channels);
     topics.on(OTHER_ORIGIN_TOPIC, () => this.#onOtherOrigin());
     tab.listeners.add(() => this.#review());
   }
@@ -135,6 +135,10 @@ export class GuestServer<V> implements ServingMember<V> {
   /** The keys of invitations, as far as this tab has them. */
   get items(): ReadonlyMap<string, ItemView> {
     return this.#mirror?.items ?? new Map();
+  }
+
+  isGranted(grant: Grant): boolean {
+    return termsOf(grant, this.items, this.sharedClock.estimate()) !== null;
   }
 
   audienceOf(channel: string): number {
@@ -166,6 +170,23 @@ export class GuestServer<V> implements ServingMember<V> {
       connected: invitations.flatMap(({ guests }) => guests),
       servedTabs: this.#admission.sessions.size,
     };
+  }
+
+  #connectChannels(channels: Channels): ChannelGate {
+    const { sessions } = this.#admission;
+    const gate = new ChannelGate({
+      clock: this.#clock,
+      clusterId: () => this.tab.supervisor.keys.clusterId,
+      requestRevision: (revision) => this.#mirror?.watch.reach(revision),
+      forward: (packet) => {
+        for (const session of sessions.values()) session.channels.toGuest(packet);
+      },
+    });
+    channels.grantsRevision = () => gate.grantsRevision();
+    channels.onPacket = (packet) => {
+      if (sessions.size > 0) gate.add(packet);
+    };
+    return gate;
   }
 
   #belongsToOtherSide({ invitation }: Grant): boolean {
@@ -294,6 +315,7 @@ export class GuestServer<V> implements ServingMember<V> {
 
   /** A message without a change is the alarm. */
   #onMirror(mirror: Mirror, hasChanged: boolean): undefined {
+    this.channelGate.onMirror(mirror.revision, hasChanged);
     if (hasChanged) {
       this.expiries.update(mirror);
       this.#leftovers.onChange(mirror);
@@ -307,9 +329,7 @@ export class GuestServer<V> implements ServingMember<V> {
 
   /** The mirror may be behind the read that has admitted a guest, so the session asks the node before it ends. */
   #confirmDoubtfulGrants(): void {
-    const now = this.sharedClock.estimate();
-    for (const session of this.#sessions)
-      if (termsOf(session.grant, this.items, now) === null) void session.confirmGrant();
+    for (const session of this.#sessions) if (!this.isGranted(session.grant)) void session.confirmGrant();
   }
 
   /** The worker keeps the time, because a browser delays the timers of a hidden page. */

@@ -77,7 +77,8 @@ export class Invitations<V> {
       guest === null
         ? { op: 'DELETE_PREFIX', key }
         : { op: 'SET', key: removalKeyOf({ invitation, guest }), val: '1' };
-    const { applied } = await this.server.data.commit([exists, change], timeLeft(), 'first');
+    const { applied, revision } = await this.server.data.commit([exists, change], timeLeft(), 'first');
+    this.server.channelGate.onRevoked(revision);
     return applied;
   }
 

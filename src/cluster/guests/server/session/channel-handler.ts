@@ -26,20 +26,23 @@ export class ChannelHandler<V> {
     // This throws for a text that is no JSON, before any other tab has to parse it.
     JSON.parse(json);
 
+    if (!member.isGranted(grant)) return;
     const { topics } = member;
     const cost = costOf(json) * Math.max(1, member.audienceOf(channel) / AUDIENCE_UNIT);
     if (topics.page === null || !this.#budget.take(Math.min(cost, BURST))) return;
+    const grantsRevision = member.channelGate.grantsRevision();
     // The member names the sender, whatever the guest has claimed.
-    const body = encodePacket({ channel, from: grant.guest, json, tab, count });
+    const body = encodePacket({ channel, from: grant.guest, json, tab, count, grantsRevision });
     topics.broadcast(CHANNEL_TOPIC, body, true);
     topics.deliver(topics.page, CHANNEL_TOPIC, body);
   }
 
-  /** Gets each value that the member sends or receives. */
+  /** Gets each value that the member sends or receives, once it has passed the `ChannelGate`. */
   toGuest(packet: ChannelPacket): void {
     const { session } = this;
     const isOwn = packet.tab === session.tab;
     if (isOwn || !session.permit.allows({ channel: packet.channel })) return;
+    if (!session.member.isGranted(session.grant)) return;
     session.sendLossy({ type: 'topic', topic: CHANNEL_TOPIC, body: encodePacket(packet) });
   }
 }

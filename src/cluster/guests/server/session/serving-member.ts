@@ -3,6 +3,7 @@ import type { CallRequest } from '../../../seam/action-protocol.ts';
 import type { PageLimits } from '../../../supervisor/page-limits.ts';
 import type { SharedClock } from '../../../topics/shared-clock.ts';
 import type { Topics } from '../../../topics/topics.ts';
+import type { Grant } from '../../protocol/grants.ts';
 import type { Confirmer } from './confirmer.ts';
 
 /** What the sessions of guests need from their member. */
@@ -14,6 +15,9 @@ export interface ServingMember<V> {
   readonly confirmer: Confirmer;
   /** Passes requests on to the executor of actions. */
   readonly calls: { forward(request: CallRequest): void };
+  readonly channelGate: { grantsRevision(): number };
+  /** Whether the grant is valid in the page's mirror, which may be behind the replica. */
+  isGranted(grant: Grant): boolean;
   /** How many guests of this member may listen on the channel. */
   audienceOf(channel: string): number;
 }

@@ -25,6 +25,8 @@ function open(rights = RIGHTS) {
     sharedClock: { isSure: true, estimate: () => 77 },
     calls: { forward: vi.fn() },
     audienceOf: vi.fn(() => 1),
+    isGranted: vi.fn(() => true),
+    channelGate: { grantsRevision: () => 0 },
   };
   const stream = { queuedChars: 0, send: vi.fn(), drained: () => Promise.resolve() };
   const input = { charge: vi.fn<(cost: number) => void>() };
@@ -173,4 +175,13 @@ test('a response keeps its turn until the guest has taken it', async () => {
   expect(onSent).not.toHaveBeenCalled();
   drain();
   await sent;
+});
+
+test('a member drops the channel values of a guest whose grant has ended', () => {
+  const { handle, member } = open();
+  for (const isGranted of [true, false]) {
+    member.isGranted.mockReturnValue(isGranted);
+    handle({ type: 'channel', body: ['chat', 'g', '1'] });
+  }
+  expect(member.topics.broadcast).toHaveBeenCalledTimes(1);
 });
