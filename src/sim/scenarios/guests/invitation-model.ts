@@ -36,6 +36,8 @@ export class InvitationModel {
   /** No wire to a guest may carry these texts. */
   readonly secrets = new Set<string>();
   #writes = 0;
+  /** By the number of a channel value, the ending that its sender had awaited. The value may overtake other endings. */
+  readonly #awaitedEndings = new Map<number, Ending | undefined>();
   /** The browser that has each id, and the id that each browser has had with each invitation. */
   readonly #owners = new Map<string, string>();
   readonly #ids = new Map<string, string>();
@@ -59,6 +61,13 @@ export class InvitationModel {
     return tagOf({ area, number: (this.#writes += 1), owner });
   }
 
+  /** The channel value of a member whose `revoke` has just resolved. */
+  beginSendAfter(pass: Pass, whom: string, channel: string, owner: string): string {
+    const value = this.beginWrite(channel, owner);
+    this.#awaitedEndings.set(this.#writes, pass.endings.get(whom));
+    return value;
+  }
+
   /** From now on, the guests may be locked out. Returns the function after which they must be. */
   beginEnding(pass: Pass, whom: string): () => void {
     const invariant = whom === REVOKED ? 'revoked' : whom === EXPIRED ? 'expired' : 'removed';
@@ -73,7 +82,9 @@ export class InvitationModel {
 
   /** The guest must not have got, or caused, what began as the write with this number. */
   checkStillInvited(stay: Stay, number: number, what: string): void {
-    for (const { invariant, lastWrite } of this.endingsOf(stay))
+    const awaited = this.#awaitedEndings.get(number);
+    const endings = this.endingsOf(stay).filter((ending) => awaited === undefined || ending === awaited);
+    for (const { invariant, lastWrite } of endings)
       this.referee.check(lastWrite === null || number <= lastWrite, invariant, `${stay.name} ${what}`);
   }
 

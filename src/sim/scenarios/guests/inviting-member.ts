@@ -121,6 +121,10 @@ export class InvitingMember extends MemberPerson {
       this.referee.note(whom === REVOKED ? 'invitation revoked' : 'guest removed', `${pass.label} ${whom}`);
       // This write follows the revocation as closely as one can.
       void this.#write(app, pass.rights.read[0]?.slice(0, -1));
+      for (const channel of pass.rights.channels)
+        app.cluster
+          .channel(channel)
+          .send(this.scenario.invitations.beginSendAfter(pass, whom, channel, app.name));
     });
     await app.call(`revoke ${pass.label} for ${whom}`, revoking);
   }

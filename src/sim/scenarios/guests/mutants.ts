@@ -4,6 +4,7 @@ import { invitationKeyOf } from '../../../cluster/guests/protocol/grants.ts';
 import { INVITATIONS_PREFIX, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
 import { Confirmer } from '../../../cluster/guests/server/session/confirmer.ts';
 import { CallRouter } from '../../../cluster/guests/server/call-router.ts';
+import { ChannelGate } from '../../../cluster/guests/server/channel-gate.ts';
 import { ChannelHandler } from '../../../cluster/guests/server/session/channel-handler.ts';
 import { GuestDirectory } from '../../../cluster/guests/server/guest-directory.ts';
 import { LeftoverCollector } from '../../../cluster/guests/server/leftovers.ts';
@@ -137,6 +138,23 @@ const BUGS: readonly TabMutant[] = [
     patchTabs: patch(ChannelHandler.prototype, 'toGuest', (toGuest, handler) => (packet) => {
       unchecked(sessionOf(handler).permit, () => toGuest(packet));
     }),
+  },
+  {
+    name: 'channel-ignores-grant',
+    breaks: 'a revocation is final',
+    bug: 'the member forwards channel values until it has disconnected a revoked guest (tabraft 0.3.0 to 0.7.0)',
+    patchTabs: patch(ChannelHandler.prototype, 'toGuest', (toGuest, handler) => (packet) => {
+      const { member } = sessionOf(handler);
+      member.isGranted = () => true;
+      toGuest(packet);
+      Reflect.deleteProperty(member, 'isGranted');
+    }),
+  },
+  {
+    name: 'channel-overtakes-revocation',
+    breaks: 'a revocation is final',
+    bug: 'a member forwards a channel value before it has the revocations that the sender knew of',
+    patchTabs: patch(ChannelGate.prototype, 'grantsRevision', () => () => 0),
   },
   {
     name: 'guest-names-sender',
