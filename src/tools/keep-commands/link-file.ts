@@ -1,4 +1,4 @@
-import { mkdir, open, readFile, realpath } from 'node:fs/promises';
+import { mkdir, open, readFile, realpath, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { decodeText, indexOfInvalid } from '../../text/decode.ts';
 import { LINE_END, parseLink, parseLinks, roomsIn, type BadLink, type RoomLink } from '../keep/links.ts';
@@ -138,16 +138,27 @@ function appended(lines: readonly string[], added: readonly string[]): string[] 
   return [...(lines.at(-1) === '' ? lines.slice(0, -1) : lines), ...added, ''];
 }
 
-/** One write covers all of the old content, so a kill before the truncation leaves only empty lines. */
+/**
+ * One write covers all of the old content, so a kill before the truncation leaves only empty lines. The file first grows
+ * by empty lines, so that a full disk cannot cut that write short.
+ */
 async function overwrite(path: string, bytes: Buffer): Promise<void> {
   const handle = await open(path, 'r+');
   try {
-    const padded = Buffer.alloc(Math.max(bytes.length, (await handle.stat()).size), '\n');
+    const { size } = await handle.stat();
+    const padded = Buffer.alloc(Math.max(bytes.length, size), '\n');
+    await writeFrom(handle, padded, size);
     bytes.copy(padded);
-    await handle.write(padded, 0, padded.length, 0);
+    await writeFrom(handle, padded, 0);
     await handle.truncate(bytes.length);
     await handle.sync();
   } finally {
     await handle.close();
   }
+}
+
+async function writeFrom(handle: FileHandle, content: Buffer, position: number): Promise<void> {
+  const length = content.length - position;
+  const { bytesWritten } = await handle.write(content, position, length, position);
+  if (bytesWritten < length) throw new Error('The disk is full.');
 }

@@ -235,7 +235,9 @@ async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | n
   keeper.setReplaced(link.id, true);
   const room = await openedRoom(keeper, link);
   return room.backUp().then(
-    ({ isLinearizable }) => (isLinearizable ? null : MAY_BE_STALE),
+    // After such a fork, a closed replica may have writes that the open one lacks.
+    ({ isLinearizable }) =>
+      isLinearizable && room.diagnosis?.fork?.kind !== 'copied-browser' ? null : MAY_BE_STALE,
     (error: unknown) => `It could not be backed up: ${withoutSecrets(causeOf(error), link.secret)}`,
   );
 }

@@ -1,9 +1,11 @@
 import { mkdirSync, rmSync, statSync } from 'node:fs';
 import type * as Files from 'node:fs/promises';
-import { expect, test, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { runTask } from '../../../../src/tools/keep-commands/room-tasks.ts';
 import { FakeMachine } from '../../../support/fake-keeper.ts';
 import { LINK, SECRET } from '../../../support/kept-room.ts';
+
+const disk = vi.hoisted(() => ({ maxFileBytes: Infinity }));
 
 vi.mock('node:fs/promises', async (original) => {
   const real = await original<typeof Files>();
@@ -12,8 +14,16 @@ vi.mock('node:fs/promises', async (original) => {
     await real.rename(from, to);
   };
   // As on Windows, opening a directory succeeds with any flags.
-  const open: typeof real.open = (path, flags, mode) =>
-    real.open(path, statSync(path, { throwIfNoEntry: false })?.isDirectory() === true ? 'r' : flags, mode);
+  const open: typeof real.open = async (path, flags, mode) => {
+    const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+    const handle = await real.open(path, isFolder ? 'r' : flags, mode);
+    const write = handle.write.bind(handle);
+    // A write that fills the disk is cut short without an error.
+    return Object.assign(handle, {
+      write: (bytes: Buffer, offset: number, length: number, position: number) =>
+        write(bytes, offset, Math.min(length, disk.maxFileBytes - position), position),
+    });
+  };
   return { ...real, open, rename };
 });
 
@@ -28,4 +38,13 @@ test('a command changes a file that is mounted in place, and refuses one that ca
   rmSync(machine.linksFile);
   mkdirSync(machine.linksFile);
   await expect(runTask(keeper, { kind: 'add', link: LINK.url })).rejects.toThrow('nothing was changed');
+});
+
+test('a mounted file keeps its links if the disk fills up during an edit', async () => {
+  const machine = new FakeMachine(`${LINK.url}\n# The end`);
+  const before = machine.links;
+  disk.maxFileBytes = before.length + 2;
+  onTestFinished(() => void (disk.maxFileBytes = Infinity));
+  await expect(machine.start().deps.file.retire(LINK.id, { note: 'Gone' })).rejects.toThrow('disk is full');
+  expect(machine.links.trimEnd()).toBe(before);
 });

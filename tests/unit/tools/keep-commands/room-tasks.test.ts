@@ -273,6 +273,10 @@ describe('a restore', () => {
       'the backup folder is unwritable',
       (machine: FakeMachine) => writeFileSync(join(machine.folder, 'backups'), ''),
     ],
+    [
+      'its replicas have forked',
+      (machine: FakeMachine) => (machine.diagnosis = { fork: { kind: 'copied-browser' } }),
+    ],
     ['the room has no quorum', (machine: FakeMachine) => (machine.diagnosis = { phase: 'no-quorum' })],
   ])('keeps the old replica until --forget if %s', async (_, spoil) => {
     const machine = machineWithRooms();
