@@ -1,0 +1,27 @@
+import { patch } from '../../../src/sim/scenarios/tabs/patch.ts';
+import { RoomBackups } from '../../../src/tools/keep/backups.ts';
+import { KeptRoom } from '../../../src/tools/keep/kept-room.ts';
+import { ChromiumPage } from '../../../src/tools/keep/room-page.ts';
+
+/** Bugs of `tabraft keep` in release 0.7.0. They are not in the simulator's catalog, because it does not run the command. */
+export const KEEPER_MUTANTS = {
+  'older-backup-replaces-newer': patch(
+    RoomBackups.prototype,
+    'isSuperseded',
+    () => () => Promise.resolve(true),
+  ),
+  'release-erases-last-replica': patch(
+    ChromiumPage.prototype,
+    'leave',
+    (real) => () => real().then(() => true),
+  ),
+  'restore-erases-unsaved-replica': patch(
+    KeptRoom.prototype,
+    'backUp',
+    (real) => () => real().catch(() => ({ file: '', isLinearizable: true })),
+  ),
+  'local-backup-counts-as-complete': patch(KeptRoom.prototype, 'backUp', (real) => async () => ({
+    ...(await real()),
+    isLinearizable: true,
+  })),
+};

@@ -1,0 +1,23 @@
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { interruptCommand } from '../../../support/keeper/interrupted-command.ts';
+import { KEEPER_MUTANTS } from '../../../support/keeper/mutants.ts';
+
+vi.mock(
+  'node:fs/promises',
+  async () => (await import('../../../support/keeper/memory-files.ts')).FS_PROMISES,
+);
+
+// The full tier runs each command with each fault.
+test.each([
+  ['older-backup-replaces-newer', 'shutdown', 'alone', 'a reverted profile', 'a backup was lost'],
+  ['release-erases-last-replica', 'release', 'alone', 'the members leaving', 'the room was lost'],
+  ['restore-erases-unsaved-replica', 'restore', 'alone', 'a full backup folder', 'the old replica was lost'],
+  ['local-backup-counts-as-complete', 'backup-now', 'without its majority', 'a crash', 'is incomplete'],
+] as const)(
+  'only with the mutant %s does an interrupted %s lose data',
+  async (name, command, setup, fault, violation) => {
+    await interruptCommand(command, setup, [fault]);
+    onTestFinished(KEEPER_MUTANTS[name]());
+    await expect(interruptCommand(command, setup, [fault])).rejects.toThrow(violation);
+  },
+);
