@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
 import { joinRejection } from '../../../../src/core/raft/membership.ts';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
-import { configurationInForce } from '../../../../src/core/raft/state.ts';
+import { becomeFollower, configurationInForce } from '../../../../src/core/raft/state.ts';
 import { command, configuration, CoreCluster, id, logOf, nameOf } from '../../../support/core-cluster.ts';
 
 const LIMITS: Partial<RaftOptions> = { maxMembers: 3, maxChildren: 1, electionTimeoutTicks: [10, 20] };
@@ -58,6 +58,15 @@ describe('a server for which the configuration has no room', () => {
     cluster.tick(8);
     expect(cluster.raft('A').log.lastIndex).toBe(3);
     expect(cluster.raft('X').log.lastIndex).toBe(2);
+  });
+
+  it('does not adopt its parent’s term if that has no leader', () => {
+    join('X', 'B');
+    const { term } = cluster.raft('X');
+    cluster.isolate('A', 'C');
+    becomeFollower(cluster.raft('B'), term + 1, null);
+    cluster.tick(40);
+    expect([parentOf('X'), cluster.raft('X').term]).toEqual(['B', term]);
   });
 
   it('gets a snapshot in place of compacted entries, in chunks', () => {
