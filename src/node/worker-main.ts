@@ -123,6 +123,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       discardOwn: (terms) => this.#copies.discardOwn(terms),
       discardFetched: (...given) => this.#copies.discardFetched(...given),
       discardClosed: (...given) => this.#copies.discardClosed(...given),
+      closedState: (member) => this.#copies.closedState(member),
       leaveFork: () => this.#copies.leaveFork(),
       dropOtherSide: (target) => this.#copies.dropOtherSide(target),
       adoptCopy: (...given) => this.#copies.adoptCopy(...given),

@@ -25,6 +25,14 @@ export function catalogSuite(subject: CatalogSubject): void {
     expect(await mostRecentOf(other)).toBe('new');
   });
 
+  claim('stores the examined replicas of the latest redirect', async (catalog, reopen) => {
+    for (const seenIndex of [3, 7]) {
+      const examined = [{ clusterId: 'id', member: 'A', seenIndex }];
+      await catalog.redirect('old', 'new', examined);
+      expect(await entryOf(reopen(), 'old')).toMatchObject({ examined });
+    }
+  });
+
   claim('keeps a redirect when the old cluster is remembered again', async (catalog) => {
     await catalog.redirect('old', 'new');
     await catalog.remember('old');

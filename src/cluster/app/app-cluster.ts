@@ -11,7 +11,7 @@ import type { PageNetworkOptions } from '../supervisor/connections.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';
 import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
-import { eraseRoom } from './rooms.ts';
+import { eraseRollbacks, eraseRoom } from './rooms.ts';
 import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
@@ -232,13 +232,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   async rollbacks(): Promise<Rollback[]> {
-    return this.#rollbacks.list().catch((error: unknown) => {
+    const rollbacks = new Rollbacks(this.#setup.platform.rollbacks, this.#tab.supervisor.keys.clusterId);
+    return rollbacks.list().catch((error: unknown) => {
       throw notRunning(`The rollbacks cannot be read: ${messageOf(error)}`);
     });
-  }
-
-  get #rollbacks(): Rollbacks {
-    return new Rollbacks(this.#setup.platform.rollbacks, this.#tab.supervisor.keys.clusterId);
   }
 
   /** Runs recovery calls one at a time. If an advised call fails, that advice pauses, except after `newer-copy`. */
@@ -262,6 +259,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       renewal: this.#renewal,
       // The operation needs these settings to enter the signaling rooms of related clusters.
       visits: this.#setup,
+      onNotice: this.#setup.onNotice,
       createRun,
     };
     try {
@@ -300,7 +298,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await new TabRoom(this.#setup.platform, this.#setup.app).forgetEarlierLinks(supervisor.keys);
     const { result } = ended;
     if (result === 'removed' && !hasSiblings) {
-      await this.#rollbacks.erase();
+      await eraseRollbacks(this.#setup.platform, this.#setup.app, supervisor.keys.clusterId);
       await catalog.forget(supervisor.keys.secret);
     }
     if (result === 'failed' || result === 'unknown')
@@ -319,7 +317,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#isDeleted = true;
     this.#forgetInTab();
     await this.#close((run) => (hasOthers ? run.leave() : run.end(false)));
-    await eraseRoom(this.#setup.platform, supervisor.keys.clusterId);
+    await eraseRoom(this.#setup.platform, this.#setup.app, supervisor.keys.clusterId);
     await catalog.forget(supervisor.keys.secret);
   }
 

@@ -1,6 +1,7 @@
 import { Rollbacks } from '../../node/platform/rollbacks.ts';
+import { Redirects } from '../member/redirects.ts';
 import { fragmentOf } from '../net/fragment.ts';
-import { lastSuccessor, type Platform } from '../supervisor/platform.ts';
+import { lastSuccessor, type CatalogEntry, type Platform } from '../supervisor/platform.ts';
 import { Lineage } from '../successors/lineage.ts';
 import type { KnownCluster } from '../api/types.ts';
 import { TabRoom } from './tab-room.ts';
@@ -10,8 +11,7 @@ import { TabRoom } from './tab-room.ts';
 
 /** The rooms that an app can offer its user to open. A replaced room is left out, because it leads to its successor. */
 export async function listRooms(platform: Platform, app: string): Promise<KnownCluster[]> {
-  const known = await platform.openCatalog(app).list();
-  const rooms = known.filter(({ successor }) => successor === undefined);
+  const rooms = await currentRooms(platform, app);
   return Promise.all(
     rooms.map(async ({ secret, openedAt }) => ({
       invitation: fragmentOf(secret),
@@ -24,7 +24,7 @@ export async function listRooms(platform: Platform, app: string): Promise<KnownC
 /** Deletes a cluster together with its predecessors and successors, which hold its data and lead to its secret. */
 export async function deleteRoom(platform: Platform, app: string, secret: string): Promise<void> {
   const catalog = platform.openCatalog(app);
-  const known = await catalog.list();
+  const known = await new Redirects(catalog, platform.browserStorage).list();
   const last = lastSuccessor(known, secret);
   const related = known.map((entry) => entry.secret).filter((each) => lastSuccessor(known, each) === last);
   const all = await Promise.all(
@@ -42,14 +42,27 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
   for (const keys of all) new TabRoom(platform, app).forget(keys);
   // The tabs that have the room open close it when they hear this.
   for (const { clusterId } of all) platform.announceDeletion(clusterId);
-  for (const { clusterId } of all) await eraseRoom(platform, clusterId);
+  for (const { clusterId } of all) await eraseRoom(platform, app, clusterId);
   // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the cluster and delete
   // it again.
   for (const keys of all) await catalog.forget(keys.secret);
 }
 
 /** Deletes the replicas, hints and rollbacks of one room. Rollbacks go last, because a running node could still save one. */
-export async function eraseRoom(platform: Platform, clusterId: string): Promise<void> {
+export async function eraseRoom(platform: Platform, app: string, clusterId: string): Promise<void> {
   await platform.erase(clusterId);
-  await new Rollbacks(platform.rollbacks, clusterId).erase();
+  await eraseRollbacks(platform, app, clusterId);
+}
+
+/** Deletes the rollbacks of one room, except those that another listed room shares. */
+export async function eraseRollbacks(platform: Platform, app: string, clusterId: string): Promise<void> {
+  await new Rollbacks(platform.rollbacks, clusterId).erase(async () => {
+    const rooms = await currentRooms(platform, app);
+    return Promise.all(rooms.map(async ({ secret }) => (await platform.deriveKeys(secret, app)).clusterId));
+  });
+}
+
+async function currentRooms(platform: Platform, app: string): Promise<CatalogEntry[]> {
+  const known = await new Redirects(platform.openCatalog(app), platform.browserStorage).list();
+  return known.filter(({ successor }) => successor === undefined);
 }

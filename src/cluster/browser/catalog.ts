@@ -1,4 +1,4 @@
-import type { Catalog, CatalogEntry } from '../supervisor/platform.ts';
+import type { Catalog, CatalogEntry, ExaminedReplica } from '../supervisor/platform.ts';
 import { withStore, type Store, type StoreAddress } from './database.ts';
 
 /**
@@ -16,20 +16,26 @@ export class ClusterCatalog implements Catalog {
   }
 
   async remember(secret: string): Promise<void> {
-    await this.#put(secret);
+    await this.#write((store) => touch(store, secret));
   }
 
   /** On a full disk the cluster stays known, but does not become the most recent one. */
   async rememberKnown(secret: string): Promise<void> {
     if ((await withStore(this.#address, 'readonly', (store) => entryIn(store, secret))) === undefined) return;
-    await this.#put(secret).catch((error: unknown) => {
+    await this.remember(secret).catch((error: unknown) => {
       if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
     });
   }
 
-  async redirect(secret: string, successor: string): Promise<void> {
-    await this.#put(secret, { successor, isWhole: true });
-    await this.#put(successor);
+  async redirect(
+    secret: string,
+    successor: string,
+    examined: readonly ExaminedReplica[] = [],
+  ): Promise<void> {
+    await this.#write(async (store) => {
+      await touch(store, secret, { successor, isWhole: true, examined });
+      await touch(store, successor);
+    });
   }
 
   async undoRedirect(secret: string): Promise<void> {
@@ -56,16 +62,18 @@ export class ClusterCatalog implements Catalog {
     return (await this.list()).find(({ successor }) => successor === undefined)?.secret ?? null;
   }
 
-  async #put(secret: string, more: Partial<CatalogEntry> = {}): Promise<void> {
-    await this.#write(async (store) => {
-      const known = await entryIn(store, secret);
-      await store.put({ ...known, secret, openedAt: Date.now(), ...more });
-    });
-  }
-
   async #write(change: (store: Store<'readwrite'>) => Promise<void>): Promise<void> {
     await withStore(this.#address, 'readwrite', change, 'strict');
   }
+}
+
+/** Makes the cluster the most recent one. */
+async function touch(
+  store: Store<'readwrite'>,
+  secret: string,
+  more: Partial<CatalogEntry> = {},
+): Promise<void> {
+  await store.put({ ...(await entryIn(store, secret)), secret, openedAt: Date.now(), ...more });
 }
 
 async function entryIn(

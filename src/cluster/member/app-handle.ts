@@ -154,12 +154,12 @@ export class AppHandle extends NodeHandle {
   override async end(wipe: boolean): Promise<string | null> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
-    if (wipe || this.isOutdated) await this.#retire();
+    if (wipe || this.isOutdated || this.status?.removed === true) await this.#retire();
     return super.end(wipe);
   }
 
   /**
-   * Called before this copy is deleted or replaced, and when an outdated run ends. Drops the member's stored lease and
+   * Called before this copy is deleted or replaced, and when an outdated or removed run ends. Drops the member's stored lease and
    * noted write, and gives backups time to finish. If calls are in flight, it stops the node, and the tab's next node
    * repeats those that have certainly had no effect.
    */

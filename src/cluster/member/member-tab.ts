@@ -20,6 +20,7 @@ import type { Codec } from '../api/codec.ts';
 import type { Schemas } from '../api/schemas.ts';
 import { SharedData } from '../data/writes/shared-data.ts';
 import { Topics } from '../topics/topics.ts';
+import { Redirects } from './redirects.ts';
 import { TabLock } from './tab-lock.ts';
 
 /** Which cluster a page opens, and with what kind of node. */
@@ -103,7 +104,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
       return catalog.withMostRecent((known) => open(known ?? platform.createSecret(), known === null));
     // `rememberKnown` makes the cluster the most recent one, but only if the catalog has it. An unknown invitation may
     // be mistyped, or its cluster may be gone. The browser remembers it once a tab has joined.
-    const current = lastSuccessor(await catalog.list(), secret);
+    const current = lastSuccessor(await new Redirects(catalog, platform.browserStorage).list(), secret);
     await catalog.rememberKnown(current);
     return open(current, setup.bootstrap ?? false);
   }
@@ -131,6 +132,8 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
         platform,
         app,
         catalog,
+        // Only the nodes of an app delete their browser's surplus replicas.
+        keepsRemoved: config.voting !== undefined,
         // This is a getter because the key changes when the tab moves to another cluster.
         get memoryKey() {
           return memoryKey();

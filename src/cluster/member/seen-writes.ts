@@ -70,9 +70,8 @@ export class SeenWrites {
 
   /** Tells the node that this member's log was committed up to the noted write. Skips a missing or damaged note. */
   #sendNoteToNode(member: string): void {
-    const [, index, term] =
-      /^(\d{1,15}) (\d{1,15})$/.exec(this.storage.getItem(this.#keyOf(member)) ?? '') ?? [];
-    if (term !== undefined) this.tellNode({ type: 'seen', member, index: Number(index), term: Number(term) });
+    const write = readSeenWrite(this.storage, this.clusterId, member);
+    if (write !== null) this.tellNode({ type: 'seen', member, ...write });
   }
 
   #forget(member: string): void {
@@ -82,4 +81,15 @@ export class SeenWrites {
   #keyOf(member: string): BrowserKey {
     return STORAGE_KEYS.seenWrite.key(this.clusterId, member);
   }
+}
+
+/** The last write that a member has applied. Null: its note is missing or corrupt. */
+export function readSeenWrite(
+  storage: HintStorage<BrowserKey>,
+  clusterId: string,
+  member: string,
+): SeenWrite | null {
+  const note = storage.getItem(STORAGE_KEYS.seenWrite.key(clusterId, member));
+  const [, index, term] = /^(\d{1,15}) (\d{1,15})$/.exec(note ?? '') ?? [];
+  return term === undefined ? null : { index: Number(index), term: Number(term) };
 }

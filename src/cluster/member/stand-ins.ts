@@ -75,7 +75,7 @@ export class StandIns {
 
   /**
    * The closed members whose stand-ins keep failing, for the status. `reload`: the failure is transient. `corrupt`: it
-   * is not.
+   * is not, which includes a member that the cluster has removed.
    */
   get broken(): Map<string, 'reload' | 'corrupt'> {
     const failing = [...this.#failures].filter(
@@ -238,7 +238,8 @@ export class StandIns {
       bootstrap: false,
       initialState: null,
       onJoined: () => undefined,
-      onObsolete: () => clock.soon(() => void this.#end(member, run, true)),
+      // A removed member also stops. Its replica may be the browser's only one, so only a node with the data deletes it.
+      onObsolete: () => undefined,
       onStopped: ({ reason, canRestart }) => {
         this.#noteFailure(member, canRestart);
         clock.soon(() => void this.#end(member, run));
@@ -295,12 +296,12 @@ export class StandIns {
     clock.soon(() => this.deps.onFailure());
   }
 
-  /** Ends the member's stand-in, unless another run has replaced `run` meanwhile. `wipe` also deletes its copy. */
-  async #end(member: string, run = this.#running.get(member)?.run, wipe = false): Promise<void> {
+  /** Ends the member's stand-in, unless another run has replaced `run` meanwhile. */
+  async #end(member: string, run = this.#running.get(member)?.run): Promise<void> {
     const standIn = this.#running.get(member);
     if (standIn === undefined || standIn.run !== run || standIn.isEnding) return;
     standIn.isEnding = true;
-    await run.end(wipe);
+    await run.end(false);
     if (this.#running.get(member) === standIn) this.#running.delete(member);
     this.#scheduleReview(0);
   }

@@ -1,6 +1,8 @@
+import { messageOf } from '../../core/common/error-text.ts';
 import { Rollbacks } from '../../node/platform/rollbacks.ts';
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import { invalid } from '../api/cluster-error.ts';
+import type { AppHandle } from '../member/app-handle.ts';
 import { NO_BASE, type Successor } from '../successors/lineage.ts';
 import { RoomVisit } from '../successors/room-visit.ts';
 import { PROBED_ROOMS } from '../successors/successor-announcer.ts';
@@ -19,6 +21,9 @@ const ANSWER_MS = 1500;
 /** A page that has said nothing gets so much longer. It may be far away, or only listen too. */
 const SILENCE_MS = 8000;
 
+const NOT_RECORDED =
+  'The new room is running, but this browser could not record the move, so the old link still opens the old room. Keep the new link.';
+
 /**
  * Founds a successor from the newest copy that the tab reaches, and resolves with null (docs/decisions/recovery.md). With
  * `mayJoin`, it founds none while another side answers. It then resolves with that cluster, or with `other-copy`.
@@ -28,8 +33,7 @@ export async function foundSuccessor<V>(
   mayJoin: boolean,
 ): Promise<Successor | 'other-copy' | null> {
   const { run, standIns } = deps;
-  const rejection = whyNotStartAnew(run.status);
-  if (rejection !== null) throw invalid(rejection);
+  requireOutage(run);
   if (mayJoin) await findRelative(deps);
   try {
     const agreed = await (run.survivors?.election.agree(() => standIns.isSearching, mayJoin) ??
@@ -86,21 +90,59 @@ async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<v
   }
 }
 
-async function found<V>(deps: RecoveryDeps<V>, state: BootstrapState | null): Promise<void> {
+async function found<V>(deps: RecoveryDeps<V>, agreed: BootstrapState | null): Promise<void> {
   const { tab, run, standIns } = deps;
-  if (state === null) throw new Error('This tab holds no data to start from, or its node does not answer.');
+  const { supervisor, catalog } = tab;
   const { platform } = tab.setup;
-  const { secret: former, clusterId } = tab.supervisor.keys;
-  const { state: initial, base, fingerprint } = await run.node.successorState(state, former);
+  const { secret: former, clusterId } = supervisor.keys;
+  const unheard = [...standIns.broken.keys()];
   await standIns.close();
+  const state = await newestState(run, agreed, unheard);
+  const { state: initial, base, fingerprint } = await run.node.successorState(state, former);
+  const sweep = new ReplicaSweep(platform, 'save');
+  const saveOwnWrites = async (current: AppHandle): Promise<void> => {
+    await sweep.examine(current, fingerprint);
+    current.replica.checkSpace(sweep.results);
+  };
   // After a browser was restored or copied, even the newest log can lack writes that another replica has.
-  const sweep = new ReplicaSweep(platform.clock, 'save');
-  await sweep.examine(run, fingerprint);
-  run.replica.checkSpace(sweep.results);
-  await tab.supervisor.startAnew(initial, async (keys) => {
-    noteMove(deps, { former, keys, base, inherited: run.lineage.allPredecessors });
-    await new Rollbacks(platform.rollbacks, clusterId).carryTo(keys.clusterId);
-  });
-  const { secret } = tab.supervisor.keys;
-  if (secret !== former && sweep.isComplete) await tab.catalog.redirect(former, secret);
+  await saveOwnWrites(run);
+  requireOutage(run);
+  try {
+    await supervisor.startAnew(initial, {
+      // The majority may have come and gone since the state was taken. Only a stopped node accepts no further write.
+      leave: async (last) => {
+        await last.stopNode();
+        await saveOwnWrites(last);
+      },
+      onFounded: (keys) => noteMove(deps, { former, keys, base, inherited: run.lineage.allPredecessors }),
+    });
+    if (supervisor.keys.secret === former) return;
+    await new Rollbacks(platform.rollbacks, clusterId).carryTo(supervisor.keys.clusterId);
+    if (sweep.isComplete) await catalog.redirect(former, supervisor.keys.secret, sweep.examined);
+  } catch (error) {
+    if (supervisor.keys.secret === former || supervisor.run?.hasNode !== true) throw error;
+    // The successor is running and may have acknowledged writes, so the call has succeeded.
+    deps.onNotice({ level: 'warning', text: `${NOT_RECORDED} ${messageOf(error)}` });
+  }
+}
+
+function requireOutage({ status }: AppHandle): void {
+  const rejection = whyNotStartAnew(status);
+  if (rejection !== null) throw invalid(rejection);
+}
+
+/** A member that the room has removed cannot run, and so answers no survey. Its replica may still be the newest. */
+async function newestState(
+  run: AppHandle,
+  agreed: BootstrapState | null,
+  unheard: readonly string[],
+): Promise<BootstrapState> {
+  let newest = agreed;
+  for (const member of unheard) {
+    const closed = await run.node.closedState(member);
+    if (closed === null) continue;
+    if (newest === null || (closed.term - newest.term || closed.index - newest.index) > 0) newest = closed;
+  }
+  if (newest === null) throw new Error('This tab holds no data to start from, or its node does not answer.');
+  return newest;
 }

@@ -41,7 +41,7 @@ export async function joinCluster<V>(
   dropsWrites: boolean,
 ): Promise<void> {
   const { lineage } = deps.run;
-  const sweep = new ReplicaSweep(deps.tab.setup.platform.clock, dropsWrites ? 'drop' : 'keep');
+  const sweep = new ReplicaSweep(deps.tab.setup.platform, dropsWrites ? 'drop' : 'keep');
   try {
     await join(deps, successor, sweep, dropsWrites);
   } catch (error) {
@@ -138,6 +138,6 @@ async function leave<V>(
   await tab.catalog.undoRedirect(copy.keys.secret);
   // Another tab of this browser may keep writing to the former cluster. Its invitation must then still lead there.
   if ((hasSiblings && status.hasQuorum) || !sweep.isComplete) await tab.catalog.remember(copy.keys.secret);
-  else await tab.catalog.redirect(former, copy.keys.secret);
+  else await tab.catalog.redirect(former, copy.keys.secret, sweep.examined);
   tab.data.forgetRevisions();
 }

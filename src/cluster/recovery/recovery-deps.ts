@@ -1,4 +1,5 @@
 import type { NodeConfig } from '../../config/node-config.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { MemberTab } from '../member/member-tab.ts';
 import type { StandIns } from '../member/stand-ins.ts';
@@ -15,6 +16,7 @@ export interface RecoveryDeps<V> {
   readonly standIns: StandIns;
   readonly renewal: CopyRenewal<V>;
   readonly visits: VisitDeps;
+  readonly onNotice: (notice: NodeNotice) => void;
   /** Creates a run beside the tab's own. */
   createRun(options: RunOptions): AppHandle;
 }

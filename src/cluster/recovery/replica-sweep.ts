@@ -1,6 +1,8 @@
-import { sleep, type Clock } from '../../base/clock.ts';
+import { sleep } from '../../base/clock.ts';
 import type { DiscardResult, DiscardTerms } from '../../node/contract/discard-terms.ts';
 import type { AppHandle } from '../member/app-handle.ts';
+import { readSeenWrite } from '../member/seen-writes.ts';
+import type { ExaminedReplica, Platform } from '../supervisor/platform.ts';
 
 /** How long to wait for a replica whose worker is starting or ending. */
 const PATIENCE_MS = 5000;
@@ -13,9 +15,10 @@ const POLL_MS = 100;
 export class ReplicaSweep {
   /** The last result for each member. Null: another worker holds it, and has not sent it. */
   readonly #results = new Map<string, DiscardResult | null>();
+  readonly #examined = new Map<string, ExaminedReplica>();
 
   constructor(
-    private readonly clock: Clock,
+    private readonly platform: Pick<Platform, 'clock' | 'browserStorage'>,
     private readonly ownWrites: DiscardTerms['ownWrites'],
   ) {}
 
@@ -25,22 +28,38 @@ export class ReplicaSweep {
 
   /** False: a replica could not be examined, so the old link must keep opening the old room. */
   get isComplete(): boolean {
-    return this.results.length === this.#results.size;
+    return this.results.length === this.#results.size && !this.results.includes('unreadable');
+  }
+
+  /** A redirect is valid only until one of these applies a later write. */
+  get examined(): ExaminedReplica[] {
+    return [...this.#examined.values()];
   }
 
   /** Once `run` has stopped, this examines only its own replica and the closed ones. */
   async examine(run: AppHandle, survivor: DiscardTerms['survivor']): Promise<void> {
     const terms = { ...run.replica.target, survivor, ownWrites: this.ownWrites };
-    this.#results.set(run.memberId ?? '', await run.node.discardOwn(terms));
-    for (const member of await run.node.storedMembers()) {
-      if (member === run.memberId) continue;
-      const result = await this.#examineOther(run, member, terms);
-      this.#results.set(member, result ?? this.#results.get(member) ?? null);
-    }
+    await this.#record(terms, run.memberId ?? '', () => run.node.discardOwn(terms));
+    for (const member of await run.node.storedMembers())
+      if (member !== run.memberId)
+        await this.#record(terms, member, () => this.#examineOther(run, member, terms));
+  }
+
+  /** Reads the member's last write first, so that the result covers it. */
+  async #record(
+    { clusterId }: DiscardTerms,
+    member: string,
+    examine: () => Promise<DiscardResult | null>,
+  ): Promise<void> {
+    const seenIndex = readSeenWrite(this.platform.browserStorage, clusterId, member)?.index ?? 0;
+    const result = await examine();
+    this.#results.set(member, result ?? this.#results.get(member) ?? null);
+    if (result !== null) this.#examined.set(member, { clusterId, member, seenIndex });
   }
 
   async #examineOther(run: AppHandle, member: string, terms: DiscardTerms): Promise<DiscardResult | null> {
-    const deadline = this.clock.now() + PATIENCE_MS;
+    const { clock } = this.platform;
+    const deadline = clock.now() + PATIENCE_MS;
     for (;;) {
       const result = await run.node.discardClosed(member, terms);
       if (result !== null || !run.isRunning) return result;
@@ -54,8 +73,8 @@ export class ReplicaSweep {
         if (state === 'empty') return 'discarded';
         if (state) return run.node.discardFetched(state, terms);
       }
-      if (this.clock.now() >= deadline) return null;
-      await sleep(this.clock, POLL_MS);
+      if (clock.now() >= deadline) return null;
+      await sleep(clock, POLL_MS);
     }
   }
 }

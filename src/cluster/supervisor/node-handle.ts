@@ -29,6 +29,8 @@ export interface RunOptions {
   readonly memoryKey?: TabKey;
   /** Run no other member than the preferred one. */
   readonly isSameMember: boolean;
+  /** Run none of these stored members, which the cluster has removed. */
+  readonly removedMembers?: readonly string[];
   /** The run stands in for a closed tab. It takes the preferred member only if that is free now. */
   readonly isStandIn?: true;
   /** Found the cluster: this member is its first voter. */
@@ -207,7 +209,8 @@ export class NodeHandle<
    * longer than a `Remote` waits, they are dialled anew.
    */
   async #startNode(): Promise<string | null> {
-    const { keys, config, preferredMember, isSameMember, bootstrap, initialState } = this.options;
+    const { keys, config, preferredMember, isSameMember, removedMembers, bootstrap, initialState } =
+      this.options;
     // A stand-in often finds its member taken, and then needs no socket.
     if (!this.options.isStandIn) this.connections.openSocket();
     const claiming = this.#api
@@ -216,6 +219,7 @@ export class NodeHandle<
         preferredMember,
         isSameMember,
         isStandIn: this.options.isStandIn ?? false,
+        ...(removedMembers && { removedMembers }),
         isReplaceable: config.voting !== undefined,
         storage: config.storage.kind,
         lastLeader: this.options.platform.browserStorage.getItem(

@@ -110,6 +110,15 @@ export interface CatalogEntry {
   readonly successor?: string;
   /** This browser had the successor's data before it redirected. Release 0.2.0 did not wait for that. */
   readonly isWhole?: boolean;
+  /** The replicas that the redirect hides. Releases up to 0.7.0 neither store nor check them. */
+  readonly examined?: readonly ExaminedReplica[];
+}
+
+/** A replica whose writes up to `seenIndex` are in the successor or in a rollback. */
+export interface ExaminedReplica {
+  readonly clusterId: string;
+  readonly member: string;
+  readonly seenIndex: number;
 }
 
 /** The secret of the cluster's last successor, or else its own. */
@@ -131,8 +140,8 @@ export interface Catalog {
   remember(secret: string): Promise<void>;
   /** Makes the cluster the most recent one, if the browser knows it already. */
   rememberKnown(secret: string): Promise<void>;
-  /** Makes `successor` the most recent cluster, and the one to which `secret` leads. Both are durable when this resolves. */
-  redirect(secret: string, successor: string): Promise<void>;
+  /** Makes `successor` the most recent cluster, and the one to which `secret` leads, in one durable transaction. */
+  redirect(secret: string, successor: string, examined?: readonly ExaminedReplica[]): Promise<void>;
   /** Makes `secret` lead to its own cluster again. */
   undoRedirect(secret: string): Promise<void>;
   forget(secret: string): Promise<void>;

@@ -19,11 +19,20 @@ export interface SupervisorDeps<R extends Supervised> {
   readonly catalog: Pick<Catalog, 'remember'>;
   /** The key of `tabStorage` that names the member of this tab. */
   readonly memoryKey: TabKey;
+  /** A removed member stays stored, until a node that has downloaded the data deletes it. Otherwise it is wiped at once. */
+  readonly keepsRemoved?: boolean;
   createRun(options: RunOptions): R;
   /** The cluster exists: others may be told its secret. */
   onNamed(secret: string): void;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
+}
+
+interface StartAnewHooks<R> {
+  /** Called before the former run ends. If it throws, the tab stays in its cluster. */
+  readonly leave?: (former: R) => Promise<void>;
+  /** Called as soon as the new member is stored. */
+  readonly onFounded?: (keys: ClusterKeys) => void;
 }
 
 /**
@@ -39,6 +48,7 @@ export class Supervisor<R extends Supervised> {
   isFounding = false;
   #remembering: Promise<void> | null = null;
   #obsolete: R | null = null;
+  #removedMembers: readonly string[] = [];
   readonly #recovery: Recovery;
   /** The tab's member has run. Until then, the caller of `start` learns why it cannot run. */
   #hasRun = false;
@@ -71,7 +81,7 @@ export class Supervisor<R extends Supervised> {
   }
 
   /** False: the node cannot run. */
-  async #start(isSameMember: boolean, onFounded?: (keys: ClusterKeys) => Promise<void>): Promise<boolean> {
+  async #start(isSameMember: boolean, onFounded?: (keys: ClusterKeys) => void): Promise<boolean> {
     const { keys, deps } = this;
     const bootstrap = this.bootstrap;
     const { initialState } = this;
@@ -83,6 +93,7 @@ export class Supervisor<R extends Supervised> {
       bootstrap,
       initialState,
       isSameMember,
+      removedMembers: this.#removedMembers,
       memoryKey: deps.memoryKey,
       preferredMember: deps.platform.tabStorage.getItem(deps.memoryKey),
       onJoined: () => {
@@ -101,7 +112,7 @@ export class Supervisor<R extends Supervised> {
     if (!bootstrap) return true;
     this.bootstrap = false;
     this.initialState = null;
-    if (onFounded) await onFounded(keys);
+    onFounded?.(keys);
     deps.onNamed(keys.secret);
     await this.#remember().finally(() => (this.isFounding = false));
     return true;
@@ -129,6 +140,18 @@ export class Supervisor<R extends Supervised> {
     });
   }
 
+  /** Runs another member in place of a removed one, which stays stored. */
+  async rejoin({ memberId }: R): Promise<void> {
+    this.#recovery.cancel();
+    if (memberId !== null) this.#removedMembers = [...this.#removedMembers, memberId];
+    await this.#change(async () => {
+      if (this.run?.memberId !== memberId) return;
+      await this.run.end(false);
+      this.#forgetMember();
+      await this.start();
+    });
+  }
+
   /** Leaves this cluster, and founds another one. */
   async foundAnother(): Promise<void> {
     this.#recovery.cancel();
@@ -141,11 +164,11 @@ export class Supervisor<R extends Supervised> {
   /**
    * Leaves this cluster, and founds another one with `state`, or else with the data of this tab's member. The member
    * stays stored. If the new one cannot run, the tab returns to it. A second call for the same cluster waits for the
-   * first one. `onFounded` is called as soon as the new member is stored.
+   * first one.
    */
   async startAnew(
     state: BootstrapState | null = null,
-    onFounded?: (keys: ClusterKeys) => Promise<void>,
+    { leave, onFounded }: StartAnewHooks<R> = {},
   ): Promise<void> {
     this.#recovery.cancel();
     const { keys } = this;
@@ -155,6 +178,11 @@ export class Supervisor<R extends Supervised> {
       const initialState = state ?? (await former?.bootstrapState()) ?? null;
       if (former === null || initialState === null)
         throw new Error('This tab holds no data to start from, or its node does not answer.');
+      await leave?.(former).catch(async (error: unknown) => {
+        await former.end(false);
+        await this.#start(false);
+        throw error;
+      });
       await former.end(false);
       this.#canReturn = true;
       if (await this.#found(initialState, onFounded).finally(() => (this.#canReturn = false))) return;
@@ -194,7 +222,7 @@ export class Supervisor<R extends Supervised> {
   /** False: the new cluster's first member cannot run. */
   async #found(
     initialState: BootstrapState | null,
-    onFounded?: (keys: ClusterKeys) => Promise<void>,
+    onFounded?: (keys: ClusterKeys) => void,
   ): Promise<boolean> {
     const { platform, app } = this.deps;
     this.keys = await platform.deriveKeys(platform.createSecret(), app);
@@ -287,9 +315,8 @@ export class Supervisor<R extends Supervised> {
       level: 'info',
       text: 'The member stored here was removed earlier; this tab joins as a new one.',
     });
-    this.restart(true).catch((error: unknown) =>
-      this.deps.onNotice({ level: 'error', text: messageOf(error) }),
-    );
+    const replacing = this.deps.keepsRemoved === true ? this.rejoin(run) : this.restart(true);
+    replacing.catch((error: unknown) => this.deps.onNotice({ level: 'error', text: messageOf(error) }));
   }
 
   /** Adds the cluster to the catalog, once for each cluster. */

@@ -41,6 +41,8 @@ export interface ClaimOptions {
   readonly isStandIn?: boolean;
   /** Despite `isSameMember`, the worker claims another member if the preferred one was removed, or runs in another tab. */
   readonly isReplaceable?: boolean;
+  /** The worker claims none of these stored members, which the cluster has removed. */
+  readonly removedMembers?: readonly string[];
   readonly storage: StorageKind;
 }
 
@@ -477,6 +479,8 @@ export interface CopyCalls {
   discardFetched(state: BootstrapState, terms: DiscardTerms): Promise<DiscardResult>;
   /** Like `discardOwn`, for a closed replica. Null: a worker runs it. */
   discardClosed(member: string, terms: DiscardTerms): Promise<DiscardResult | null>;
+  /** The data of a closed replica, for a successor. Null: a worker runs it, or it is empty or unreadable. */
+  closedState(member: string): Promise<BootstrapState | null>;
   /** Gives this copy up for the other side of a fork. */
   leaveFork(): void;
   /** Discards and deletes the closed copies of this browser whose histories have parted from this one. */

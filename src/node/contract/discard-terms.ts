@@ -24,5 +24,6 @@ export interface DiscardTerms extends RollbackTarget {
  * - `no-space`: it stays, because a rollback does not fit.
  * - `diverged`: it stays, because both sides have writes of their own.
  * - `ahead`: it stays, because only this side has writes of its own.
+ * - `unreadable`: it stays, because its writes are unknown.
  */
-export type DiscardResult = 'discarded' | 'dropped' | 'no-space' | 'diverged' | 'ahead';
+export type DiscardResult = 'discarded' | 'dropped' | 'no-space' | 'diverged' | 'ahead' | 'unreadable';

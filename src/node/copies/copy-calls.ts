@@ -10,7 +10,7 @@ import type { CopyGuard } from './copy-guard.ts';
 import { Discarder } from './discarder.ts';
 import { Fingerprinter } from './fingerprinter.ts';
 import { decodeLogCopy, encodeLogCopy } from './log-copy.ts';
-import { stateOfBootstrap, type ReplicaState } from './replica-state.ts';
+import { bootstrapOf, stateOfBootstrap, type ReplicaState } from './replica-state.ts';
 import type { StoredCopies } from './stored-copies.ts';
 import { successorStateOf } from './successor-state.ts';
 
@@ -46,7 +46,13 @@ export function createCopyCalls(
     discardClosed: (member, terms) =>
       stored.ifClosed(member as MemberId, async () => {
         const copy = await stored.readIfIntact(member as MemberId);
-        return copy === null ? 'discarded' : discarder.discard(copy.state, terms);
+        if (copy === 'deleted') return 'discarded';
+        return copy === 'unreadable' ? copy : discarder.discard(copy.state, terms);
+      }),
+    closedState: (member) =>
+      stored.ifClosed(member as MemberId, async () => {
+        const copy = await stored.readIfIntact(member as MemberId);
+        return typeof copy === 'string' ? null : bootstrapOf(copy.state, copy.timeMs);
       }),
     leaveFork: () => guard.abandon('rejected'),
     dropOtherSide: async (target) => {

@@ -29,3 +29,12 @@ export function stateOfBootstrap({ data, index, term, lastWrite }: BootstrapStat
   if (lastWrite !== undefined) state.values.lastWrite = lastWrite;
   return { ...state, index, term };
 }
+
+/** Null: the replica is empty. An app has no quorum registers. */
+export function bootstrapOf(
+  { machine, values, index, term }: ReplicaState,
+  timeMs: number,
+): BootstrapState | null {
+  if (index === 0) return null;
+  return { index, term, timeMs, data: machine.snapshot(), lastWrite: values.lastWrite, registers: [] };
+}

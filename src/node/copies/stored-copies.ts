@@ -15,6 +15,8 @@ const NOTHING = (): void => undefined;
 export interface ReadCopy {
   readonly state: ReplicaState;
   readonly history: CopyHistory;
+  /** The log time of its last command. */
+  readonly timeMs: number;
 }
 
 /**
@@ -48,25 +50,26 @@ export class StoredCopies {
       loadState(storage, createState(), this.platform.inShortTasks),
     );
     const { stored } = loaded;
-    const { state, history } = copyOf(loaded);
+    const copy = copyOf(loaded);
+    const { history } = copy;
     // The disk records commits late, so the `seen` write counts as committed, even if its entry never reached the disk.
     // That holds only if the log has the write's term there. Otherwise its entries may not be those that led to the
     // write.
     const { index = 0, term } = this.seen.get(member) ?? {};
     const reached = stored.entries.findLast((entry) => entry.index <= index)?.term ?? history.lastTerm;
-    if (index <= history.commitIndex || reached !== term) return { state, history };
+    if (index <= history.commitIndex || reached !== term) return copy;
     const lastWrite = Math.max(index, history.lastWrite);
     const lastIndex = Math.max(index, history.lastIndex);
-    return { state, history: { ...history, commitIndex: index, lastIndex, lastWrite } };
+    return { ...copy, history: { ...history, commitIndex: index, lastIndex, lastWrite } };
   }
 
-  /** Null: the copy is deleted or corrupt, which `Siblings` reports. Throws after a transient error, so that the caller can retry. */
-  async readIfIntact(member: MemberId): Promise<ReadCopy | null> {
+  /** `Siblings` reports an unreadable copy. Throws after a transient error, so that the caller can retry. */
+  async readIfIntact(member: MemberId): Promise<ReadCopy | 'deleted' | 'unreadable'> {
     try {
       return await this.read(member);
     } catch (error) {
       if (error instanceof StorageError && error.isTransient) throw error;
-      return null;
+      return error instanceof StorageError && error.kind === 'deleted' ? 'deleted' : 'unreadable';
     }
   }
 
@@ -78,7 +81,10 @@ export class StoredCopies {
     for (const member of await this.list()) {
       await this.ifClosed(member, async () => {
         const closed = await this.readIfIntact(member);
-        if (closed !== null && haveParted(closed.history, history, differenceOf(closed.history, history)))
+        if (
+          typeof closed !== 'string' &&
+          haveParted(closed.history, history, differenceOf(closed.history, history))
+        )
           await work(member, closed);
       });
     }
@@ -130,7 +136,7 @@ async function writeCopy(storage: Storage, copy: LogCopy): Promise<void> {
 
 /** Derives the state and the history of a stored or fetched copy. */
 export function copyOf(loaded: Loaded): ReadCopy {
-  const { hardState, snapshot } = loaded.stored;
+  const { hardState, snapshot, entries } = loaded.stored;
   const state = stateOfStored(loaded);
   const history = {
     term: hardState?.term ?? 0,
@@ -140,5 +146,8 @@ export function copyOf(loaded: Loaded): ReadCopy {
     lastWrite: state.values.lastWrite,
     marks: marksInState(state.values, state.term),
   };
-  return { state, history };
+  let timeMs = snapshot?.metadata.timeMs ?? 0;
+  for (const { payload } of entries)
+    if (payload.kind === 'command') timeMs = Math.max(timeMs, payload.timeMs);
+  return { state, history, timeMs };
 }

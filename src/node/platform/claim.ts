@@ -55,7 +55,9 @@ export async function claimMember(
   const existing = isSameMember ? stored.filter((memberId) => memberId === preferred) : stored;
   if (isSameMember && existing.length === 0) throw deleted();
   const rank = (memberId: string): number => (memberId === preferred ? 2 : memberId === lastLeader ? 1 : 0);
-  const candidates = [...existing].sort((a, b) => rank(b) - rank(a));
+  const candidates = existing
+    .filter((memberId) => wanted.removedMembers?.includes(memberId) !== true)
+    .sort((a, b) => rank(b) - rank(a));
   const claim = async (memberId: string, timeoutMs: number): Promise<MemberClaim | null> => {
     const release = await acquire(memberId, timeoutMs);
     if (release === null) return null;

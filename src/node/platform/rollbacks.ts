@@ -84,9 +84,16 @@ export class Rollbacks {
     await this.store.update((index) => trim(index.map(carry), clusterId));
   }
 
-  async erase(): Promise<void> {
-    if ((await this.store.index()).some(this.#isOwn))
-      await this.store.update((index) => index.filter((entry) => !this.#isOwn(entry)));
+  /** Removes them from this room. A rollback is deleted unless one of the browser's `remaining` rooms lists it too. */
+  async erase(remaining: () => Promise<readonly string[]>): Promise<void> {
+    if (!(await this.store.index()).some(this.#isOwn)) return;
+    const rooms = await remaining();
+    const rest = (entry: RollbackEntry): RollbackEntry[] => {
+      if (!this.#isOwn(entry)) return [entry];
+      const clusters = entry.clusters.filter((each) => each !== this.clusterId);
+      return clusters.some((each) => rooms.includes(each)) ? [{ ...entry, clusters }] : [];
+    };
+    await this.store.update((index) => index.flatMap(rest));
   }
 
   readonly #isOwn = ({ clusters }: RollbackEntry): boolean => clusters.includes(this.clusterId);

@@ -173,19 +173,23 @@ export class SimBrowser implements Device {
     const find = (wanted: string): CatalogEntry | undefined =>
       known().find(({ secret }) => secret === wanted);
     const without = (unwanted: string): CatalogEntry[] => known().filter(({ secret }) => secret !== unwanted);
-    const remember = async (secret: string, more: Partial<CatalogEntry> = {}): Promise<void> => {
-      await page.sleep(1);
+    const touch = (secret: string, more: Partial<CatalogEntry> = {}): void => {
       this.#catalogs.set(app, [
         { ...find(secret), secret, openedAt: this.dateMs, ...more },
         ...without(secret),
       ]);
     };
+    const remember = async (secret: string): Promise<void> => {
+      await page.sleep(1);
+      touch(secret);
+    };
     return {
       list: () => Promise.resolve(known()),
       remember,
-      redirect: async (secret, successor) => {
-        await remember(secret, { successor, isWhole: true });
-        await remember(successor);
+      redirect: async (secret, successor, examined = []) => {
+        await page.sleep(2);
+        touch(secret, { successor, isWhole: true, examined });
+        touch(successor);
       },
       undoRedirect: async (secret) => {
         await page.sleep(1);

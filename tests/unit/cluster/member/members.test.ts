@@ -50,6 +50,7 @@ describe('a learner', () => {
       const hasJoinedAgain = async (former: ReturnType<typeof idOf>): Promise<void> => {
         await tabs.until(() => fourth.cluster.status.role === 'learner' && idOf(fourth) !== former);
         expect(leader.cluster.status.members.map(({ id }) => id)).not.toContain(former);
+        await tabs.until(() => tab.browser.storage.members.length === 1);
         expect(tab.browser.storage.members).toEqual([idOf(fourth)]);
       };
       await tabs.until(() => fourth.cluster.status.role === 'learner');

@@ -3,6 +3,7 @@ import type { Cluster } from '../../../../src/cluster/index.ts';
 import { StandIns } from '../../../../src/cluster/member/stand-ins.ts';
 import { ReplicaSweep } from '../../../../src/cluster/recovery/replica-sweep.ts';
 import { ANCESTORS_KEY } from '../../../../src/core/kv/reserved.ts';
+import { newerVersion } from '../../../../src/storage/common/errors.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
@@ -399,4 +400,47 @@ it.each([1, 2, 3, 4])('a tab without a quorum joins the successor that has its w
     },
     { seed },
   )(),
+);
+
+it(
+  'deleting the abandoned room keeps the rollbacks of the other one',
+  inTabs(async (tabs) => {
+    const [first, bob] = await tabs.gather('ab');
+    const link = first.cluster.invitation;
+    first.tab.closeWithGoodbye();
+    await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+    await bob.cluster.startAnew();
+    const ada = await tabs.open(first.tab);
+    await tabs.until(() => [ada, bob].every(({ cluster }) => cluster.status.fork?.isOtherSideOpen));
+    await bob.cluster.put('bob', '1');
+    await ada.cluster.put('ada', '1');
+    const second = await tabs.open(tabs.openTab(ada.tab.browser));
+    await tabs.sleep(3000);
+    await ada.cluster.joinOtherSide({ dropWrites: true });
+    second.tab.closeWithGoodbye();
+    await tabs.sleep(3000);
+    expect(await ada.cluster.rollbacks()).toHaveLength(1);
+
+    await ada.tab.deleteCluster({ app: 'test', invitation: link });
+    await tabs.sleep(3000);
+    expect(ada.cluster.status.phase).toBe('ready');
+    expect(await ada.cluster.rollbacks()).toHaveLength(1);
+  }),
+);
+
+it(
+  'startAnew() does not hide a replica that it cannot read',
+  inTabs(async (tabs) => {
+    const [ada, bob, second] = await tabs.gather('abb');
+    const link = bob.cluster.invitation;
+    const disk = second.tab.browser.storage.diskOf(second.tab.worker?.replica?.raft.id ?? '');
+    assert(disk !== undefined);
+    for (const { tab } of [ada, second]) tab.closeWithGoodbye();
+    vi.spyOn(disk, 'open').mockImplementation(() => {
+      throw newerVersion();
+    });
+    await startAnew(tabs, bob);
+    const rooms = await bob.tab.listClusters({ app: 'test' });
+    expect(rooms.map(({ invitation }) => invitation)).toEqual([bob.cluster.invitation, link]);
+  }),
 );

@@ -1,0 +1,73 @@
+// The missing voter returns while a tab is moving to a successor. The spies only make one step slow, as a large state would.
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { ReplicaSweep } from '../../../../src/cluster/recovery/replica-sweep.ts';
+import { Rollbacks } from '../../../../src/node/platform/rollbacks.ts';
+import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+
+/** Opens the link in a new tab of the browser, and tells whether its data or a rollback has the key. */
+async function reaches(tabs: SimTabs, { tab }: OpenTab, link: string, key: string): Promise<boolean> {
+  tabs.invitation = link;
+  const { cluster } = await tabs.open(tabs.openTab(tab.browser));
+  await tabs.sleep(15_000);
+  const saved = await Promise.all(
+    (await cluster.rollbacks()).map(({ backup }) => tabs.time.holdFor(backup.text())),
+  );
+  const entry = await cluster.get(key, { consistency: 'local' });
+  return entry !== null || saved.some((text) => text.includes(`"${key}"`));
+}
+
+it(
+  'startAnew() keeps a write that is acknowledged after it has taken its copy',
+  inTabs(async (tabs) => {
+    const [ada, bob] = await tabs.gather('ab');
+    const link = bob.cluster.invitation;
+    ada.tab.closeWithGoodbye();
+    await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+
+    const { examine } = ReplicaSweep.prototype;
+    const spy = vi.spyOn(ReplicaSweep.prototype, 'examine');
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementationOnce(async function (this: ReplicaSweep, ...given) {
+      await examine.apply(this, given);
+      await tabs.open(ada.tab);
+      await bob.cluster.put('late', '1');
+      ada.tab.closeWithGoodbye();
+    });
+    await bob.cluster.startAnew().catch(() => undefined);
+    await tabs.sleep(1000);
+    bob.tab.closeWithGoodbye();
+    expect(await reaches(tabs, bob, link, 'late')).toBe(true);
+  }),
+);
+
+it(
+  'joinOtherSide() does not hide the writes of another tab that regains its quorum during the move',
+  inTabs(async (tabs) => {
+    const [ada, bob, second, cleo] = await tabs.gather('abbc');
+    const link = bob.cluster.invitation;
+    ada.tab.closeWithGoodbye();
+    cleo.tab.closeWithGoodbye();
+    bob.tab.closeWithGoodbye();
+    second.tab.closeWithGoodbye();
+    const founder = await tabs.open(cleo.tab);
+    await tabs.until(() => founder.cluster.status.advice === 'start-anew');
+    await founder.cluster.startAnew();
+    tabs.invitation = link;
+    const mover = await tabs.open(bob.tab);
+    const stayer = await tabs.open(second.tab);
+    await tabs.until(() => mover.cluster.status.advice === 'join-other-side');
+
+    const spy = vi.spyOn(Rollbacks.prototype, 'carryTo');
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementationOnce(async () => {
+      await tabs.open(ada.tab);
+      await tabs.until(() => stayer.cluster.status.phase === 'ready');
+    });
+    await mover.cluster.joinOtherSide();
+    await tabs.sleep(30_000);
+    await stayer.cluster.put('late', '1');
+    await tabs.sleep(1000);
+    for (const { tab } of [ada, mover, stayer]) tab.closeWithGoodbye();
+    expect(await reaches(tabs, bob, link, 'late')).toBe(true);
+  }),
+);
