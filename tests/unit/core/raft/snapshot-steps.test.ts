@@ -439,6 +439,8 @@ describe('the receiver of a snapshot', () => {
   ])('with a loaded state %s', (_, index, state, expected) => {
     const raft = raftOf(3, { chunkBytes: 4 });
     chunk(raft, 0, 20);
+    receiver.handleChunkStaged(raft, metadataOf(15), 20);
+    expect(effectsOf(raft)).toContain('loadState');
     receiver.handleStateLoaded(patched(raft, state), metadataOf(index), FIRST_CLUSTER_VERSION);
     expect([effectsOf(raft), raft.snapshots.incoming === null]).toEqual([expected, index === 15]);
   });
