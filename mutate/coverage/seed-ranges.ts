@@ -24,7 +24,6 @@ export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'uplink', nodes: 3, from: 1301, seeds: 20 },
   { algorithm: 'uplink', nodes: 5, from: 1401, seeds: 3 },
   { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
-  // From seed 10,000 on, the nodes have the rules of an app.
   { algorithm: 'both', nodes: 3, from: 10_001, seeds: 16 },
   { algorithm: 'both', nodes: 5, from: 10_017, seeds: 16 },
 ];

@@ -3,7 +3,7 @@ import { MUST_HAPPEN_WITH_ADVICE } from './scenarios/advice/run.ts';
 import { MUST_HAPPEN_TO_COPIES } from './scenarios/copies/run.ts';
 import { MUST_HAPPEN_IN_DAYS } from './scenarios/days/run.ts';
 import { MUST_HAPPEN_WITH_GUESTS } from './scenarios/guests/run.ts';
-import { algorithmOfMutant, MUTANTS } from './mutants/catalog.ts';
+import { algorithmOfMutant, SWEPT_MUTANTS, profileOfMutant } from './mutants/catalog.ts';
 import type { Mutant } from './common/mutant.ts';
 import { run } from './run.ts';
 import {
@@ -13,12 +13,15 @@ import {
   TIMING_FAULT_KINDS,
   FAULT_KINDS,
   LAST_FAULT_KIND,
+  LINK_FAULT_KINDS,
+  MOVE_VOTES_KIND,
   PATH_FAULT_KINDS,
   REGISTER_FAULT_KINDS,
   SERIES_FAULT_KIND,
   TAB_FAULT_KINDS,
 } from './common/fault-kinds.ts';
 import { drawFaults, isScripted, type SimAlgorithm, type TabAlgorithm } from './common/schedule.ts';
+import { profileOf, type SweepProfile } from './common/seed-profiles.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
 import { MUST_HAPPEN_ON_UPLINKS } from './scenarios/uplink/run.ts';
 import { MUST_HAPPEN_IN_WAITS } from './scenarios/waits/run.ts';
@@ -32,6 +35,7 @@ export interface SweepOptions {
   readonly nodes: number | null;
   /** Null: one seed in eight uses `abd`, another uses `coordination`, and the rest use `raft`. */
   readonly algorithm: SimAlgorithm | null;
+  readonly profile: SweepProfile;
   readonly mutant: Mutant | null;
   readonly keep?: SeedOptions['keep'];
   /** Called after every seed. False ends the sweep. */
@@ -124,7 +128,7 @@ const MUST_HAPPEN_IN_TABS = [
   'update got its turn',
 ];
 
-function mustHappen(algorithm: SimAlgorithm | null): readonly string[] {
+function mustHappen({ algorithm, profile }: SweepOptions): readonly string[] {
   if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
   if (algorithm === 'days') return MUST_HAPPEN_IN_DAYS;
   if (algorithm === 'copies') return MUST_HAPPEN_TO_COPIES;
@@ -134,7 +138,10 @@ function mustHappen(algorithm: SimAlgorithm | null): readonly string[] {
   if (algorithm === 'rest') return MUST_HAPPEN_AT_REST;
   if (algorithm === 'uplink') return MUST_HAPPEN_ON_UPLINKS;
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
-  return [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
+  const events = [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
+  if (profile === 'released') return events;
+  const hasRooms = profile !== 'lab' && algorithm !== 'abd';
+  return [...events, ...LINK_FAULT_KINDS, ...(hasRooms ? [MOVE_VOTES_KIND, 'sole voter'] : [])];
 }
 
 export async function sweep(options: SweepOptions): Promise<SweepResult> {
@@ -144,8 +151,7 @@ export async function sweep(options: SweepOptions): Promise<SweepResult> {
   const more = { elections: 0, committed: 0, lost: 0 };
   let failure: RunResult | null = null;
   for (let seed = options.from; seed < options.from + options.seeds; seed += 1) {
-    const { nodes, mutant, keep, algorithm } = options;
-    const result = await run({ seed, nodes, mutant, keep, algorithm: algorithmOf(seed, algorithm) });
+    const result = await run(seedOptionsOf(seed, options));
     total.seeds += 1;
     total.steps += result.steps;
     total.virtualMs += result.virtualMs;
@@ -166,9 +172,18 @@ export async function sweep(options: SweepOptions): Promise<SweepResult> {
     faults: sorted(faults),
     coverage: sorted(coverage),
     failure,
-    shortcomings:
-      total.seeds < MIN_SEEDS_FOR_COVERAGE ? [] : shortcomings(total, more.lost, seen, options.algorithm),
+    shortcomings: total.seeds < MIN_SEEDS_FOR_COVERAGE ? [] : shortcomings(total, more.lost, seen, options),
   };
+}
+
+/** The run that a sweep makes for one of its seeds. */
+export function seedOptionsOf(
+  seed: number,
+  options: Omit<SweepOptions, 'from' | 'seeds' | 'onSeed'>,
+): SeedOptions {
+  const { nodes, mutant, keep } = options;
+  const algorithm = algorithmOf(seed, options.algorithm);
+  return { seed, nodes, mutant, keep, algorithm, profile: profileOf(seed, algorithm, options.profile) };
 }
 
 export function algorithmOf(seed: number, wanted: SimAlgorithm | null): SimAlgorithm {
@@ -192,11 +207,11 @@ function shortcomings(
   { seeds, acknowledged }: { readonly seeds: number; readonly acknowledged: number },
   lost: number,
   seen: ReadonlyMap<string, number>,
-  algorithm: SimAlgorithm | null,
+  options: SweepOptions,
 ): string[] {
-  const missing = mustHappen(algorithm).filter((what) => !seen.has(what));
+  const missing = mustHappen(options).filter((what) => !seen.has(what));
   const found = missing.map((what) => `"${what}" never happened`);
-  if (acknowledged < minOperations(algorithm) * seeds)
+  if (acknowledged < minOperations(options.algorithm) * seeds)
     found.push(`only ${acknowledged} operations were answered in ${seeds} runs`);
   if (lost > seeds / 10) found.push(`${lost} of ${seeds} runs lost their quorum for good`);
   return found;
@@ -213,7 +228,7 @@ export async function shrink(
   invariant: string,
   onTry: (faults: number) => GoOn,
 ): Promise<readonly number[]> {
-  let faults = drawFaults(options.seed, options.algorithm).map((_, at) => at + 1);
+  let faults = drawFaults(options.seed, options.algorithm, options.profile).map((_, at) => at + 1);
   const fails = async (keep: readonly number[]): Promise<boolean> =>
     (await run({ ...options, keep })).violation?.invariant === invariant;
   for (let part = Math.ceil(faults.length / 2); part >= 1;) {
@@ -250,6 +265,8 @@ export interface MutantOptions {
   readonly maxSeeds: number;
   /** The name of a single mutant to run. */
   readonly only?: string;
+  /** Absent: each mutant's own. */
+  readonly profile?: SweepProfile | undefined;
   readonly from: number;
   /** Called after every seed. False ends all sweeps, and the result leaves this mutant out. */
   onSeed(mutant: Mutant, sweep: number, done: number): GoOn;
@@ -263,7 +280,7 @@ const STRIDE = 100_000;
 /** Runs each mutant in turn and counts the seeds until it is caught. */
 export async function sweepMutants(options: MutantOptions): Promise<MutantResult[]> {
   const results: MutantResult[] = [];
-  for (const mutant of MUTANTS.filter((m) => options.only === undefined || m.name === options.only)) {
+  for (const mutant of SWEPT_MUTANTS.filter((m) => options.only === undefined || m.name === options.only)) {
     const seedsNeeded: number[] = [];
     const catchers = new Map<string, number>();
     for (let count = 0; count < options.sweeps; count += 1) {
@@ -273,6 +290,7 @@ export async function sweepMutants(options: MutantOptions): Promise<MutantResult
       const last = { goesOn: true };
       const found = await sweep({
         ...wanted,
+        profile: options.profile ?? profileOfMutant(mutant),
         onSeed: async (done) => (last.goesOn = await options.onSeed(mutant, count, done)),
       });
       if (!last.goesOn) return results;

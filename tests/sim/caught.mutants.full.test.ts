@@ -2,9 +2,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { integer, minValue, number, parse, pipe, record, string } from 'valibot';
 import { afterAll, expect, it } from 'vitest';
 import type { Violation } from '../../src/sim/invariants/invariants.ts';
-import { algorithmOfMutant, MUTANTS } from '../../src/sim/mutants/catalog.ts';
+import { algorithmOfMutant, SWEPT_MUTANTS, profileOfMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
 import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
+import type { SeedOptions } from '../../src/sim/invariants/result.ts';
+import { seedOptionsOf } from '../../src/sim/sweep.ts';
 
 /** The search ends after so many seeds. A seed of whole tabs takes several times as long as another. */
 const maxSeeds = (algorithm: SimAlgorithm): number =>
@@ -34,7 +36,7 @@ function readFirstSeeds(): Map<string, number> {
 
 afterAll(() => {
   if (process.env['SAVE_FIRST_SEEDS'] !== '1') return;
-  const saved = MUTANTS.map(({ name }) => [name, firstSeeds.get(name) ?? 1] as const).filter(
+  const saved = SWEPT_MUTANTS.map(({ name }) => [name, firstSeeds.get(name) ?? 1] as const).filter(
     ([, seed]) => seed > 1,
   );
   writeFileSync(FIRST_SEEDS_FILE, `${JSON.stringify(Object.fromEntries(saved), null, 2)}\n`);
@@ -43,27 +45,27 @@ afterAll(() => {
 const controls = new Map<string, Violation | null>();
 
 /** The violation of a seed without a mutant. Many mutants share a seed. */
-async function control(algorithm: SimAlgorithm, seed: number): Promise<Violation | null | undefined> {
-  const key = `${algorithm} ${seed}`;
-  if (!controls.has(key))
-    controls.set(key, (await run({ seed, nodes: null, algorithm, mutant: null })).violation);
+async function control(options: SeedOptions): Promise<Violation | null | undefined> {
+  const key = `${options.algorithm} ${options.profile} ${options.seed}`;
+  if (!controls.has(key)) controls.set(key, (await run({ ...options, mutant: null })).violation);
   return controls.get(key);
 }
 
-it.each(MUTANTS)('$name breaks its invariant, on a seed that passes without it', async (mutant) => {
+it.each(SWEPT_MUTANTS)('$name breaks its invariant, on a seed that passes without it', async (mutant) => {
   const invariant = mutant.breaks;
   const algorithm = algorithmOfMutant(mutant);
   const first = firstSeeds.get(mutant.name) ?? 1;
   const end = first + maxSeeds(algorithm);
   const others = new Set<string>();
   for (let seed = first; seed < end; seed += 1) {
-    const { violation } = await run({ seed, nodes: null, algorithm, mutant });
+    const options = seedOptionsOf(seed, { nodes: null, algorithm, profile: profileOfMutant(mutant), mutant });
+    const { violation } = await run(options);
     if (violation === null) continue;
     if (violation.invariant !== invariant) {
       others.add(violation.invariant);
       continue;
     }
-    expect(await control(algorithm, seed), `${algorithm} seed ${seed} without the mutant`).toBeNull();
+    expect(await control(options), `${algorithm} seed ${seed} without the mutant`).toBeNull();
     firstSeeds.set(mutant.name, seed);
     return;
   }

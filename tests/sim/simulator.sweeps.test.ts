@@ -1,16 +1,26 @@
 import { describe, expect, it } from 'vitest';
+import { PROFILES } from '../../src/core/raft/profiles.ts';
 import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
-import { drawFaults, FIRST_APP_SEED } from '../../src/sim/common/schedule.ts';
-import { algorithmOf, shrink, sweep } from '../../src/sim/sweep.ts';
+import { drawFaults } from '../../src/sim/common/schedule.ts';
+import { seedOptionsOf, shrink, sweep } from '../../src/sim/sweep.ts';
 import { createWorld } from '../../src/sim/world/world-run.ts';
 
 const goOn = (): boolean => true;
 
+const GATE_SWEEP = {
+  profile: 'shipped',
+  from: 9955,
+  seeds: 80,
+  nodes: null,
+  algorithm: null,
+  onSeed: goOn,
+} as const;
+
 describe('the simulator', () => {
   it('a seed gives the same run again, with and without a listener', async () => {
     for (const seed of [3, 4, 5]) {
-      const options = { seed, nodes: null, algorithm: algorithmOf(seed, null), mutant: null };
+      const options = seedOptionsOf(seed, { nodes: null, algorithm: null, profile: 'shipped', mutant: null });
       const lines: string[] = [];
       const first = await run(options);
       const again = await run({ ...options, narrate: (line) => lines.push(line) });
@@ -53,6 +63,7 @@ describe('the simulator', () => {
   it('a mutant breaks its invariant, and fewer faults suffice after shrinking', async () => {
     const mutant = findMutant('read-without-quorum');
     const { failure } = await sweep({
+      profile: 'released',
       from: 25,
       seeds: 400,
       nodes: null,
@@ -68,18 +79,27 @@ describe('the simulator', () => {
   });
 
   it('no invariant breaks in more than an hour of virtual time', async () => {
-    const result = await sweep({
-      // Half of these seeds have the rules of the lab, and the others those of an app.
-      from: FIRST_APP_SEED - 45,
-      seeds: 90,
-      nodes: null,
-      algorithm: null,
-      mutant: null,
-      onSeed: goOn,
-    });
+    const result = await sweep({ ...GATE_SWEEP, mutant: null });
     expect(result.failure?.violation).toBeUndefined();
     expect(result.shortcomings).toEqual([]);
     expect(result.virtualMs).toBeGreaterThan(3_600_000);
+  });
+
+  it('the same seeds fail if a sole voter commits before its hand-over is durable', async () => {
+    const { failure } = await sweep({ ...GATE_SWEEP, mutant: findMutant('commit-during-hand-over') });
+    expect(failure?.violation?.detail).toMatch(/could be elected without it after a crash$/);
+  });
+
+  it.each(['lab', 'room'] as const)('the nodes of a seed have all options of the %s profile', (profile) => {
+    const [node] = createWorld({
+      seed: 10_001,
+      nodes: 3,
+      algorithm: 'raft',
+      profile,
+      mutant: null,
+    }).members();
+    const switches = Object.entries(node?.raft.options ?? {}).filter(([, value]) => value === true);
+    expect(Object.fromEntries(switches)).toEqual(PROFILES[profile]);
   });
 });
 

@@ -23,3 +23,5 @@ export const PROFILES = {
   /** No product runs this one. It replays the seeds and links of earlier releases. */
   released: RELEASED_SEEDS,
 } as const satisfies Record<string, Profile>;
+
+export type ProfileName = keyof typeof PROFILES;

@@ -30,6 +30,10 @@ export const FAULT_KINDS = [
 export const REGISTER_FAULT_KINDS = ['move-registers'] as const;
 /** The fault with which many runs end: a voter returns with a newer term than its leader has. */
 export const LAST_FAULT_KIND = 'late-return';
+/** With a shipped profile, links also close and reopen, and a greeting from a tab's earlier release arrives late. */
+export const LINK_FAULT_KINDS = ['reconnect', 'stale-greeting'] as const;
+/** With the room's profile, the votes move for a while, often to a sole voter. */
+export const MOVE_VOTES_KIND = 'move-votes';
 /** The kinds of faults in runs of whole tabs. */
 export const TAB_FAULT_KINDS = [
   'offline',
@@ -94,6 +98,8 @@ export type ScheduledFaultKind =
   | (typeof TAB_FAULT_KINDS)[number]
   | (typeof FAULT_KINDS)[number]
   | (typeof REGISTER_FAULT_KINDS)[number]
+  | (typeof LINK_FAULT_KINDS)[number]
+  | typeof MOVE_VOTES_KIND
   | typeof LAST_FAULT_KIND
   | typeof SERIES_FAULT_KIND;
 
@@ -118,4 +124,6 @@ export interface ScheduledFault {
   readonly strength: number;
   /** Present: the fault waits from `atMs` on for this transition, and strikes the tab that makes it. */
   readonly aim?: TabTransition;
+  /** The fault strikes the leading node, if there is one. */
+  readonly hitsLeader?: true;
 }

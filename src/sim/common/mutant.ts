@@ -21,6 +21,10 @@ export interface Mutant {
   readonly breaks: string;
   /** The bug, and where it was found. */
   readonly bug: string;
+  /** The profile whose options or faults the bug needs. Absent: released seeds reveal it too. */
+  readonly profile?: 'lab' | 'room';
+  /** Random faults almost never produce the order of events that this bug needs, so sweeps of mutants skip it. */
+  readonly needsExplorer?: true;
   readonly lockRules?: LockRules;
   /** Changes the parts of a node before it runs. */
   readonly assembled?: (parts: AssembledParts) => void;

@@ -1,6 +1,7 @@
 import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import { MAX_MEMBERS } from '../../core/raft/log-entry.ts';
+import type { ProfileName } from '../../core/raft/profiles.ts';
 import { drawAimedFaults } from './aimed-faults.ts';
 import {
   ACTION_TRANSITIONS,
@@ -18,6 +19,7 @@ import {
   type ScheduledFaultKind,
 } from './fault-kinds.ts';
 import { drawSeries } from './fault-series.ts';
+import { drawPageFaults } from './page-faults.ts';
 
 /**
  * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
@@ -58,6 +60,7 @@ export function isScripted(algorithm: SimAlgorithm | null): algorithm is (typeof
 /** The random parameters of one run, except its faults. */
 export interface Mix {
   readonly algorithm: Exclude<SimAlgorithm, TabAlgorithm>;
+  readonly profile: ProfileName;
   readonly nodes: number;
   /** Learners at the start. Only a large cluster has any. Its learners are linked only to the voters. */
   readonly learners: number;
@@ -97,7 +100,7 @@ export interface Mix {
   readonly isForPeople?: true;
   /** No election timer runs out within a run. People or a script decide who campaigns. */
   readonly isPlain?: true;
-  /** The nodes make offers to all voters and yield to rivals, as those of an app do. Absent: they act as the lab's. */
+  /** Adds two of a room's options to the `released` profile: offers to all voters, and yielding to rivals. */
   readonly hasAppRules?: true;
 }
 
@@ -124,7 +127,11 @@ const ELECTION_STORM: readonly ScheduledFaultKind[] = [
  * in three is a storm of elections. Without it contested elections would be rare, because pre-vote prevents most of
  * them.
  */
-export function drawFaults(seed: number, algorithm: SimAlgorithm): ScheduledFault[] {
+export function drawFaults(
+  seed: number,
+  algorithm: SimAlgorithm,
+  profile: ProfileName = 'released',
+): ScheduledFault[] {
   const random = createRandom(seed ^ 0x5eed);
   // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
   if (isScripted(algorithm)) return [];
@@ -135,6 +142,7 @@ export function drawFaults(seed: number, algorithm: SimAlgorithm): ScheduledFaul
     for (let left = nextInteger(random, 0, 30); left > 0; left -= 1)
       faults.push(drawFault(random, 'move-registers'));
   }
+  if (profile !== 'released') faults.push(...drawPageFaults(seed, profile === 'room', CALM_MS, SAFETY_MS));
   return faults.sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -143,8 +151,9 @@ export function keptFaults(
   seed: number,
   algorithm: SimAlgorithm,
   keep: readonly number[] | undefined,
+  profile?: ProfileName,
 ): ScheduledFault[] {
-  return drawFaults(seed, algorithm).filter((_, at) => keep?.includes(at + 1) ?? true);
+  return drawFaults(seed, algorithm, profile).filter((_, at) => keep?.includes(at + 1) ?? true);
 }
 
 function drawFaultsOfTabs(seed: number, random: Random, hasGuests: boolean): ScheduledFault[] {
@@ -356,14 +365,20 @@ function observersOf(seed: number): Pick<Mix, 'nodes' | 'spares' | 'limits'> {
   return { nodes: 3, spares: 8 + (seed % 5), limits: { maxMembers: 3 + (seed % 3), maxChildren: 2 } };
 }
 
-/** Links to seeds must replay, so the lower seeds keep the lab's rules. */
-export const FIRST_APP_SEED = 10_000;
+/** Releases 0.5.0 to 0.7.0 set `hasAppRules` from this seed on. */
+const FIRST_APP_SEED = 10_000;
 
-export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algorithm']): Mix {
+export function drawMix(
+  seed: number,
+  nodes: number | null,
+  algorithm: Mix['algorithm'],
+  profile: ProfileName = 'released',
+): Mix {
   const random = createRandom(seed ^ 0x3137);
   const isSlow = nextFraction(random) < 0.2;
   return {
     algorithm,
+    profile,
     nodes: nodes ?? (nextFraction(random) < 0.7 ? 3 : 5),
     learners: 0,
     spares: nextInteger(random, 0, 2),
@@ -390,7 +405,7 @@ export function drawMix(seed: number, nodes: number | null, algorithm: Mix['algo
     hasBursts: false,
     ...(algorithm === 'raft' && seed % 5 === 2 ? BURSTS : {}),
     ...versionsOf(seed, algorithm),
-    ...(seed >= FIRST_APP_SEED && { hasAppRules: true }),
+    ...(profile === 'released' && seed >= FIRST_APP_SEED && { hasAppRules: true }),
     chunkBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
     ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),
     ...(nodes === null && hasObservers(seed, algorithm) ? observersOf(seed) : {}),

@@ -4,6 +4,8 @@ import { electorates, findMember, isQuorum } from '../../core/raft/configuration
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { Progress } from '../../core/raft/progress.ts';
 import { configurationInForce, configurationUpTo, snapshotIndex } from '../../core/raft/state.ts';
+import type { SimDisk } from '../disk/disk.ts';
+import { electableWithout } from './durability.ts';
 import { MachineInvariants } from './machine-invariants.ts';
 import type { SimNode } from '../nodes/node.ts';
 import { TimeInvariants } from './time-invariants.ts';
@@ -60,13 +62,18 @@ export class Invariants {
   readonly #configurations: number[] = [];
   readonly #acknowledged: { readonly index: number; readonly term: number }[] = [];
   readonly #seen = new Map<MemberId, Seen>();
+  readonly #disks = new Map<MemberId, SimDisk>();
 
   /** The invariants of all state machines and votes. */
   readonly machines = new MachineInvariants((invariant, detail) => this.violate(invariant, detail));
   readonly votes: VoteInvariants;
   readonly time = new TimeInvariants((invariant, detail) => this.violate(invariant, detail));
 
-  constructor(private readonly nodeOf: (id: MemberId) => SimNode | undefined) {
+  constructor(
+    private readonly nodeOf: (id: MemberId) => SimNode | undefined,
+    /** False: only the checks of 0.7.0 run, because a released link must end at the same violation. */
+    private readonly hasAllChecks: boolean,
+  ) {
     this.votes = new VoteInvariants(nodeOf, (...what) => this.violate(...what));
   }
 
@@ -89,6 +96,7 @@ export class Invariants {
   }
 
   onStart(node: SimNode): void {
+    this.#disks.set(node.id, node.disk);
     this.#seen.set(node.id, {
       incarnation: node.incarnation,
       term: node.raft.term,
@@ -237,9 +245,15 @@ export class Invariants {
     const { configuration } =
       raft.role === 'leader' ? configurationInForce(raft) : configurationUpTo(raft, commitIndex);
     const holds = (member: MemberId): boolean => this.nodeOf(member)?.disk.holds(commitIndex, term) === true;
-    if (isQuorum(electorates(configuration), holds)) return;
+    const hasMajority = isQuorum(electorates(configuration), holds);
+    const rival = hasMajority && this.hasAllChecks ? electableWithout(commitIndex, term, this.#disks) : null;
+    if (hasMajority && rival === null) return;
+    const why =
+      rival === null
+        ? 'which no majority has on disk'
+        : `but ${rival} could be elected without it after a crash`;
     const detail = `${id} has committed entry ${commitIndex} of term ${term}`;
-    this.violate('committed is durable on a majority', `${detail}, which no majority has on disk`, {
+    this.violate('committed is durable on a majority', `${detail}, ${why}`, {
       index: commitIndex,
     });
   }
@@ -247,6 +261,7 @@ export class Invariants {
   #checkLeader(node: SimNode, seen: Seen): void {
     const { raft } = node;
     this.#checkOwnChanges(node, seen);
+    if (this.hasAllChecks) this.#checkReadIndex(node);
     const { index, configuration } = configurationInForce(raft);
     if (index <= raft.commitIndex && findMember(configuration, node.id) === null)
       this.violate(
@@ -274,6 +289,15 @@ export class Invariants {
         index: progress.matchIndex,
       });
     }
+  }
+
+  /** A follower commits by an offer before the leader knows. Clients rarely read within that moment, so assume a read. */
+  #checkReadIndex({ id, raft }: SimNode): void {
+    const index = this.commitIndex;
+    const readIndex = raft.rules.readIndex(raft.commitIndex, raft.leadership?.offeredIndex ?? 0);
+    if (readIndex >= index || this.#committedIn[index] !== raft.term) return;
+    const detail = `${id} would answer a read at entry ${readIndex}`;
+    this.violate('reads are not stale', `${detail}, but entry ${index} is committed`, { index });
   }
 
   /** The leader counts exactly the bytes of the appends in flight, and stays within its limit of them. */

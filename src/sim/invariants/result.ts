@@ -1,3 +1,4 @@
+import type { ProfileName } from '../../core/raft/profiles.ts';
 import type { Violation } from './invariants.ts';
 import type { Mutant } from '../common/mutant.ts';
 import type { ScheduledFault } from '../common/fault-kinds.ts';
@@ -9,6 +10,8 @@ export interface SeedOptions {
   /** Voters at the start. Null: the seed chooses. */
   readonly nodes: number | null;
   readonly algorithm: SimAlgorithm;
+  /** Absent: `released`, as in the links of earlier releases. Whole tabs ignore it. */
+  readonly profile?: ProfileName | undefined;
   readonly mutant: Mutant | null;
   /** Replaces the faults of the seed. */
   readonly faults?: readonly ScheduledFault[];

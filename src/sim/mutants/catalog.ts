@@ -1,3 +1,4 @@
+import type { ProfileName } from '../../core/raft/profiles.ts';
 import type { Mutant } from '../common/mutant.ts';
 import type { SimAlgorithm } from '../common/schedule.ts';
 import { ADVICE_MUTANTS } from '../scenarios/advice/mutants.ts';
@@ -22,12 +23,20 @@ export const MUTANTS: readonly Mutant[] = [
   ...UPLINK_MUTANTS,
 ];
 
+/** The mutants that seeds must catch. */
+export const SWEPT_MUTANTS = MUTANTS.filter(({ needsExplorer }) => needsExplorer !== true);
+
 /** The algorithm whose runs can reveal the bug. */
 export function algorithmOfMutant(mutant: Mutant): SimAlgorithm {
   const { registerRules, storedRegisters, lockRules, assembled } = mutant;
   if (mutant.patchTabs !== undefined) return mutant.runs ?? 'tabs';
   if (lockRules !== undefined || assembled !== undefined) return 'coordination';
   return registerRules === undefined && storedRegisters === undefined ? 'raft' : 'abd';
+}
+
+/** Released seeds never change, so a mutant that they catch stays caught. */
+export function profileOfMutant(mutant: Mutant): ProfileName {
+  return mutant.profile ?? 'released';
 }
 
 export function findMutant(name: string): Mutant | null {

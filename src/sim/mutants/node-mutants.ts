@@ -384,6 +384,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'read-ignores-voters',
+    profile: 'room',
     breaks: 'reads are not stale',
     bug: 'a read index includes only the offers to writers',
     prepare: offerToAll,
@@ -391,6 +392,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'read-index-commits',
+    profile: 'room',
     breaks: 'committed is durable on a majority',
     bug: 'a voter treats its read index as committed, although it is only offered',
     prepare: offerToAll,
@@ -398,6 +400,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'read-outlives-offer',
+    profile: 'room',
     breaks: 'reads wait for no lost entry',
     bug: 'a read keeps waiting for an offered entry after the offer’s term has ended',
     prepare: offerToAll,
@@ -610,24 +613,29 @@ export const NODE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'commit-during-hand-over',
+    profile: 'room',
     breaks: 'committed is durable on a majority',
     bug: 'a sole voter counts the new voters before its hand-over is durable (tabraft 0.3.0 to 0.7.0)',
     rules: () => ({ mayCountReplicas: () => true }),
   },
   {
     name: 'demoted-leader-hands-over',
+    needsExplorer: true,
+    profile: 'room',
     breaks: 'committed is durable on a majority',
     bug: 'a demoted candidate that wins its election acts as the sole voter (tabraft 0.3.0 to 0.7.0)',
     rules: () => ({ isSoleVoter: (voters) => voters.length === 1 }),
   },
   {
     name: 'version-snapshot-commits',
+    profile: 'lab',
     breaks: 'committed is durable on a majority',
     bug: 'a version-only snapshot commits the leader’s last entry (tabraft 0.1.0 to 0.7.0)',
     rules: () => ({ termOfVersionOnlySnapshot: (lastTerm) => lastTerm }),
   },
   {
     name: 'offered-index-falls',
+    profile: 'room',
     breaks: 'reads are not stale',
     bug: 'a read index includes the latest offer instead of the highest one',
     rules: () => ({ highestOffer: (_highest, latest) => latest }),

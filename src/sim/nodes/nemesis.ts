@@ -1,3 +1,4 @@
+import { FIRST_CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { configurationInForce, ownKind } from '../../core/raft/state.ts';
@@ -9,6 +10,7 @@ import type { FaultRule } from '../../faults/rule.ts';
 import type { CrashOutcome } from '../disk/disk.ts';
 import type { SimNetwork } from './network.ts';
 import type { SimNode } from './node.ts';
+import type { RoomVotes } from './room-votes.ts';
 import { FaultTimetable } from '../common/fault-timetable.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 import type { ScheduledFault, ScheduledFaultKind } from '../common/fault-kinds.ts';
@@ -19,6 +21,10 @@ export interface NemesisDeps {
   readonly network: SimNetwork;
   /** All members, including crashed ones, but not those whose disk was wiped. */
   members(): readonly SimNode[];
+  /** Null: the core places the votes. */
+  readonly votes: RoomVotes | null;
+  /** Tells all nodes their links, and repeats the greetings. */
+  relink(): void;
   /** Deletes the disk of `node`. A new member takes its place. */
   wipe(node: SimNode): void;
   onResult(operation: Operation, result: OperationResult): void;
@@ -35,9 +41,13 @@ type Cut = (from: MemberId, to: MemberId) => boolean;
 
 /** How long the leader is cut off. It steps down within this time. */
 const QUESTION_MS = 2500;
+/** Most moves leave a sole voter, because its hand-over skips joint consensus. */
+const MOVED_VOTERS = [1, 1, 1, 1, 2, 3, 5];
 
 /** Runs a schedule of faults. It also ends each fault, or all of them in `healAll`. */
 export class Nemesis {
+  /** Members whose links are closed. Unlike a cut, both sides know that. */
+  readonly disconnected = new Set<MemberId>();
   /** Members that were wiped, or will be removed and then wiped. */
   readonly #doomed = new Set<MemberId>();
   #commands = 0;
@@ -90,7 +100,8 @@ export class Nemesis {
   /** Returns false if the fault is impossible now, or would destroy the quorum permanently. */
   #begin(fault: ScheduledFault): boolean {
     const members = this.deps.members();
-    const node = members[fault.pick % Math.max(1, members.length)];
+    const node =
+      (fault.hitsLeader && leaderAmong(members)) ?? members[fault.pick % Math.max(1, members.length)];
     if (node === undefined) return false;
     switch (fault.kind) {
       case 'isolate':
@@ -109,6 +120,12 @@ export class Nemesis {
       case 'reorder':
       case 'hold':
         return this.#addNetworkFault(fault);
+      case 'reconnect':
+        return this.#disconnect(fault, node);
+      case 'stale-greeting':
+        return this.#greetAsOlder(fault, members, node);
+      case 'move-votes':
+        return this.#moveVotes(fault, members);
       case 'proxy':
         return this.#setRules(fault, node);
       case 'crash':
@@ -213,6 +230,22 @@ export class Nemesis {
       network.faults.holdProbability = 0;
       network.releaseHeld();
     });
+  }
+
+  #disconnect(fault: ScheduledFault, { id }: SimNode): boolean {
+    this.disconnected.add(id);
+    this.deps.relink();
+    return this.#during(fault, () => {
+      this.disconnected.delete(id);
+      this.deps.relink();
+    });
+  }
+
+  /** The others take a node for an earlier release, until its next greeting. */
+  #greetAsOlder(fault: ScheduledFault, members: readonly SimNode[], node: SimNode): boolean {
+    for (const { process, driver } of members.filter((other) => other !== node && other.isUp))
+      process.run(() => driver.setMemberVersion(node.id, FIRST_CLUSTER_VERSION, false));
+    return this.#during(fault, () => this.deps.relink());
   }
 
   /** Drops or delays some messages of one node, through the production proxy. */
@@ -378,6 +411,13 @@ export class Nemesis {
       default:
         return false;
     }
+  }
+
+  #moveVotes(fault: ScheduledFault, members: readonly SimNode[]): boolean {
+    const { votes } = this.deps;
+    const voters = MOVED_VOTERS[fault.pick % MOVED_VOTERS.length] ?? 1;
+    const yielding = fault.strength < 0.5 ? (leaderAmong(members)?.id ?? null) : null;
+    return votes !== null && this.#during(fault, votes.move({ voters, yielding }));
   }
 
   /** Several nodes campaign at the same time, and again shortly after. */

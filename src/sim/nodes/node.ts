@@ -31,6 +31,8 @@ export interface SimNodeParts {
   readonly scheduler: Scheduler;
   readonly random: Random;
   readonly options: RaftOptions;
+  /** The node has the chunk order and the lease schedule with which released seeds and links replay. */
+  readonly replaysReleased: boolean;
   readonly disk: SimDisk;
   /** As in `Mix`. */
   readonly laterLevel: number;
@@ -217,9 +219,8 @@ export class SimNode {
       state,
       storage,
       maxPausedMessages: 1000,
-      // Released seeds and their links replay only with this order and this schedule.
-      reordersChunks: true,
-      renewsFromResponse: true,
+      reordersChunks: this.parts.replaysReleased,
+      renewsFromResponse: this.parts.replaysReleased,
       send: (message) => instrumented.by?.send(message),
       ...(registers === null ? {} : { registers }),
       ...(mutant?.rules === undefined ? {} : { rules: mutant.rules }),

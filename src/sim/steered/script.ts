@@ -48,6 +48,8 @@ const SetupSchema = v.variant('kind', [
     seed: Count,
     nodes: v.nullable(v.picklist([3, 5])),
     algorithm: v.picklist(['raft', 'abd', 'coordination']),
+    /** Absent: `released`. */
+    profile: v.optional(v.picklist(['lab', 'room'])),
     mutant: v.nullable(Text),
     /** The numbers of the faults that happen. Absent: all. */
     keep: v.optional(v.array(Count)),

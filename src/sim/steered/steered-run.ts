@@ -22,6 +22,8 @@ export const APPEND_BYTES = MAX_TEXT_BYTES - 8;
 
 /** The latency is a tenth of an election timeout, so that a person can see the messages. */
 const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
+  // Links to free play, stories and challenges must replay.
+  profile: 'released',
   learners: 0,
   spares: 0,
   limits: null,

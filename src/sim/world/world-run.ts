@@ -31,14 +31,14 @@ export function createWorld(
   options: SeedOptions & { readonly algorithm: Mix['algorithm'] },
   steering?: Steering,
 ): World {
-  const { seed, nodes, mutant } = options;
-  const mix = drawMix(seed, nodes, options.algorithm);
+  const { seed, nodes, mutant, profile } = options;
+  const mix = drawMix(seed, nodes, options.algorithm, profile);
   // A mutant's state machine cannot act as the later release. Such a run would fail without the mutant's bug, too.
   const isTooNew = mutant?.machine !== undefined && mix.laterLevel !== undefined;
   return new World({
     seed,
     mix: isTooNew ? { ...mix, levels: [4, CLUSTER_VERSION] } : mix,
-    faults: options.faults ?? keptFaults(seed, options.algorithm, options.keep),
+    faults: options.faults ?? keptFaults(seed, options.algorithm, options.keep, profile),
     mutant,
     narrate: options.narrate ?? null,
     traces: options.traces ?? null,

@@ -6,10 +6,11 @@ import type { RegisterTransferResponse } from '../../core/abd/message.ts';
 import { compareTags, type Tag } from '../../core/abd/register.ts';
 import { isRaftMessage, MESSAGE_TYPES, type Message } from '../../core/message.ts';
 import { NewerVersionError, ORDER_VERSION } from '../../core/common/cluster-version.ts';
-import { findMember } from '../../core/raft/configuration.ts';
+import { findMember, voters as votersOf } from '../../core/raft/configuration.ts';
 import type { RaftOptions } from '../../core/raft/interface.ts';
 import type { Configuration, Member } from '../../core/raft/log-entry.ts';
 import type { Operation, OperationResult } from '../../core/raft/message.ts';
+import { PROFILES } from '../../core/raft/profiles.ts';
 import { configurationInForce, configurationUpTo } from '../../core/raft/state.ts';
 import { createRandom, drawOne, nextInteger, type Random } from '../../core/common/random.ts';
 import type { DriverEvent } from '../../runtime/driver/driver.ts';
@@ -24,6 +25,7 @@ import { whyTooEarly } from '../invariants/version-invariants.ts';
 import { ObserverInvariants } from '../invariants/observer-invariants.ts';
 import { SimNetwork, type Parcel } from '../nodes/network.ts';
 import { RegisterClient } from '../nodes/register-client.ts';
+import { RoomVotes } from '../nodes/room-votes.ts';
 import { SimNode, type SimObserver } from '../nodes/node.ts';
 import type { ScheduledFault } from '../common/fault-kinds.ts';
 import type { Mix } from '../common/schedule.ts';
@@ -98,7 +100,7 @@ export class World {
     const { seed, mix, faults } = options;
     this.#random = createRandom(seed);
     this.#releases = createRandom(seed ^ 0x1e7e1);
-    this.invariants = new Invariants((id) => this.#everyone.get(id));
+    this.invariants = new Invariants((id) => this.#everyone.get(id), mix.profile !== 'released');
     this.#sizes = new SizeInvariants(mix.maxStateBytes, (...what) => this.invariants.violate(...what));
     this.#observers = new ObserverInvariants(
       (...what) => this.invariants.violate(...what),
@@ -119,6 +121,8 @@ export class World {
         scheduler: this.scheduler,
         network: this.network,
         members: () => this.members(),
+        votes: mix.profile === 'room' ? new RoomVotes(this.scheduler, () => this.members()) : null,
+        relink: () => this.#relink(),
         wipe: (node) => this.wipe(node),
         onResult: (operation, result) => this.#onResult(operation, result),
         moveRegisters: (pick) => this.#moveRegisters(pick),
@@ -245,6 +249,7 @@ export class World {
       scheduler: this.scheduler,
       random: this.#random,
       options: raftOptions(id, mix, drawOne(this.#releases, mix.levels) ?? this.#newestLevel),
+      replaysReleased: mix.profile === 'released',
       laterLevel: mix.laterLevel ?? Infinity,
       disk,
       mutant,
@@ -268,9 +273,10 @@ export class World {
   }
 
   #relink(): void {
-    const { limits, hasBursts, isForPeople = false, hasAppRules = false } = this.options.mix;
+    const { profile, limits, hasBursts, isForPeople = false, hasAppRules = false } = this.options.mix;
     // A cluster without greetings stays at the first version, which has no offers.
     const greets =
+      profile !== 'released' ||
       this.#mixesReleases ||
       this.coordination !== null ||
       limits !== null ||
@@ -286,6 +292,8 @@ export class World {
   }
 
   #areLinked(one: MemberId, other: MemberId): boolean {
+    const { disconnected } = this.nemesis;
+    if (disconnected.has(one) || disconnected.has(other)) return false;
     return this.#voterLinks?.areLinked(one, other) ?? true;
   }
 
@@ -537,6 +545,8 @@ export class World {
     if (event.kind === 'truncate') this.invariants.onTruncate(node, event.from);
     if (event.kind === 'configuration' && event.configuration.outgoing !== null)
       this.#count(this.coverage, 'joint configuration');
+    if (event.kind === 'configuration' && votersOf(event.configuration).length === 1)
+      this.#count(this.coverage, 'sole voter');
     if (event.kind === 'removed') this.#rejoinLater(node);
     if (this.options.narrate !== null) this.narrate(`${nameOf(node.id)}: ${JSON.stringify(event)}`);
   }
@@ -650,6 +660,7 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
     tickMs: TICK_MS,
     electionTimeoutTicks: mix.isPlain === true ? [NEVER_TICKS, NEVER_TICKS] : [20, 40],
     heartbeatTicks: (mix.isForPeople ?? mix.isPlain) === true ? 6 : 2,
+    ...(mix.profile === 'room' && { idleHeartbeatTicks: 8 }),
     joinTicks: 10,
     maxAppendBytes: mix.appendBytes,
     maxInflightAppends: 16,
@@ -663,8 +674,7 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
     replaceVoterTicks: Math.round(mix.replaceVoterMs / TICK_MS),
     removeLearnerTicks: Math.round(mix.removeLearnerMs / TICK_MS),
     level: clusterVersion,
-    commitsOnResponses: true,
-    offersCommit: true,
+    ...PROFILES[mix.profile],
     ...(mix.hasAppRules && { offersToAll: true, yieldsToRival: true }),
     memberNames: [],
     // In a browser, only large states use chunks and packed entries.

@@ -46,7 +46,7 @@ export async function reportFailure(
     ...result.violation,
     hash: result.hash,
     keep,
-    faults: keptFaults(seed, algorithm, keep),
+    faults: keptFaults(seed, algorithm, keep, options.profile),
     lastEvents,
     command: commandFor(options, keep),
     link: linkFor(options, keep, result),
@@ -85,8 +85,12 @@ function describeInvariant(invariant: string): string {
   return mutants.length === 0 ? `  ${invariant}` : `  ${invariant} (mutants: ${mutants.join(', ')})`;
 }
 
-function commandFor({ seed, algorithm, nodes, mutant }: SeedOptions, keep: readonly number[]): string {
+function commandFor(
+  { seed, algorithm, profile = 'released', nodes, mutant }: SeedOptions,
+  keep: readonly number[],
+): string {
   const options = [`--from ${seed} --seeds 1 --algorithm ${algorithm}`];
+  if (!isOfTabs(algorithm)) options.push(`--profile ${profile}`);
   if (nodes !== null) options.push(`--nodes ${nodes}`);
   if (mutant !== null) options.push(`--mutant ${mutant.name}`);
   if (!isScripted(algorithm)) options.push(`--keep ${keep.join() || 'none'}`);
@@ -94,7 +98,7 @@ function commandFor({ seed, algorithm, nodes, mutant }: SeedOptions, keep: reado
 }
 
 function linkFor(
-  { seed, algorithm, nodes, mutant }: SeedOptions,
+  { seed, algorithm, profile = 'released', nodes, mutant }: SeedOptions,
   keep: readonly number[],
   { steps, virtualMs, hash }: RunResult,
 ): string | null {
@@ -105,6 +109,7 @@ function linkFor(
       seed,
       nodes: nodes as 3 | 5 | null,
       algorithm,
+      ...(profile !== 'released' && { profile }),
       mutant: mutant?.name ?? null,
       keep: [...keep],
     },

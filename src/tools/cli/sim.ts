@@ -1,15 +1,23 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { algorithmOfMutant, findMutant, MUTANTS } from '../../sim/mutants/catalog.ts';
+import {
+  algorithmOfMutant,
+  findMutant,
+  MUTANTS,
+  profileOfMutant,
+  SWEPT_MUTANTS,
+} from '../../sim/mutants/catalog.ts';
 import type { Mutant } from '../../sim/common/mutant.ts';
 import { run } from '../../sim/run.ts';
 import { ALGORITHMS, drawFaults, isOfTabs, type SimAlgorithm } from '../../sim/common/schedule.ts';
+import { SWEEP_PROFILES, type SweepProfile } from '../../sim/common/seed-profiles.ts';
 import {
-  algorithmOf,
   MIN_SEEDS_FOR_FULL_COVERAGE,
+  seedOptionsOf,
   sweep,
   sweepMutants,
+  type MutantOptions,
   type MutantResult,
   type SweepResult,
 } from '../../sim/sweep.ts';
@@ -19,14 +27,14 @@ import { plural } from '../../text/plural.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
-import type { RunResult } from '../../sim/invariants/result.ts';
+import type { RunResult, SeedOptions } from '../../sim/invariants/result.ts';
 import { describeFailure, describeInvariants, reportFailure, type FailureReport } from './sim-report.ts';
 
 const USAGE = usageOf(
   'sim',
-  '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--mutant NAME] [--json]',
-  '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--mutant NAME]',
-  '--mutants [--sweeps N] [--max-seeds N] [--from N] [--json]',
+  '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME] [--json]',
+  '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME]',
+  '--mutants [--sweeps N] [--max-seeds N] [--from N] [--profile NAME] [--json]',
   '--invariants | --mutant list',
 );
 
@@ -52,6 +60,11 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
                     advice        users who follow status.advice after outages, forks and deployments
                     rest          faults in an idle room
                     uplink        bulk transfers over slow lines
+  --profile P     the protocol options of raft, abd, coordination and both:
+                    shipped       each seed chooses lab or room (default; a mutant has its own)
+                    lab           the lab's options
+                    room          the options of an app's room; abd seeds use lab, since rooms have no registers
+                    released      replays seeds of 0.7.0 and earlier (default if --from selects a single seed)
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and
@@ -79,6 +92,7 @@ interface Settings {
   readonly seeds: number;
   readonly nodes: number | null;
   readonly algorithm: SimAlgorithm | null;
+  readonly profile: SweepProfile;
   readonly mutant: Mutant | null;
   readonly keep: readonly number[] | undefined;
   readonly json: boolean;
@@ -94,6 +108,7 @@ async function main(): Promise<number> {
       keep: text,
       nodes: text,
       algorithm: text,
+      profile: text,
       mutant: text,
       record: text,
       sweeps: text,
@@ -126,7 +141,8 @@ async function main(): Promise<number> {
   const from = integerOf('--from', values.from ?? '1', 1);
   if (values.mutants) {
     const sweeps = integerOf('--sweeps', values.sweeps ?? '5', 1);
-    return runMutants(sweeps, integerOf('--max-seeds', values['max-seeds'] ?? '3000', 1), from, values.json);
+    const maxSeeds = integerOf('--max-seeds', values['max-seeds'] ?? '3000', 1);
+    return runMutants({ sweeps, maxSeeds, from, profile: readProfile(values.profile, null) }, values.json);
   }
   const mutant = values.mutant === undefined ? null : findMutant(values.mutant);
   if (values.mutant !== undefined && mutant === null)
@@ -137,14 +153,15 @@ async function main(): Promise<number> {
   const algorithm = readAlgorithm(values.algorithm, mutant);
   if (isOfTabs(algorithm) && values.record !== undefined)
     throw new UsageError(`--record cannot be used with ${algorithm}: the nodes of apps keep no traces`);
-  const settings = {
-    from,
-    seeds: integerOf('--seeds', values.seeds ?? (isWatched || values.keep !== undefined ? '1' : '100'), 1),
-    keep: readKeep(values.keep, from, algorithmOf(from, algorithm)),
-    nodes,
-    algorithm,
-    mutant,
-  };
+  const seeds = integerOf(
+    '--seeds',
+    values.seeds ?? (isWatched || values.keep !== undefined ? '1' : '100'),
+    1,
+  );
+  const isReplay = values.from !== undefined && (seeds === 1 || isWatched);
+  const profile = readProfile(values.profile, algorithm) ?? defaultProfile(isReplay, mutant);
+  const chosen = { from, seeds, nodes, algorithm, profile, mutant };
+  const settings = { ...chosen, keep: readKeep(values.keep, seedOptionsOf(from, chosen)) };
   if (!isWatched) return runSweep({ ...settings, json: values.json });
   return watchSeed(settings, values.trace, values.record ?? null);
 }
@@ -158,10 +175,28 @@ function readAlgorithm(text: string | undefined, mutant: Mutant | null): SimAlgo
   throw new UsageError(`--algorithm: expected ${ALGORITHMS.join(', ')} or both, received "${text}"`);
 }
 
-function readKeep(text: string | undefined, seed: number, algorithm: SimAlgorithm): number[] | undefined {
+function readProfile(text: string | undefined, algorithm: SimAlgorithm | null): SweepProfile | undefined {
+  if (text === undefined) return undefined;
+  const profile = SWEEP_PROFILES.find((name) => name === text);
+  if (profile === undefined)
+    throw new UsageError(`--profile: expected one of ${SWEEP_PROFILES.join(', ')}, received "${text}"`);
+  if (isOfTabs(algorithm) && (profile === 'lab' || profile === 'released'))
+    throw new UsageError(
+      `--profile ${profile} cannot be used with ${algorithm}: whole tabs always form a room`,
+    );
+  return profile;
+}
+
+/** The replay commands that earlier releases printed have no --profile. */
+function defaultProfile(isReplay: boolean, mutant: Mutant | null): SweepProfile {
+  if (isReplay) return 'released';
+  return mutant === null ? 'shipped' : profileOfMutant(mutant);
+}
+
+function readKeep(text: string | undefined, { seed, algorithm, profile }: SeedOptions): number[] | undefined {
   if (text === undefined) return undefined;
   if (text === 'none') return [];
-  const { length } = drawFaults(seed, algorithm);
+  const { length } = drawFaults(seed, algorithm, profile);
   if (length === 0) throw new UsageError(`--keep: seed ${seed} of ${algorithm} has no scheduled faults`);
   const numbers = text.split(',').map((number) => integerOf('--keep', number, 1, length));
   return [...new Set(numbers)].sort((a, b) => a - b);
@@ -208,10 +243,8 @@ function explain(
   failed: RunResult,
   progress: ProgressLine,
 ): Promise<FailureReport> {
-  const { nodes, mutant, keep } = settings;
   const { seed, violation } = failed;
-  const options = { seed, nodes, mutant, keep, algorithm: algorithmOf(seed, settings.algorithm) };
-  return reportFailure(options, violation?.invariant ?? '', (left) => {
+  return reportFailure(seedOptionsOf(seed, settings), violation?.invariant ?? '', (left) => {
     progress.show(`seed ${seed} failed; shrinking, ${plural(left, 'fault')} left`);
     return mayGoOn();
   });
@@ -250,18 +283,13 @@ function printJson(result: SweepResult, realMs: number, failure: FailureReport |
 
 /** Runs one seed and prints or records it, whether it fails or not. */
 async function watchSeed(
-  { from: seed, nodes, mutant, keep, ...rest }: Omit<Settings, 'json'>,
+  settings: Omit<Settings, 'json'>,
   isTold: boolean,
   directory: string | null,
 ): Promise<number> {
-  const algorithm = algorithmOf(seed, rest.algorithm);
   const traces = directory === null ? null : new SimTraces(nameOf);
   const { violation, hash } = await run({
-    seed,
-    nodes,
-    mutant,
-    algorithm,
-    keep,
+    ...seedOptionsOf(settings.from, settings),
     ...(isTold && { narrate: (line) => console.log(line) }),
     ...(traces !== null && { traces }),
   });
@@ -283,14 +311,16 @@ function writeFiles(
 
 // ── Mutants ─────────────────────────────────────────────────────────────────────────────────────
 
-async function runMutants(sweeps: number, maxSeeds: number, from: number, json: boolean): Promise<number> {
+async function runMutants(
+  options: Omit<MutantOptions, 'onSeed' | 'onSweep'>,
+  json: boolean,
+): Promise<number> {
+  const { sweeps, maxSeeds } = options;
   const progress = new ProgressLine();
   const placeOf = (mutant: Mutant, count: number): string =>
-    `${mutant.name} (${MUTANTS.indexOf(mutant) + 1} of ${MUTANTS.length}), sweep ${count + 1} of ${sweeps}`;
+    `${mutant.name} (${SWEPT_MUTANTS.indexOf(mutant) + 1} of ${SWEPT_MUTANTS.length}), sweep ${count + 1} of ${sweeps}`;
   const results = await sweepMutants({
-    sweeps,
-    maxSeeds,
-    from,
+    ...options,
     onSeed: (mutant, count, done) => {
       progress.show(`${placeOf(mutant, count)}: ${done} of at most ${maxSeeds} seeds`);
       return mayGoOn();

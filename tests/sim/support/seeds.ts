@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { run } from '../../../src/sim/run.ts';
-import { algorithmOf } from '../../../src/sim/sweep.ts';
+import { seedOptionsOf } from '../../../src/sim/sweep.ts';
 import type { SeedRange } from '../../../mutate/coverage/seed-ranges.ts';
 
 /** The part of a range that the gate runs. */
@@ -11,13 +11,15 @@ export function firstHalfOf(range: SeedRange): SeedRange {
 /** Each seed is a test of its own, so that mutation testing can choose the seeds that reach an edit. */
 export function describeSeeds(ranges: readonly SeedRange[]): void {
   describe.each(ranges)(
-    'the simulator with --algorithm $algorithm --nodes $nodes',
+    'the simulator with --algorithm $algorithm --profile shipped --nodes $nodes',
     ({ algorithm, nodes, from, seeds }) => {
       it.each(Array.from({ length: seeds }, (_, at) => from + at))(
         'keeps every invariant with --from %i --seeds 1',
         async (seed) => {
-          const chosen = algorithmOf(seed, algorithm === 'both' ? null : algorithm);
-          const { violation, acknowledged } = await run({ seed, nodes, algorithm: chosen, mutant: null });
+          const chosen = algorithm === 'both' ? null : algorithm;
+          const { violation, acknowledged } = await run(
+            seedOptionsOf(seed, { nodes, algorithm: chosen, profile: 'shipped', mutant: null }),
+          );
           expect(violation, JSON.stringify(violation)).toBeNull();
           expect(acknowledged).toBeGreaterThan(0);
         },

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { SEED_RANGES } from '../../../mutate/coverage/seed-ranges.ts';
 import { drawSeries } from '../../../src/sim/common/fault-series.ts';
 import { ACTION_TRANSITIONS, TAB_TRANSITIONS } from '../../../src/sim/common/fault-kinds.ts';
-import { drawFaults, drawMix, hasSeries } from '../../../src/sim/common/schedule.ts';
+import { drawFaults, hasSeries } from '../../../src/sim/common/schedule.ts';
+import { profileOf } from '../../../src/sim/common/seed-profiles.ts';
 import { TabNetwork } from '../../../src/sim/platform/network.ts';
 import { drawNetwork } from '../../../src/sim/scenarios/tabs/scenario-runner.ts';
 
@@ -11,9 +12,9 @@ const sweptSeedsOf = (wanted: string): number[] =>
     Array.from({ length: seeds }, (_, at) => from + at),
   );
 
-it('at least half of the swept seeds of nodes have the rules of an app, and some have those of the lab', () => {
+it('at least half of the swept seeds of nodes have a room’s profile, and the others have the lab’s', () => {
   const seeds = sweptSeedsOf('both');
-  const ofApps = seeds.filter((seed) => drawMix(seed, null, 'raft').hasAppRules);
+  const ofApps = seeds.filter((seed) => profileOf(seed, 'raft', 'shipped') === 'room');
   expect(ofApps.length).toBeGreaterThanOrEqual(seeds.length / 2);
   expect(ofApps.length).toBeLessThan(seeds.length);
 });

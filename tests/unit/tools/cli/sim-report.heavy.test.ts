@@ -7,7 +7,12 @@ import { describeFailure, describeInvariants, reportFailure } from '../../../../
 
 it('the violation, faults, events, command and link of a report belong to one run', async () => {
   const goOn = (): Promise<boolean> => Promise.resolve(true);
-  const options = { nodes: 5, algorithm: 'raft', mutant: findMutant('forgets-vote') } as const;
+  const options = {
+    nodes: 5,
+    algorithm: 'raft',
+    profile: 'room',
+    mutant: findMutant('forgets-vote'),
+  } as const;
   const { failure } = await sweep({ ...options, from: 3, seeds: 100, onSeed: goOn });
   if (!failure?.violation) throw new Error('The mutant has survived.');
   const { seed, violation } = failure;
@@ -19,7 +24,7 @@ it('the violation, faults, events, command and link of a report belong to one ru
   expect(faults).toHaveLength(keep.length);
   for (const { atMs } of faults) expect(atMs / 1000).toBeLessThanOrEqual(parseFloat(lastEvents.at(-1) ?? ''));
   expect(command).toBe(
-    `npm run sim -- --from ${seed} --seeds 1 --algorithm raft --nodes 5 --mutant forgets-vote --keep ${keep.join()}`,
+    `npm run sim -- --from ${seed} --seeds 1 --algorithm raft --profile room --nodes 5 --mutant forgets-vote --keep ${keep.join()}`,
   );
   expect(await reportFailure({ ...options, seed, keep }, '', goOn)).toEqual(report);
 

@@ -1,0 +1,17 @@
+import { createRandom, nextFraction } from '../../core/common/random.ts';
+import type { ProfileName } from '../../core/raft/profiles.ts';
+import { isOfTabs, type SimAlgorithm } from './schedule.ts';
+
+/** The profiles of a sweep. With `shipped`, each seed chooses between the lab's and a room's. */
+export const SWEEP_PROFILES = ['shipped', 'lab', 'room', 'released'] as const;
+export type SweepProfile = (typeof SWEEP_PROFILES)[number];
+
+/** Whole tabs always form a room, and only the lab has registers. */
+export function profileOf(seed: number, algorithm: SimAlgorithm, wanted: SweepProfile): ProfileName {
+  if (isOfTabs(algorithm)) return 'room';
+  if (wanted === 'released') return wanted;
+  if (algorithm === 'abd') return 'lab';
+  if (wanted !== 'shipped') return wanted;
+  // A remainder would correlate with the seed's other special cases.
+  return nextFraction(createRandom(seed ^ 0x9f0f)) < 0.6 ? 'room' : 'lab';
+}
