@@ -68,7 +68,7 @@ const LAYERS = {
   'src/node': 'replica space contract platform operations copies network',
   'src/runtime': 'round-trips driver session calls departures rest',
   'src/sim':
-    'common disk nodes invariants platform workload actions coordination world scenarios mutants steered',
+    'common disk nodes invariants platform workload tab-checks actions coordination world scenarios mutants steered',
   'src/sim/platform': 'device web',
   'src/sim/scenarios': 'tabs days copies guests waits advice rest uplink',
   'src/storage': 'common indexeddb wal',

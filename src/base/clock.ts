@@ -1,5 +1,8 @@
 import { inMicrotask } from './microtask.ts';
 
+/** Returns an object's counters of unfinished work, by name. Null: the object is closed. */
+export type ReadCounters = () => Readonly<Record<string, number>> | null;
+
 /** The driver's only source of time, so that a simulator can replace it. All times are in milliseconds. */
 export interface Clock {
   /** Monotonic, from an arbitrary start. It may stay constant within a task. */
@@ -8,6 +11,8 @@ export interface Clock {
   after(delayMs: number, callback: () => void): () => void;
   /** Calls `callback` once the running code has finished. */
   soon(callback: () => void): void;
+  /** Only the simulator has this. It checks that these counters return to zero once the page or worker is idle. */
+  watchCounters?(read: ReadCounters): void;
 }
 
 export function sleep(clock: Pick<Clock, 'after'>, delayMs: number): Promise<void> {

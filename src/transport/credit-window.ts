@@ -76,6 +76,10 @@ export class CreditWindow {
     return Math.max(MIN_PART_BYTES, Math.floor(this.limit / ACKS_PER_WINDOW));
   }
 
+  get unacknowledgedBytes(): number {
+    return this.#unacknowledgedBytes;
+  }
+
   get hasCredit(): boolean {
     return this.#dueAcks.length === 0 || this.#unacknowledgedBytes + this.#unrequestedBytes < this.#limit;
   }

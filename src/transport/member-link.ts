@@ -38,7 +38,7 @@ export interface MemberLinkOptions<S> {
   readonly stamps: LinkStamps<S>;
   /** The frames that this side reads. Absent: those of this release. */
   readonly versions?: typeof FRAME_VERSIONS;
-  readonly clock: Pick<Clock, 'now' | 'after'>;
+  readonly clock: Pick<Clock, 'now' | 'after' | 'watchCounters'>;
   /** How many links share this node's uplink. Absent: one. */
   linkCount?(): number;
 }
@@ -92,6 +92,18 @@ export class MemberLink<S = never> {
     this.#version = this.#versions.oldest;
     this.#bulk = new BulkQueue(carrier, options.clock);
     this.preloads = new SentPreloads(this.#bulk, options.clock);
+    options.clock.watchCounters?.(() =>
+      this.#isClosed
+        ? null
+        : {
+            backlogBytes: this.#bulk.backlogBytes,
+            linkWindowBytes: this.#bulk.window?.unacknowledgedBytes ?? 0,
+            carrierBytes: carrier.bufferedBytes,
+            sentPreloadBytes: this.preloads.heldBytes,
+            receivedPreloadBytes: this.#receivedPreloads.heldBytes,
+            partialMessages: Number(this.#assembler.isIncomplete),
+          },
+    );
     carrier.onOpen = () => this.#sendHello();
     carrier.onFrame = (frame) => this.#onFrame(frame);
     carrier.onClose = () => this.#onClose();

@@ -63,6 +63,12 @@ export class SentPreloads {
     private readonly clock: Pick<Clock, 'after'>,
   ) {}
 
+  /** How much the receiver may still hold. */
+  get heldBytes(): number {
+    while (this.#discards[0]?.frame.leftBytes === 0) this.#bytes -= this.#discards.shift()?.bytes ?? 0;
+    return this.#bytes;
+  }
+
   /** Null: the preload has not started on this link. */
   leftBytesOf(preload: Preload): number | null {
     return this.#sent.get(preload)?.data.leftBytes ?? null;
@@ -71,8 +77,7 @@ export class SentPreloads {
   /** Does nothing while the receiver has no room. `isOrigin`: the receiver has forwarded these commands. */
   start(preload: Preload, isOrigin: boolean): void {
     const { bytes, commands } = preload;
-    while (this.#discards[0]?.frame.leftBytes === 0) this.#bytes -= this.#discards.shift()?.bytes ?? 0;
-    if (this.#bytes + bytes.length > MAX_PRELOADED_BYTES) return;
+    if (this.heldBytes + bytes.length > MAX_PRELOADED_BYTES) return;
     const id = (this.#lastId += 1);
     const data: BulkData = new BulkData(bytes, (writer) => {
       beginFrame(writer, FrameKind.preload, FLOW_CONTROL_VERSION);
@@ -159,6 +164,10 @@ export class ReceivedPreloads {
   /** The leader is distributing commands that this node has forwarded, so they are not lost. */
   get hasOwn(): boolean {
     return [...this.#received.values()].some(({ isOwn }) => isOwn);
+  }
+
+  get heldBytes(): number {
+    return this.#bytes;
   }
 
   get isEmpty(): boolean {

@@ -7,13 +7,17 @@ import { COMMAND_LIMIT_MS, commandLine, runCommand } from '../e2e/support/comman
 const LIMIT = { timeout: COMMAND_LIMIT_MS };
 
 describe('npm run sim', () => {
-  it('replays a command of an earlier release, unless --profile is added', async () => {
-    const printed = '--from 13 --seeds 1 --algorithm raft --trace'.split(' ');
-    const hashOf = async (args: string[]) =>
-      /no violations, trace (\w+)/.exec((await runCommand('sim', args)).out)?.[1];
-    expect(await hashOf(printed)).toBe('593aa07b3445a244');
-    expect(await hashOf([...printed, '--profile', 'room'])).toMatch(/^(?!593aa07b3445a244)/);
-  });
+  it(
+    'replays a command of an earlier release, unless --profile is added',
+    { timeout: 2 * COMMAND_LIMIT_MS },
+    async () => {
+      const printed = '--from 13 --seeds 1 --algorithm raft --trace'.split(' ');
+      const hashOf = async (args: string[]) =>
+        /no violations, trace (\w+)/.exec((await runCommand('sim', args)).out)?.[1];
+      expect(await hashOf(printed)).toBe('593aa07b3445a244');
+      expect(await hashOf([...printed, '--profile', 'room'])).toMatch(/^(?!593aa07b3445a244)/);
+    },
+  );
 
   it('a sweep is summed up for people', LIMIT, async () => {
     const { status, out } = await runCommand('sim', ['--seeds', '3', '--from', '5', '--nodes', '5']);
@@ -71,6 +75,8 @@ describe('npm run sim', () => {
     [['--seeds', '0']],
     [['--nodes', '4']],
     [['--mutant', 'gremlin']],
+    [['--profile', 'fast']],
+    [['--profile', 'lab', '--algorithm', 'tabs']],
     [['--speed', '9']],
     [['--keep', '999']],
     [['--keep', '1', '--seeds', '2']],

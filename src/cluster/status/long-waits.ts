@@ -30,7 +30,9 @@ export class LongWaits {
   #groups: Group[] = [];
   #cancelTick: (() => void) | null = null;
 
-  constructor(private readonly clock: Clock) {}
+  constructor(private readonly clock: Clock) {
+    clock.watchCounters?.(() => ({ waitGroups: this.#groups.length }));
+  }
 
   /** No call waits. */
   get isIdle(): boolean {

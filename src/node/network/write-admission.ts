@@ -56,7 +56,12 @@ export class WriteAdmission {
   /** What was admitted without a preload since the core's last turn, and so has not reached the links yet. */
   #admittedBytes = 0;
 
-  constructor(private readonly deps: AdmissionDeps) {}
+  constructor(private readonly deps: AdmissionDeps) {
+    deps.clock.watchCounters?.(() => ({
+      unadmittedBytes: this.#waitingBytes,
+      admittedBytes: this.#admittedBytes,
+    }));
+  }
 
   get isIdle(): boolean {
     return this.#queues.size === 0;

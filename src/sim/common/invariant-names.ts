@@ -105,6 +105,8 @@ export const INVARIANTS = {
   oneRun: 'a member runs in one worker at a time',
   majority: 'a committed entry is stored by a majority',
   oneLeader: 'a term has one leader',
+  logMatching: 'log matching',
+  leaderCompleteness: 'leader completeness',
   votes: 'a fixed quorum keeps its voters',
   copies: 'a browser keeps no copy of a removed member',
   table: 'the browsers that the manual names can write',
@@ -164,6 +166,7 @@ export const INVARIANTS = {
   caused: 'an error has its cause',
   uncaught: 'no error is unhandled',
   works: 'calls succeed without faults',
+  secondRoom: 'another room in the same browser is untouched',
   comesBack: COMES_BACK,
 } as const;
 

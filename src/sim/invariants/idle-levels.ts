@@ -49,7 +49,7 @@ export function levelsOfReplica({ raft, session, locks }: Replica, present: Read
   return [
     { what: 'pending requests', now: raft.requests.size },
     { what: 'pending commands', now: Math.max(0, session.lastSequence + 1 - session.lowestPending) },
-    { what: 'bytes of pending commands', now: session.sentBytes },
+    { what: 'bytes of pending commands', now: Math.abs(session.sentBytes) },
     { what: 'lock requests', now: Number(locks.isUsed) },
     // The clients of a former leader wait until another entry has got the index of theirs.
     {
@@ -64,7 +64,10 @@ export function levelsOfReplica({ raft, session, locks }: Replica, present: Read
     { what: 'snapshots being received', now: Number(raft.snapshots.incoming !== null) },
     { what: 'snapshots being sent', now: followers.filter(({ transfer }) => transfer !== null).length },
     { what: 'appends in flight', now: Math.max(0, ...followers.map(({ inflight }) => inflight.length)) },
-    { what: 'bytes in flight', now: Math.max(0, ...followers.map(({ inflightBytes }) => inflightBytes)) },
+    {
+      what: 'bytes in flight',
+      now: Math.max(0, ...followers.map(({ inflightBytes }) => Math.abs(inflightBytes))),
+    },
   ];
 }
 

@@ -1,4 +1,3 @@
-import { sameBytes } from '../../core/common/bytes.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { electorates, findMember, isQuorum } from '../../core/raft/configuration.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
@@ -6,6 +5,7 @@ import type { Progress } from '../../core/raft/progress.ts';
 import { configurationInForce, configurationUpTo, snapshotIndex } from '../../core/raft/state.ts';
 import type { SimDisk } from '../disk/disk.ts';
 import { electableWithout } from './durability.ts';
+import { LogMatching } from './log-matching.ts';
 import { MachineInvariants } from './machine-invariants.ts';
 import type { SimNode } from '../nodes/node.ts';
 import { TimeInvariants } from './time-invariants.ts';
@@ -56,8 +56,7 @@ export class Invariants {
   readonly #committedIn: number[] = [];
   /** The newest term with a committed entry. */
   #committedTerm = 0;
-  /** For each (index, term): the entry and the term of the entry before it (§5.3, Log Matching). */
-  readonly #entries = new Map<string, { readonly prevTerm: number; readonly entry: LogEntry }>();
+  readonly #logs = new LogMatching();
   /** The indexes of committed configurations, in order, as far as any node has had them in force. */
   readonly #configurations: number[] = [];
   readonly #acknowledged: { readonly index: number; readonly term: number }[] = [];
@@ -88,7 +87,7 @@ export class Invariants {
   /** Bounds the memory of a long run. A violation among the forgotten entries may be missed, but none is invented. */
   forgetBefore(index: number): void {
     this.firstKept = index;
-    for (const [key, { entry }] of this.#entries) if (entry.index < index) this.#entries.delete(key);
+    this.#logs.forgetBefore(index);
     for (const { terms } of this.#seen.values())
       for (const at of terms.keys()) if (at < index) terms.delete(at);
     this.machines.forgetBefore(index);
@@ -351,13 +350,10 @@ export class Invariants {
     );
   }
 
-  /** Log Matching (§5.3): the same index and term always mean the same entry and the same entries before it. */
   onAppend(node: SimNode, entry: LogEntry, prevTerm: number): void {
     this.#seen.get(node.id)?.terms.set(entry.index, entry.term);
-    const key = `${entry.index}/${entry.term}`;
-    const known = this.#entries.get(key);
-    if (known === undefined) this.#entries.set(key, { prevTerm, entry });
-    else this.#compare(node, known, prevTerm, entry);
+    const difference = this.#logs.add(entry, prevTerm);
+    if (difference !== null) this.violate('log matching', `${node.id} ${difference}`, { index: entry.index });
   }
 
   onTruncated(node: SimNode, from: number): void {
@@ -371,19 +367,6 @@ export class Invariants {
     if (seen === undefined) return;
     seen.terms.clear();
     seen.checkedIndex = Math.max(seen.checkedIndex, index);
-  }
-
-  #compare(
-    { id }: SimNode,
-    known: { readonly prevTerm: number; readonly entry: LogEntry },
-    prevTerm: number,
-    entry: LogEntry,
-  ): void {
-    const isSame = known.prevTerm === prevTerm && (known.entry === entry || samePayload(known.entry, entry));
-    if (!isSame) {
-      const detail = `${id} differs from other nodes in entry ${entry.index} of term ${entry.term}`;
-      this.violate('log matching', `${detail}, or in the preceding entry`, { index: entry.index });
-    }
   }
 
   /** Leader Append-Only (§5.3). */
@@ -409,11 +392,4 @@ export class Invariants {
       );
     }
   }
-}
-
-function samePayload(a: LogEntry, b: LogEntry): boolean {
-  if (a.payload.kind !== b.payload.kind) return false;
-  if (a.payload.kind === 'command' && b.payload.kind === 'command')
-    return sameBytes(a.payload.command, b.payload.command);
-  return JSON.stringify(a.payload) === JSON.stringify(b.payload);
 }

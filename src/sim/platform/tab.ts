@@ -55,7 +55,7 @@ export interface SimTabOptions {
   /** These replace the limits of a browser. */
   readonly limits?: Partial<PlatformLimits>;
   /** Called for each node that starts. */
-  readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string) => void;
+  readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string, browser: SimBrowser) => void;
   /** The tabs treat each other as servers, as those of release 0.1.0 do: no goodbyes, stand-ins or placement. */
   readonly ignoresDepartures?: boolean;
 }
@@ -356,7 +356,7 @@ export class SimTab {
     const start: AppKind['start'] = async (parts) => {
       const node = await kind.start(parts);
       worker.replica = node.core;
-      onReplica?.(node.core, thread, parts.clusterId);
+      onReplica?.(node.core, thread, parts.clusterId, this.browser);
       return node;
     };
     const { port1, port2 } = this.#createChannel(page, thread);

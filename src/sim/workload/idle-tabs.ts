@@ -25,12 +25,15 @@ export interface HealedTab {
   readonly cluster: Cluster | null;
 }
 
-/** Each member must write, and each tab must become idle. The check waits in virtual time, and does not move it. */
+/**
+ * Each member must write, and each tab must become idle. Without `idle`, only counters and queues are checked. The check
+ * waits in virtual time, and does not move it.
+ */
 export async function checkIdleTabs(
   referee: Referee,
   network: TabNetwork,
   tabs: readonly HealedTab[],
-  idle: IdleTab,
+  idle?: IdleTab,
 ): Promise<void> {
   if (referee.violation !== null || tabs.length === 0) return;
   endLastingFaults(network, tabs);
@@ -38,7 +41,13 @@ export async function checkIdleTabs(
   const deadline = time.now + LIMIT_MS;
   const left = await checkIdle({
     work: async () => (await Promise.all(tabs.map(write))).flat(),
-    levels: () => tabs.flatMap((each) => levelsIn(each.name, levelsOfTab(each, tabs, network, idle))),
+    levels: () =>
+      tabs.flatMap((each) =>
+        levelsIn(each.name, [
+          ...countersOfTab(each, tabs),
+          ...(idle ? resourcesOfTab(each, tabs, network, idle) : []),
+        ]),
+      ),
     pause: () => time.sleep(POLL_MS).then(() => time.now < deadline),
   });
   referee.note('came back');
@@ -65,8 +74,22 @@ async function write({ name, cluster }: HealedTab): Promise<string[]> {
   }
 }
 
-function levelsOfTab(
-  { tab, cluster }: HealedTab,
+/** The levels that must return to zero. */
+function countersOfTab({ tab: { page, workers }, cluster }: HealedTab, all: readonly HealedTab[]): Level[] {
+  const present = new Set(all.flatMap((each) => each.tab.worker?.replica?.raft.id ?? []));
+  const threads = [page, ...workers.map(({ thread }) => thread)];
+  return [
+    {
+      what: 'calls that are held back',
+      now: Number(cluster !== null && partsOf(cluster).data.calls.isHolding),
+    },
+    ...threads.flatMap((thread) => Array.from(thread.readCounters(), ([what, now]) => ({ what, now }))),
+    ...workers.flatMap(({ replica }) => (replica === null ? [] : levelsOfReplica(replica, present))),
+  ];
+}
+
+function resourcesOfTab(
+  { tab }: HealedTab,
   all: readonly HealedTab[],
   { links }: TabNetwork,
   idle: IdleTab,
@@ -74,25 +97,17 @@ function levelsOfTab(
   const { page, workers, browser } = tab;
   const sockets = [...links.sockets].filter((socket) => socket.page === page && !socket.hasEnded).length;
   const connections = [...links.connections.values()].filter((connection) => connection.page === page);
-  const present = new Set(all.flatMap((each) => each.tab.worker?.replica?.raft.id ?? []));
   return [
     { what: 'timers of the page', now: page.timers, idle: idle.pageTimers + sockets },
     { what: 'listeners', now: tab.listeners, idle: idle.listeners + 2 * sockets },
     { what: 'sockets', now: sockets, idle: idle.sockets },
     { what: 'WebRTC connections', now: connections.length, idle: all.length - 1 },
     { what: 'workers', now: workers.length, idle: Math.max(1, browser.storage.members.length) },
-    {
-      what: 'calls that are held back',
-      now: Number(cluster !== null && partsOf(cluster).data.calls.isHolding),
-    },
-    ...workers.flatMap(({ thread, replica }) => [
-      // A resting node has one timer in place of its ticks and its pings.
-      {
-        what: 'timers of a worker',
-        now: thread.timers,
-        idle: idle.workerTimers - Number(replica?.driver.isResting === true),
-      },
-      ...(replica === null ? [] : levelsOfReplica(replica, present)),
-    ]),
+    // A resting node has one timer in place of its ticks and its pings.
+    ...workers.map(({ thread, replica }) => ({
+      what: 'timers of a worker',
+      now: thread.timers,
+      idle: idle.workerTimers - Number(replica?.driver.isResting === true),
+    })),
   ];
 }

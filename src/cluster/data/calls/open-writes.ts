@@ -9,7 +9,9 @@ export class OpenWrites {
   #isDraining = false;
   readonly #waiting = new Set<() => void>();
 
-  constructor(private readonly clock: Clock) {}
+  constructor(private readonly clock: Clock) {
+    clock.watchCounters?.(() => ({ openWrites: this.#count, openSeries: this.#seriesCount }));
+  }
 
   get isIdle(): boolean {
     return this.#count === 0;

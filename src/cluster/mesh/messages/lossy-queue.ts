@@ -22,6 +22,10 @@ export class LossyQueue {
     this.#window = new CreditWindow(web.clock, { minBytes: MIN_WINDOW_CHARS });
   }
 
+  get counters(): Record<string, number> {
+    return { lossyChars: this.#waitingChars, lossyWindowChars: this.#window.unacknowledgedBytes };
+  }
+
   add(text: string): void {
     this.#waiting.push(text);
     this.#waitingChars += text.length;

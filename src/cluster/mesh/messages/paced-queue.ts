@@ -34,6 +34,10 @@ export class PacedQueue {
     this.#window = new CreditWindow(clock, WINDOW);
   }
 
+  get counters(): Record<string, number> {
+    return { pacedChars: this.waitingChars, pacedWindowBytes: this.#window.unacknowledgedBytes };
+  }
+
   /** Call this once the other end of the path is open, because it cannot acknowledge anything before that. */
   start(): void {
     this.#isStarted = true;

@@ -85,6 +85,11 @@ export class Circuit extends Path {
     super();
     const { opening, web } = options;
     this.#window = new CreditWindow(web.clock, { minBytes: MIN_WINDOW_BYTES });
+    web.clock.watchCounters?.(() =>
+      this.isOpen
+        ? { circuitBytes: this.bufferedBytes, circuitWindowBytes: this.#window.unacknowledgedBytes }
+        : null,
+    );
     this.link = createId(web.crypto);
     this.#nonce = web.crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
     this.#cancelPeriod = web.clock.after(PERIOD_MS, () => this.#onPeriod());

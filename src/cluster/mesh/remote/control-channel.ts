@@ -48,6 +48,11 @@ export class ControlChannel {
   ) {
     this.early = new EarlyMessages(context.web.clock);
     this.#sender = new ControlSender((reason) => context.onRejected('size', reason));
+    context.web.clock.watchCounters?.(() =>
+      this.#current?.isOpen === true
+        ? { ...this.#lossy?.counters, ...this.#queueOf(this.#current).counters }
+        : null,
+    );
   }
 
   reads(type: Readable): boolean {

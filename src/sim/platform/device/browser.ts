@@ -164,6 +164,10 @@ export class SimBrowser implements Device {
     return claimed;
   }
 
+  setCatalog(app: string, entries: CatalogEntry[]): void {
+    this.#catalogs.set(app, entries);
+  }
+
   catalogOf(app: string | null): CatalogEntry[] {
     return this.#catalogs.get(app) ?? [];
   }

@@ -24,6 +24,8 @@ export class SiteStorage {
   rollbacks: readonly StoredRollback[] = [];
   /** Called before and after a rollback is committed, so that a scenario can end the page or throw there. */
   onRollback: ((moment: 'before' | 'after') => void) | null = null;
+  /** The id of a room that the library can see, but that `members` and `backUp` hide from the workload. */
+  secondRoom: string | null = null;
   #reserveBytes = 0;
   #isReserveSpent = false;
   readonly #disks = new Map<string, SimDisk>();
@@ -45,7 +47,9 @@ export class SiteStorage {
 
   /** The ids of the stored members, of whatever cluster. */
   get members(): string[] {
-    return [...this.#disks.keys()].map((name) => name.slice(name.indexOf('/') + 1));
+    return [...this.#disks.keys()]
+      .filter(this.#isOfWorkload)
+      .map((name) => name.slice(name.indexOf('/') + 1));
   }
 
   diskOf(memberId: string): SimDisk | undefined {
@@ -63,19 +67,30 @@ export class SiteStorage {
 
   clear(): void {
     this.#disks.clear();
+    this.secondRoom = null;
     this.rollbacks = [];
     this.#reserveBytes = 0;
     this.#isReserveSpent = false;
     this.close();
   }
 
-  backUp(): ReadonlyMap<string, WriteBatch> {
-    return new Map([...this.#disks].map(([name, disk]) => [name, disk.toBatch()]));
+  backUp(isChosen = this.#isOfWorkload): ReadonlyMap<string, WriteBatch> {
+    const chosen = [...this.#disks].filter(([name]) => isChosen(name));
+    return new Map(chosen.map(([name, disk]) => [name, disk.toBatch()]));
   }
 
-  restore(disks: ReadonlyMap<string, WriteBatch>): void {
+  /** Takes no random number, so a seed gives the same run with and without that room. */
+  addSecondRoom(clusterId: string, disks: ReadonlyMap<string, WriteBatch>): void {
+    this.secondRoom = clusterId;
+    this.restore(disks, 0);
+  }
+
+  readonly #isOfWorkload = (name: string): boolean =>
+    this.secondRoom === null || !name.startsWith(`${this.secondRoom}/`);
+
+  restore(disks: ReadonlyMap<string, WriteBatch>, seed?: number): void {
     for (const [name, batch] of disks) {
-      const disk = this.#createDisk();
+      const disk = this.#createDisk(seed);
       disk.found(batch);
       this.#disks.set(name, disk);
     }
@@ -133,14 +148,14 @@ export class SiteStorage {
     return this.quotaBytes === Infinity || this.usedBytes + bytes <= this.quotaBytes;
   }
 
-  #createDisk(): SimDisk {
+  #createDisk(seed = this.time.draw([0, 2 ** 31])): SimDisk {
     const { time, diskMs } = this;
     const onBreach = (error: unknown): void => time.fail(error);
     return new SimDisk(time.scheduler, time.random, {
       latencyMs: diskMs,
       chunkMs: [diskMs[0], 3 * diskMs[1]],
       log: null,
-      seed: time.draw([0, 2 ** 31]),
+      seed,
       onBreach,
     });
   }

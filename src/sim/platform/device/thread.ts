@@ -1,5 +1,5 @@
 import { inMicrotask } from '../../../base/microtask.ts';
-import type { DeviceClock } from '../../../base/clock.ts';
+import type { DeviceClock, ReadCounters } from '../../../base/clock.ts';
 import { Process } from '../../common/scheduler.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
@@ -18,6 +18,7 @@ export interface Device {
 export class Thread extends Process implements DeviceClock {
   /** Surrounds each task. The test kit uses it to tell which page runs the app's code. */
   enter = (task: () => void): void => task();
+  readonly #counters: ReadCounters[] = [];
   readonly #originMs: number;
   readonly #onEnd = new Set<() => void>();
 
@@ -35,6 +36,18 @@ export class Thread extends Process implements DeviceClock {
 
   deviceNow(): number {
     return this.device.dateMs;
+  }
+
+  watchCounters(read: ReadCounters): void {
+    if (this.time.watchesCounters) this.#counters.push(read);
+  }
+
+  /** For each name, the summed distance of its counters from zero. A negative counter is a leak too. */
+  readCounters(): Map<string, number> {
+    const sums = new Map<string, number>();
+    for (const [name, value] of this.#counters.flatMap((read) => Object.entries(read() ?? {})))
+      sums.set(name, (sums.get(name) ?? 0) + Math.abs(value));
+    return sums;
   }
 
   protected override wait(delayMs: number, task: () => void): void {
@@ -82,5 +95,6 @@ export class Thread extends Process implements DeviceClock {
     super.kill();
     for (const release of this.#onEnd) release();
     this.#onEnd.clear();
+    this.#counters.length = 0;
   }
 }

@@ -11,6 +11,8 @@ const LIMIT_MS = 120_000;
 /** The event loop of all simulated pages and workers. Each event is one task, followed by all its microtasks. */
 export class VirtualTime {
   readonly random: Random;
+  /** Threads keep the readers of counters. It is off by default, because a reader keeps its closed object in memory. */
+  watchesCounters = false;
   readonly #uncaught: unknown[] = [];
   readonly #realWork: Promise<unknown>[] = [];
 

@@ -47,7 +47,7 @@ export class Holdings {
 
   async #inspect(browser: SimBrowser): Promise<string[]> {
     const { acknowledged, referee } = this.room;
-    const catalog = browser.catalogOf(APP);
+    const catalog = browser.catalogOf(APP).filter(({ secret }) => !referee.isOfSecondRoom(secret));
     const disks = browser.storage.backUp();
     const { rollbacks } = browser.storage;
     const listed: string[] = [];

@@ -5,7 +5,7 @@ import { LineageGossip } from '../../../cluster/successors/lineage-gossip.ts';
 import { Lineage } from '../../../cluster/successors/lineage.ts';
 import { SuccessorAnnouncer } from '../../../cluster/successors/successor-announcer.ts';
 import { Fingerprinter } from '../../../node/copies/fingerprinter.ts';
-import { Rollbacks } from '../../../node/platform/rollbacks.ts';
+import { Rollbacks, type RollbackStore } from '../../../node/platform/rollbacks.ts';
 import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;
@@ -94,6 +94,16 @@ const BUGS: readonly TabMutant[] = [
       if (speaker !== null) Object.assign(speaker.lineage, { ancestors: () => [] });
       update(speaker);
     }),
+  },
+  {
+    name: 'erases-all-rollbacks',
+    breaks: 'another room in the same browser is untouched',
+    bug: 'deleting a room deletes the rollbacks of every room',
+    patchTabs: patch(
+      Rollbacks.prototype,
+      'erase',
+      (_erase, rollbacks) => () => (Reflect.get(rollbacks, 'store') as RollbackStore).update(() => []),
+    ),
   },
 ];
 

@@ -1,4 +1,5 @@
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
+import { checkIdleTabs } from '../../workload/idle-tabs.ts';
 import { isReady } from '../days/judge.ts';
 import { DayRoom } from '../days/room.ts';
 import { Owner } from './owner.ts';
@@ -83,6 +84,7 @@ class AdviceStory {
       await this.#followAdvice();
     }
     if (room.chance(0.3)) await this.#checkNextDay();
+    await checkIdleTabs(room.referee, room.network, room.visits);
   }
 
   /** A closed copy that has forked is reported once it is found, which may be only now. */

@@ -13,7 +13,8 @@ export function loseHints(room: DayRoom): void {
   room.referee.note('hints lost', String(share));
   for (const { browser, visits } of room.people)
     for (const storage of [browser.localStorage, ...visits.map(({ tab }) => tab.sessionStorage)])
-      for (const key of [...storage.keys()]) if (room.chance(share)) storage.delete(key);
+      for (const key of [...storage.keys()])
+        if (!room.referee.isOfSecondRoom(key) && room.chance(share)) storage.delete(key);
 }
 
 /** May disturb the rollbacks that one recovery call saves. */

@@ -174,6 +174,7 @@ export class Troubles {
     this.#profile = null;
     site.hasCopies = true;
     site.depart([victim]);
+    room.referee.hasRestoredDisk = true;
     victim.browser.restore(profile);
     if (!isCopy) site.holdings.forgive();
     site.links.delete(victim);

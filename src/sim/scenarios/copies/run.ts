@@ -120,6 +120,7 @@ class CopyStory {
     const fault = room.pick(FAULTS);
     const victim = fault === 'restored' ? owner : room.addPerson(`${owner.name}’s copy `);
     this.#life.close(room.chance(0.5) ? room.people : [victim]);
+    this.room.referee.hasRestoredDisk = true;
     victim.browser.restore(profile);
     this.#histories.held.set(victim, held);
     const hasSnapshot = [...profile.disks.values()].some(({ snapshot }) => snapshot !== null);

@@ -213,7 +213,8 @@ export class FreshStarts {
     const openTab = (): ReturnType<typeof room.network.openTab> => room.network.openTab(person.browser);
     const { tab, cluster } = await room.open(person, openTab());
     for (const { invitation } of await tab.listClusters({ app: APP }))
-      if (invitation !== cluster.invitation) await room.open(person, openTab(), invitation);
+      if (invitation !== cluster.invitation && !room.referee.isOfSecondRoom(invitation))
+        await room.open(person, openTab(), invitation);
   }
 
   /** Two clusters that both write are a fork if one is the successor of the other, or both have one predecessor. */

@@ -8,7 +8,7 @@ import type { SimTab } from '../../platform/tab.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { drawLimits, type DrawnLimits } from '../../workload/drawn-limits.ts';
-import { Referee } from '../../workload/referee.ts';
+import { TabReferee } from '../../tab-checks/tab-referee.ts';
 import { checkIdleTabs } from '../../workload/idle-tabs.ts';
 import { SeededRoom } from '../tabs/seeded-room.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
@@ -43,7 +43,7 @@ export interface Visit {
 /** The people of one run, their tabs, and their acknowledged writes. */
 export class DayRoom extends SeededRoom {
   readonly network: TabNetwork;
-  readonly referee: Referee;
+  readonly referee: TabReferee;
   readonly people: DayPerson[] = [];
   /** Their tabs have the option `keeper`. */
   keepers: readonly DayPerson[] = [];
@@ -62,7 +62,7 @@ export class DayRoom extends SeededRoom {
   readonly #invitations = new Set<string>();
   #count = 0;
 
-  /** `trustsDisks`: no disk is restored or copied, so Raft's own invariants hold. */
+  /** `trustsDisks`: no disk is restored or copied, so no node may raise an alarm. */
   constructor(
     seed: number,
     voters: number | null,
@@ -84,14 +84,15 @@ export class DayRoom extends SeededRoom {
       diskMs,
       networkMs: [hasUnevenLinks(seed) ? 1 : Math.round(0.4 * this.roundTripMs), this.roundTripMs / 2],
       hasUnevenLinks: hasUnevenLinks(seed),
-      onReplica: (replica, worker, clusterId) => {
+      onReplica: (replica, worker, clusterId, browser) => {
+        this.referee.follow(replica, clusterId, browser);
         this.#nodes = [...this.#nodes.filter((node) => node.worker.isAlive), { replica, worker }];
         const checks = votes.get(clusterId) ?? new VoteChecks(this.referee);
         votes.set(clusterId, checks);
         if (trustsDisks) checks.follow(replica, worker);
       },
     });
-    this.referee = new Referee(this.network.time, narrate);
+    this.referee = new TabReferee(this.network.time, APP, narrate);
     for (const name of PEOPLE.slice(0, size)) this.addPerson(name);
     this.referee.note('room', `${size} people, ${JSON.stringify(this.policy)}, ${this.roundTripMs} ms`);
     this.referee.note('limits', JSON.stringify(this.network.options.limits));

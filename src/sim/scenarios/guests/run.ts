@@ -20,7 +20,8 @@ import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import { drawNetwork, ScenarioRunner } from '../tabs/scenario-runner.ts';
 import type { App } from '../../workload/app.ts';
-import { AFTERMATH_MS, Referee } from '../../workload/referee.ts';
+import { AFTERMATH_MS } from '../../workload/referee.ts';
+import { TabReferee } from '../../tab-checks/tab-referee.ts';
 import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';
 import { TrueTime } from '../../workload/true-time.ts';
 import { RIGHTS } from './areas.ts';
@@ -87,12 +88,13 @@ class GuestRun {
     this.#schedule = options.faults ?? keptFaults(seed, 'guests', options.keep);
     this.#network = new TabNetwork({
       ...drawNetwork(seed, this.#voters, false),
-      onReplica: (replica) => {
+      onReplica: (replica, _worker, clusterId, browser) => {
+        referee.follow(replica, clusterId, browser);
         referee.oracle.follow(replica);
         referee.trustDisk(replica);
       },
     });
-    const referee = new Referee(this.#network.time, narrate);
+    const referee = new TabReferee(this.#network.time, 'sim', narrate);
     this.runner = new ScenarioRunner(referee, this.#network, () => this.hosts);
     const invitations = new InvitationModel(referee);
     const wiretap = new Wiretap(referee, invitations);

@@ -13,6 +13,8 @@ export class Holders {
   onLoss: (name: string, what: string) => void = () => undefined;
   readonly #visits = new Set<RestVisit>();
   readonly #held = new Map<Lock, () => boolean>();
+  readonly #releases = new Set<() => void>();
+  #isOver = false;
 
   constructor(private readonly room: RestRoom) {
     const { oracle } = room.referee;
@@ -52,6 +54,11 @@ export class Holders {
     referee.check(names.every(isOpen) && new Set(names).size === names.length, 'presence', names.join());
   }
 
+  releaseLocks(): void {
+    this.#isOver = true;
+    for (const release of this.#releases) release();
+  }
+
   async #keep({ name, cluster, tab: { page } }: RestVisit, lockName: string): Promise<void> {
     const { referee } = this.room;
     const hold = async (lock: Lock): Promise<void> => {
@@ -59,11 +66,15 @@ export class Holders {
       for (const [other, isTrusted] of this.#held)
         referee.check(other.name !== lockName || !isTrusted(), 'oneHolder', `${name} gets "${lockName}"`);
       this.#held.set(lock, () => page.isAlive && !lock.signal.aborted);
-      if (!lock.signal.aborted) await new Promise((resolve) => (lock.signal.onabort = resolve));
+      if (!lock.signal.aborted && !this.#isOver)
+        await new Promise<void>((resolve) => {
+          lock.signal.onabort = () => resolve();
+          this.#releases.add(resolve);
+        });
       this.#held.delete(lock);
-      this.onLoss(name, `lock "${lockName}"`);
+      if (lock.signal.aborted) this.onLoss(name, `lock "${lockName}"`);
     };
-    while (page.isAlive) {
+    while (page.isAlive && !this.#isOver) {
       await cluster.locks.request(lockName, hold).catch(() => undefined); // `hold` has reported the loss
       await page.sleep(RETRY_MS);
     }

@@ -5,7 +5,7 @@ import type { Replica } from '../../../node/replica/replica.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
-import { Referee } from '../../workload/referee.ts';
+import { TabReferee } from '../../tab-checks/tab-referee.ts';
 import { drawNetwork } from '../tabs/scenario-runner.ts';
 import { SeededRoom } from '../tabs/seeded-room.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
@@ -33,7 +33,7 @@ export interface RestVisit {
 /** The tabs of a run. Delays vary little, so that a wait for a timer shows in the time of a call. */
 export class RestRoom extends SeededRoom {
   readonly network: TabNetwork;
-  readonly referee: Referee;
+  readonly referee: TabReferee;
   readonly replicas: Replica[] = [];
   readonly shape: string;
   readonly browsers = new Set<SimBrowser>();
@@ -60,14 +60,15 @@ export class RestRoom extends SeededRoom {
       portMs: [0, 1],
       networkMs: [1, this.draw([1, 5])],
       diskMs: [1, this.draw([1, 5])],
-      onReplica: (replica, worker) => {
+      onReplica: (replica, worker, clusterId, browser) => {
+        this.referee.follow(replica, clusterId, browser);
         this.replicas.push(replica);
         this.referee.oracle.follow(replica);
         votes.follow(replica, worker);
         this.onReplica(replica);
       },
     });
-    this.referee = new Referee(this.network.time, narrate);
+    this.referee = new TabReferee(this.network.time, OPTIONS.app, narrate);
     const votes = new VoteChecks(this.referee);
   }
 

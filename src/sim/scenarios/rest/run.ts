@@ -1,4 +1,5 @@
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
+import { checkIdleTabs } from '../../workload/idle-tabs.ts';
 import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import { RestCalls } from './calls.ts';
 import { FAULTS, type RestFault } from './faults.ts';
@@ -50,18 +51,19 @@ class RestRun {
   readonly counts = new Map<string, number>();
   readonly wiretap: NodeTap;
   readonly judge: RestJudge;
+  readonly #holders: Holders;
   readonly #calls: RestCalls;
 
   constructor(readonly room: RestRoom) {
-    const holders = new Holders(room);
+    this.#holders = new Holders(room);
     this.wiretap = new NodeTap(room);
-    this.judge = new RestJudge(room, holders);
+    this.judge = new RestJudge(room, this.#holders);
     this.#calls = new RestCalls(room, this.judge);
     const holdersInTen = room.pick([0, 5, 10, 10]);
     room.onVisit = (visit) => {
       visit.cluster.addEventListener('change', () => this.judge.onStatus(visit));
       this.#calls.add(visit);
-      if (room.draw([1, 10]) <= holdersInTen) holders.add(visit);
+      if (room.draw([1, 10]) <= holdersInTen) this.#holders.add(visit);
     };
   }
 
@@ -80,6 +82,8 @@ class RestRun {
       await this.#rest();
     }
     await this.#calls.makeFirst(room.pick(room.visits));
+    this.#holders.releaseLocks();
+    await checkIdleTabs(room.referee, room.network, room.visits);
   }
 
   /** The round trip between the leader and its slowest member, without the few milliseconds that vary. */

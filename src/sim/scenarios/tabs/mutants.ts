@@ -1,5 +1,6 @@
 import { dueAt } from '../../../base/deadline.ts';
 import { DataCalls } from '../../../cluster/data/calls/data-calls.ts';
+import { OpenWrites } from '../../../cluster/data/calls/open-writes.ts';
 import { LeaseGuard } from '../../../cluster/data/locks/lease-guard.ts';
 import { PageLockRequest } from '../../../cluster/data/locks/lock-request.ts';
 import { ClusterLocks } from '../../../cluster/data/locks/locks.ts';
@@ -212,6 +213,27 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
     patchTabs: patch(SharedData.prototype, 'commit', (commit) => (instructions, ...rest) => {
       const kept = instructions.filter((each) => each.op !== 'ASSERT_REVISION' || each.revision > 0);
       return commit(kept, ...rest);
+    }),
+  },
+  {
+    name: 'elects-shorter-log',
+    breaks: 'leader completeness',
+    bug: 'a tab votes for a candidate whatever its log',
+    patchTabs: patch(RULES, 'isUpToDate', () => () => true),
+  },
+  {
+    name: 'room-commits-in-hand-over',
+    breaks: 'a committed entry is stored by a majority',
+    bug: 'the sole voter of a room counts the new voters before its hand-over is durable (tabraft 0.3.0 to 0.7.0)',
+    patchTabs: patch(RULES, 'mayCountReplicas', () => () => true),
+  },
+  {
+    name: 'write-stays-open',
+    breaks: 'everything comes back after the faults',
+    bug: 'a write that overlaps another one is never counted as finished',
+    patchTabs: patch(OpenWrites.prototype, 'begin', (begin, { isIdle }) => () => {
+      const end = begin();
+      return isIdle ? end : NOTHING;
     }),
   },
   ...ACTION_MUTANTS,

@@ -10,7 +10,7 @@ import { TabNetwork } from '../../platform/network.ts';
 import { checkClock, timeOfLeader } from '../../workload/clock-client.ts';
 import { updateHotKey } from '../../workload/hot-key.ts';
 import { Ledger } from '../../actions/ledger.ts';
-import { Referee } from '../../workload/referee.ts';
+import { TabReferee } from '../../tab-checks/tab-referee.ts';
 import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';
 import { Tokens } from '../../workload/tokens.ts';
 import { TrueTime } from '../../workload/true-time.ts';
@@ -34,7 +34,7 @@ export async function runTabs(options: SeedOptions): Promise<RunResult> {
 }
 
 class TabRun implements FaultTargets {
-  readonly referee: Referee;
+  readonly referee: TabReferee;
   readonly runner: ScenarioRunner;
   readonly network: TabNetwork;
   readonly #everybody: User[] = [];
@@ -59,12 +59,13 @@ class TabRun implements FaultTargets {
     this.#keepsVoters = quorum === 'fixed' && isSpread && !mayLeave && this.#voters >= 3;
     this.network = new TabNetwork({
       ...drawn,
-      onReplica: (replica, worker) => {
+      onReplica: (replica, worker, clusterId, browser) => {
+        this.referee.follow(replica, clusterId, browser);
         this.referee.oracle.follow(replica);
         this.#votes.follow(replica, worker);
       },
     });
-    this.referee = new Referee(this.network.time, narrate);
+    this.referee = new TabReferee(this.network.time, 'sim', narrate);
     this.runner = new ScenarioRunner(this.referee, this.network, () => this.users);
     this.#votes = new VoteChecks(this.referee);
     this.network.taps.onPath = (path, former) => {

@@ -1,6 +1,6 @@
 import type { MemberId } from '../../../core/common/ids.ts';
-import { electorates, isQuorum, voters } from '../../../core/raft/configuration.ts';
-import { configurationInForce, type Raft } from '../../../core/raft/state.ts';
+import { voters } from '../../../core/raft/configuration.ts';
+import type { Raft } from '../../../core/raft/state.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
 import type { Thread } from '../../platform/device/thread.ts';
 import type { Referee } from '../../workload/referee.ts';
@@ -12,7 +12,6 @@ export class VoteChecks {
   floor = { index: 0, voters: 1 };
   /** The newest run of each member. */
   readonly #runs = new Map<MemberId, { readonly replica: Replica; readonly worker: Thread }>();
-  readonly #leaders = new Map<number, MemberId>();
 
   constructor(private readonly referee: Referee) {}
 
@@ -25,29 +24,13 @@ export class VoteChecks {
     this.referee.trustDisk(replica);
     const apply = machine.apply.bind(machine);
     machine.apply = (command, index, timeMs) => {
-      if (raft.leadership !== null && raft.log.termAt(index) === raft.term) this.#checkCommit(raft, index);
+      if (raft.leadership !== null && raft.log.termAt(index) === raft.term) this.#checkFloor(raft);
       return apply(command, index, timeMs);
     };
   }
 
-  /** A leader applies an entry of its own term in the turn in which it has counted the replicas. */
-  #checkCommit(leader: Raft, index: number): void {
+  #checkFloor(leader: Raft): void {
     const { referee } = this;
-    const { id, term } = leader;
-    referee.check((this.#leaders.get(term) ?? id) === id, 'oneLeader', `term ${term} has a second leader`);
-    this.#leaders.set(term, id);
-    const sets = electorates(configurationInForce(leader).configuration);
-    const stores = (voter: MemberId): boolean => {
-      const raft = this.#runs.get(voter)?.replica.raft;
-      return (
-        raft !== undefined && raft.disk.durableIndex >= index && (raft.log.termAt(index) ?? term) === term
-      );
-    };
-    referee.check(
-      isQuorum(sets, stores),
-      'majority',
-      `entry ${index} of term ${term} is not durable on a majority`,
-    );
     for (const known of leader.configurations.filter((each) => each.index > this.floor.index)) {
       const { length } = voters(known.configuration);
       referee.check(

@@ -2,6 +2,7 @@ import { TransferProgress } from '../../../base/deadline.ts';
 import { WriteAdmission } from '../../../node/network/write-admission.ts';
 import { Driver } from '../../../runtime/driver/driver.ts';
 import { CreditWindow } from '../../../transport/credit-window.ts';
+import { ReceivedPreloads } from '../../../transport/preloads.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 
 const BUGS: readonly TabMutant[] = [
@@ -31,6 +32,26 @@ const BUGS: readonly TabMutant[] = [
     breaks: 'calls succeed without faults',
     bug: 'a default timeout expires while a transfer makes progress',
     patchTabs: patch(TransferProgress.prototype, 'onAdvanced', () => () => undefined),
+  },
+  {
+    name: 'preload-never-freed',
+    breaks: 'everything comes back after the faults',
+    bug: 'a receiver keeps the preloads that its leader has discarded',
+    patchTabs: patch(ReceivedPreloads.prototype, 'discard', () => () => undefined),
+  },
+  {
+    name: 'preload-offset-ignored',
+    breaks: 'log matching',
+    bug: 'a receiver restores every command from the start of its preload',
+    patchTabs: patch(
+      ReceivedPreloads.prototype,
+      'restore',
+      (restore) => (message, references) =>
+        restore(
+          message,
+          references.map((reference) => ({ ...reference, offset: 0 })),
+        ),
+    ),
   },
 ];
 

@@ -5,7 +5,7 @@ import { APP_DEFAULTS } from '../../../config/node-config.ts';
 import type { UplinkLimit } from '../../platform/device/uplink.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
-import { Referee } from '../../workload/referee.ts';
+import { TabReferee } from '../../tab-checks/tab-referee.ts';
 import { MEMBER_NAMES } from '../tabs/scenario-runner.ts';
 import { SeededRoom } from '../tabs/seeded-room.ts';
 
@@ -30,7 +30,7 @@ export interface UplinkMember {
 /** Members on devices of their own. The seed decides their lines, the delay of each pair, and whether they use the relay. */
 export class UplinkRoom extends SeededRoom {
   readonly network: TabNetwork;
-  readonly referee: Referee;
+  readonly referee: TabReferee;
   readonly members: UplinkMember[] = [];
   /** The leader's line. No other device has a slower one. */
   readonly line = this.pick(LINES);
@@ -55,9 +55,12 @@ export class UplinkRoom extends SeededRoom {
       },
       networkMs: [5, this.draw([10, this.#isRelayed ? 50 : 100])],
       hasUnevenLinks: true,
-      onReplica: (replica) => this.referee.trustDisk(replica),
+      onReplica: (replica, _worker, clusterId, browser) => {
+        this.referee.follow(replica, clusterId, browser);
+        this.referee.trustDisk(replica);
+      },
     });
-    this.referee = new Referee(this.network.time, narrate);
+    this.referee = new TabReferee(this.network.time, OPTIONS.app, narrate);
   }
 
   get leader(): UplinkMember {

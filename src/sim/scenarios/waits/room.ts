@@ -3,7 +3,7 @@ import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { drawNetwork } from '../tabs/scenario-runner.ts';
 import { SeededRoom } from '../tabs/seeded-room.ts';
-import { Referee } from '../../workload/referee.ts';
+import { TabReferee } from '../../tab-checks/tab-referee.ts';
 import type { CallerRole } from './limits.ts';
 import { openGuest, openMember, RIGHTS, type Opening } from './opening.ts';
 
@@ -22,7 +22,7 @@ export interface WaitingPerson {
 /** Members and guests, each in a browser of its own. */
 export class WaitRoom extends SeededRoom {
   readonly network: TabNetwork;
-  readonly referee: Referee;
+  readonly referee: TabReferee;
   readonly people: WaitingPerson[];
   readonly replicas: Replica[] = [];
   readonly #links: Partial<Record<CallerRole, string>> = {};
@@ -33,12 +33,13 @@ export class WaitRoom extends SeededRoom {
     const voters = nodes ?? 3;
     this.network = new TabNetwork({
       ...drawNetwork(seed, voters, false, LIMITS),
-      onReplica: (replica) => {
+      onReplica: (replica, _worker, clusterId, browser) => {
+        this.referee.follow(replica, clusterId, browser);
         this.replicas.push(replica);
         this.referee.trustDisk(replica);
       },
     });
-    this.referee = new Referee(this.network.time, narrate);
+    this.referee = new TabReferee(this.network.time, 'waits', narrate);
     const personAt = (role: CallerRole, at: number): WaitingPerson => ({
       name: `${role} ${at + 1}`,
       role,
