@@ -68,6 +68,7 @@ export class ActionCaller {
   ) {
     const { seam } = context;
     this.#opening = seam.kind === 'guest' ? seam.opening : seam.createId();
+    seam.clock.watchCounters?.(() => ({ pendingActions: this.pending.size }));
     this.#progress = new TransferProgress(seam.clock);
     this.recentRevision = new RecentRevision(context, () => this.#sendIfPending());
   }

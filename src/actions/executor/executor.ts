@@ -78,6 +78,10 @@ export class Executor {
     this.#lostRuns = new LostRuns(context);
     this.#suspects = new TimerSuspects(context);
     this.#watchdog = new CallWatchdog(context);
+    context.seam.clock.watchCounters?.(() => ({
+      actionCommits: this.#commits.size,
+      actionWrites: this.#inFlight.size,
+    }));
     this.#maxCommits = context.seam.limits.commitsInFlight;
   }
 

@@ -92,7 +92,9 @@ export class NodeSession {
   /** How many commands were reported as lost, and sent again. */
   resent = 0;
 
-  constructor(private readonly deps: SessionDeps) {}
+  constructor(private readonly deps: SessionDeps) {
+    deps.clock.watchCounters?.(() => ({ queuedCommands: this.#queue.size }));
+  }
 
   /** Null: no session is open. */
   get id(): number | null {

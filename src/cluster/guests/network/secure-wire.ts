@@ -106,6 +106,7 @@ export abstract class SecureWire implements Wire {
     private readonly onGone: () => void,
   ) {
     this.path = route.carrier.kind;
+    web.clock.watchCounters?.(() => (this.isClosed ? null : { wireBytes: this.#waitingBytes }));
   }
 
   abstract admit(): Promise<boolean>;

@@ -106,6 +106,15 @@ export class MessageStream {
         : { minBytes: MIN_SHARED_WINDOW_BYTES, initialBytes },
     );
     this.#pings = new Budget(clock, PINGS.perSecond, PINGS.burst);
+    clock.watchCounters?.(() => ({
+      // The other streams share this counter, so it must also be right after this one has closed.
+      uplinkBytes: this.#uplink.unacknowledgedBytes,
+      ...(!this.isClosed && {
+        outboxChars: this.queuedChars,
+        inboxCost: this.#inboxCost,
+        streamWindowBytes: this.#window.unacknowledgedBytes,
+      }),
+    }));
     wire.onText = (text) => this.#onText(text);
     wire.onClose = () => this.#end();
   }

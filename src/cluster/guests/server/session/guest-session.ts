@@ -77,6 +77,9 @@ export class GuestSession<V> implements SessionContext<V> {
     this.#reportedTripMs = member.data.roundTripMs;
     this.channels = new ChannelHandler(this);
     this.calls = new CallHandler(this, guest.terms.actions.length > 0);
+    member.data.deps.platform.clock.watchCounters?.(() =>
+      this.#hasEnded ? null : { guestTasks: this.#runningTasks },
+    );
   }
 
   get isBusy(): boolean {
