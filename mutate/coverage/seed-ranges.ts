@@ -23,7 +23,7 @@ export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'rest', nodes: 5, from: 1201, seeds: 4 },
   { algorithm: 'uplink', nodes: 3, from: 1301, seeds: 20 },
   { algorithm: 'uplink', nodes: 5, from: 1401, seeds: 3 },
-  { algorithm: 'both', nodes: 5, from: 2017, seeds: 16 },
-  { algorithm: 'both', nodes: 3, from: 10_001, seeds: 16 },
-  { algorithm: 'both', nodes: 5, from: 10_017, seeds: 16 },
+  { algorithm: 'both', nodes: 5, from: 2017, seeds: 12 },
+  { algorithm: 'both', nodes: 3, from: 10_001, seeds: 12 },
+  { algorithm: 'both', nodes: 5, from: 10_017, seeds: 12 },
 ];

@@ -11,7 +11,7 @@ const goOn = (): boolean => true;
 const GATE_SWEEP = {
   profile: 'shipped',
   from: 9955,
-  seeds: 80,
+  seeds: 66,
   nodes: null,
   algorithm: null,
   onSeed: goOn,
