@@ -69,7 +69,7 @@ export class Holders {
       if (!lock.signal.aborted && !this.#isOver)
         await new Promise<void>((resolve) => {
           lock.signal.onabort = () => resolve();
-          this.#releases.add(resolve);
+          this.#releases.add(() => page.run(resolve));
         });
       this.#held.delete(lock);
       if (lock.signal.aborted) this.onLoss(name, `lock "${lockName}"`);
