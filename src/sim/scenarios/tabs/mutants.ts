@@ -218,8 +218,8 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
   {
     name: 'elects-shorter-log',
     breaks: 'leader completeness',
-    bug: 'a tab votes for a candidate whatever its log',
-    patchTabs: patch(RULES, 'isUpToDate', () => () => true),
+    bug: 'the up-to-date check compares the two logs the wrong way round',
+    patchTabs: patch(RULES, 'isUpToDate', (isUpToDate) => (candidate, own) => isUpToDate(own, candidate)),
   },
   {
     name: 'room-commits-in-hand-over',
