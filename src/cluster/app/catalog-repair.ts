@@ -2,6 +2,7 @@ import type { NodeConfig } from '../../config/node-config.ts';
 import type { MemberTab } from '../member/member-tab.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import { Lineage } from '../successors/lineage.ts';
+import { lastSuccessor } from '../supervisor/platform.ts';
 
 /**
  * The catalog is the browser's list of its rooms. When a tab moves to a successor (the room that `startAnew` founds), the
@@ -20,16 +21,21 @@ export class CatalogRepair<V> {
    * that it reaches has any data.
    */
   async update(run: AppHandle, findsNoCopy: boolean): Promise<void> {
-    const { catalog, supervisor } = this.tab;
     const hadQuorum = this.#hadQuorum;
     this.#hadQuorum = run.status?.hasQuorum === true;
     // The old cluster has regained its quorum beside a successor (a fork), so this tab may write to it. Another tab of this
     // browser may have moved to the successor, and its redirect would hide those writes.
-    if (this.#hadQuorum && !hadQuorum && run.lineage.fork !== null)
-      await catalog.undoRedirect(supervisor.keys.secret);
+    if (this.#hadQuorum && !hadQuorum) await this.#undoRedirect();
     if (!findsNoCopy || run === this.#checkedRun) return;
     this.#checkedRun = run;
     await this.#returnToPredecessor(run);
+  }
+
+  /** Unlike the check of `Redirects`, this works without `localStorage`. */
+  async #undoRedirect(): Promise<void> {
+    const { catalog, supervisor } = this.tab;
+    const { secret } = supervisor.keys;
+    if (lastSuccessor(await catalog.list(), secret) !== secret) await catalog.undoRedirect(secret);
   }
 
   /**

@@ -28,7 +28,7 @@ export class ReplicaSweep {
 
   /** False: a replica could not be examined, so the old link must keep opening the old room. */
   get isComplete(): boolean {
-    return this.results.length === this.#results.size && !this.results.includes('unreadable');
+    return this.results.length === this.#results.size && !this.results.includes('unknown');
   }
 
   /** A redirect is valid only until one of these applies a later write. */

@@ -24,6 +24,6 @@ export interface DiscardTerms extends RollbackTarget {
  * - `no-space`: it stays, because a rollback does not fit.
  * - `diverged`: it stays, because both sides have writes of their own.
  * - `ahead`: it stays, because only this side has writes of its own.
- * - `unreadable`: it stays, because its writes are unknown.
+ * - `unknown`: it stays, because it cannot be read, or has yet to receive a write that was acknowledged to its tab.
  */
-export type DiscardResult = 'discarded' | 'dropped' | 'no-space' | 'diverged' | 'ahead' | 'unreadable';
+export type DiscardResult = 'discarded' | 'dropped' | 'no-space' | 'diverged' | 'ahead' | 'unknown';

@@ -41,13 +41,20 @@ export function createCopyCalls(
       successorStateOf(state, { secret, id: platform.createId() }, fingerprinter),
     digestAt: (revision) => fingerprinter.digestAt(core.values, revision),
     storedMembers: () => stored.list(),
-    discardOwn: (terms) => discarder.discard(whole(), terms),
+    discardOwn: async (terms) => {
+      const state = whole();
+      // The leader's response to a write can arrive before its entry. No fingerprint or rollback has that write.
+      const lacksWrite = core.applied.acknowledgedIndex > state.index;
+      const result = await discarder.discard(state, terms);
+      if (result !== 'discarded' || !lacksWrite) return result;
+      return terms.ownWrites === 'keep' ? 'diverged' : 'unknown';
+    },
     discardFetched: (state, terms) => discarder.discard(stateOfBootstrap(state), terms),
     discardClosed: (member, terms) =>
       stored.ifClosed(member as MemberId, async () => {
         const copy = await stored.readIfIntact(member as MemberId);
         if (copy === 'deleted') return 'discarded';
-        return copy === 'unreadable' ? copy : discarder.discard(copy.state, terms);
+        return copy === 'unreadable' ? 'unknown' : discarder.discard(copy.state, terms);
       }),
     closedState: (member) =>
       stored.ifClosed(member as MemberId, async () => {

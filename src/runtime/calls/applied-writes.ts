@@ -10,6 +10,8 @@ export interface HeldWrite {
 
 /** Holds the result of a write until this node has applied it, so that the tab's local reads and views show the write. */
 export class AppliedWrites {
+  /** The index of the last write that the tab was told has succeeded. A node that was cut off or stopped may lack it. */
+  acknowledgedIndex = 0;
   readonly #held: (readonly [HeldWrite, WriteResult])[] = [];
 
   constructor(
@@ -20,7 +22,8 @@ export class AppliedWrites {
   /** The write has happened in any case. So a node that was cut off just now responds at the deadline. */
   hold(write: HeldWrite, result: WriteResult): void {
     const { index = 0 } = result;
-    if (this.raft.appliedIndex >= index || this.clock.now() >= dueAt(write.deadline)) write.respond(result);
+    if (this.raft.appliedIndex >= index || this.clock.now() >= dueAt(write.deadline))
+      this.#respond(write, result);
     else this.#held.push([write, result]);
   }
 
@@ -30,6 +33,11 @@ export class AppliedWrites {
 
   /** The node has stopped. */
   respondToAll(): void {
-    for (const [write, result] of this.#held.splice(0)) write.respond(result);
+    for (const [write, result] of this.#held.splice(0)) this.#respond(write, result);
+  }
+
+  #respond(write: HeldWrite, result: WriteResult): void {
+    if (result.outcome === 'ok') this.acknowledgedIndex = Math.max(this.acknowledgedIndex, result.index ?? 0);
+    write.respond(result);
   }
 }

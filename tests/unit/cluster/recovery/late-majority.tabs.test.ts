@@ -71,3 +71,23 @@ it(
     expect(await reaches(tabs, bob, link, 'late')).toBe(true);
   }),
 );
+
+it(
+  'a tab that regains its quorum undoes the redirect, even without localStorage',
+  inTabs(async (tabs) => {
+    const [ada, bob, second] = await tabs.gather('abb');
+    const link = bob.cluster.invitation;
+    const { localStorage } = bob.tab.browser;
+    ada.tab.closeWithGoodbye();
+    await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+    await bob.cluster.startAnew();
+    bob.tab.closeWithGoodbye();
+    localStorage.clear();
+    localStorage.set = () => localStorage;
+    await tabs.open(ada.tab);
+    await second.cluster.put('late', '1');
+    await tabs.sleep(1000);
+    second.tab.closeWithGoodbye();
+    expect(await reaches(tabs, bob, link, 'late')).toBe(true);
+  }),
+);
