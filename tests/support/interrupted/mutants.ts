@@ -1,0 +1,107 @@
+import { Redirects } from '../../../src/cluster/member/redirects.ts';
+import { Supervisor } from '../../../src/cluster/supervisor/supervisor.ts';
+import { StoredCopies } from '../../../src/node/copies/stored-copies.ts';
+import { Rollbacks } from '../../../src/node/platform/rollbacks.ts';
+import { AppliedWrites } from '../../../src/runtime/calls/applied-writes.ts';
+import { Disk } from '../../../src/runtime/driver/disk.ts';
+import { SiteStorage } from '../../../src/sim/platform/device/site-storage.ts';
+import { both, patch, type TabMutant } from '../../../src/sim/scenarios/tabs/patch.ts';
+import type { WriteBatch } from '../../../src/storage/common/storage.ts';
+import type { Sweep } from './sweep.ts';
+
+/** `breaks` is a part of the error with which the sweep fails. */
+interface StepMutant extends TabMutant {
+  readonly caughtBy: Sweep;
+}
+
+const UNREACHABLE = 'Acknowledged writes are unreachable';
+
+const optional = (batch: WriteBatch): WriteBatch => ({ ...batch, isSnapshotOptional: true });
+const trustRedirects = patch(Redirects.prototype, 'hidesWrite', () => () => false);
+
+/** Bugs in operations of several storage steps. Random seeds rarely reach them, so they are not in the simulator's catalog. */
+export const STEP_MUTANTS: readonly StepMutant[] = [
+  {
+    name: 'omits-first-snapshot',
+    bug: 'a full disk omits each snapshot that truncates nothing, even the only one of a new replica',
+    breaks: UNREACHABLE,
+    caughtBy: { operation: 'startAnew()', tabs: 1, fault: 'a nearly full disk' },
+    patchTabs: patch(SiteStorage.prototype, 'platformOf', (platformOf) => (thread) => {
+      const real = platformOf(thread);
+      const openMember: typeof real.openMember = async (...given) => {
+        const store = await real.openMember(...given);
+        return {
+          ...store,
+          write: (batch) => store.write(batch.truncateFrom === null ? optional(batch) : batch),
+        };
+      };
+      return { ...real, openMember };
+    }),
+  },
+  {
+    name: 'omits-received-snapshot',
+    bug: 'the queue of writes lets a full disk omit a snapshot that the leader has sent',
+    breaks: 'A write does not fit the stored log',
+    caughtBy: { operation: 'joining', tabs: 1, fault: 'a nearly full disk' },
+    patchTabs: patch(
+      Disk.prototype,
+      'write',
+      (write) => (batch, onDurable) => write(optional(batch), onDurable),
+    ),
+  },
+  {
+    name: 'deletes-before-replacing',
+    bug: 'a needed voter is deleted, and then stored again with the adopted replica',
+    breaks: 'The room does not recover',
+    caughtBy: { operation: 'adopting', tabs: 1, fault: 'a crash' },
+    patchTabs: patch(StoredCopies.prototype, 'replace', (_, stored) => async (member, copy) => {
+      await stored.delete(member);
+      await stored.create(member, copy);
+    }),
+  },
+  {
+    name: 'wipes-before-download',
+    bug: 'a removed member is wiped before its replacement has the data',
+    breaks: UNREACHABLE,
+    caughtBy: { operation: 'rejoining', tabs: 1, fault: 'a crash' },
+    patchTabs: patch(Supervisor.prototype, 'rejoin', (_, supervisor) => () => supervisor.restart(true)),
+  },
+  {
+    name: 'examines-before-stopping',
+    bug: 'startAnew() hides a replica that it has examined only while its node was running',
+    breaks: UNREACHABLE,
+    caughtBy: { operation: 'startAnew()', tabs: 1, fault: 'the return of the majority' },
+    patchTabs: both(
+      trustRedirects,
+      patch(
+        Supervisor.prototype,
+        'startAnew',
+        (startAnew) => (state, hooks) => startAnew(state, { ...hooks, leave: () => Promise.resolve() }),
+      ),
+    ),
+  },
+  {
+    name: 'trusts-redirect',
+    bug: 'a redirect hides the writes of another tab that has regained its majority during the move',
+    breaks: UNREACHABLE,
+    caughtBy: { operation: 'joinOtherSide()', tabs: 2, fault: 'the return of the majority' },
+    patchTabs: trustRedirects,
+  },
+  {
+    name: 'ignores-unreceived-write',
+    bug: 'a tab changes sides although its replica has yet to receive a write that was acknowledged to it',
+    breaks: UNREACHABLE,
+    caughtBy: { operation: 'joinOtherSide()', tabs: 1, fault: 'the return of the majority' },
+    patchTabs: patch(AppliedWrites.prototype, 'respondToAll', (respondToAll, writes) => () => {
+      respondToAll();
+      writes.acknowledgedIndex = 0;
+    }),
+  },
+  {
+    name: 'erases-shared-rollback',
+    bug: 'deleting an abandoned room erases the rollback of the surviving one',
+    breaks: UNREACHABLE,
+    caughtBy: { operation: 'deleteCluster after a fork', tabs: 2, fault: 'a crash' },
+    patchTabs: patch(Rollbacks.prototype, 'erase', (erase) => () => erase(() => Promise.resolve([]))),
+  },
+];

@@ -1,0 +1,245 @@
+import { expect } from 'vitest';
+import type { Cluster } from '../../../src/cluster/index.ts';
+import { APP_DEFAULTS } from '../../../src/config/node-config.ts';
+import { APP, backupWith, type Scene } from './scene.ts';
+
+/** `unfinished`: the tab has crashed, or the call is still waiting. */
+export type Outcome = 'resolved' | 'rejected' | 'unfinished';
+
+/** An operation in its usual situation. It knows nothing about faults. */
+export interface Operation {
+  prepare(scene: Scene): Promise<void>;
+  perform(scene: Scene): Promise<unknown>;
+  /** Checks what this outcome promises, and removes from `owed` what the user has deleted. */
+  judge?(scene: Scene, outcome: Outcome): Promise<void> | void;
+  /** What the user does if the reloaded room cannot write. Absent: wait. */
+  retry?(room: Cluster): Promise<void>;
+  /** The outcome without a fault. Absent: `resolved`. */
+  readonly usualOutcome?: Outcome;
+  /** `missing`: the host has the only vote, and is closed. `none`: there is no other browser. Absent: the host is open. */
+  readonly host?: 'missing' | 'none';
+  /** The user gives the room up, so it need not work afterwards. */
+  readonly endsRoom?: true;
+}
+
+/** All tabs of the browser open the link at once. Resolves once the first one has written. */
+async function openAndWrite(scene: Scene): Promise<void> {
+  for (const second of scene.ownTabs.slice(1)) void scene.open(second).catch(() => undefined);
+  const room = await scene.open(scene.tab);
+  await room.put('new', '1', { timeoutMs: 15_000 });
+}
+
+async function visitHost(scene: Scene): Promise<void> {
+  await scene.create(scene.host);
+  await scene.join(...scene.ownTabs);
+  await scene.write('own');
+}
+
+/** Another browser starts anew while the host and this browser are closed. */
+async function missSuccessor(scene: Scene): Promise<void> {
+  await visitHost(scene);
+  scene.close(...scene.ownTabs);
+  await scene.join(scene.other);
+  scene.close(scene.host);
+  await scene.tabs.sleep(3000);
+  await scene.roomOf(scene.other).startAnew();
+  for (const tab of scene.ownTabs) await scene.open(tab);
+  await scene.tabs.until(() => scene.roomOf(scene.tab).status.advice === 'join-other-side');
+}
+
+/** This browser has the only vote of the first room, the host has a successor, and both have written. */
+async function fork(scene: Scene): Promise<void> {
+  await scene.create(scene.tab);
+  await scene.join(scene.host);
+  scene.close(scene.tab);
+  await scene.tabs.sleep(3000);
+  await scene.roomOf(scene.host).startAnew();
+  await scene.roomOf(scene.host).put('theirs', '1');
+  await scene.join(...scene.ownTabs);
+  await scene.write('own');
+  await scene.tabs.until(() => scene.roomOf(scene.tab).status.fork?.isOtherSideOpen === true);
+}
+
+/** This browser has the only vote, and is reverted to a profile that lacks the host's last write. */
+async function revert(scene: Scene): Promise<void> {
+  await scene.create(scene.tab);
+  await scene.join(scene.host);
+  await scene.write('own');
+  scene.close(scene.tab);
+  const profile = scene.browser.backUp();
+  await scene.join(scene.tab);
+  await scene.roomOf(scene.host).put('theirs', '1');
+  await scene.tabs.sleep(500);
+  scene.close(scene.tab);
+  scene.browser.restore(profile);
+}
+
+function judgeMove(scene: Scene, outcome: Outcome): void {
+  const room = scene.rooms.get(scene.tab);
+  if (room === undefined || outcome === 'unfinished') return;
+  expect(room.invitation !== scene.link, `the call has ${outcome}, and the tab has moved`).toBe(
+    outcome === 'resolved',
+  );
+}
+
+/** With `dropWrites`, the user accepts the loss of a write whose rollback does not fit, and gets a warning. */
+function forgiveUnsaved({ tab, owed }: Scene, key: string): void {
+  if (tab.notices.some((text) => text.includes('dropped writes are not saved'))) owed.delete(key);
+}
+
+async function judgeLeave(scene: Scene, outcome: Outcome): Promise<void> {
+  if (scene.ownTabs.length > 1 || outcome === 'rejected') return;
+  scene.owed.clear();
+  if (outcome === 'resolved') await expectNothingStored(scene);
+}
+
+async function expectNothingStored(scene: Scene): Promise<void> {
+  const { members, rollbacks } = scene.browser.storage;
+  expect([await scene.listedLinks(), members, rollbacks], 'rooms, replicas and rollbacks').toEqual([
+    [],
+    [],
+    [],
+  ]);
+}
+
+const deleteFirstRoom = ({ tab, link }: Scene): Promise<void> =>
+  tab.deleteCluster({ app: APP.app, invitation: link });
+const dropWrites = (scene: Scene): Promise<void> =>
+  scene.roomOf(scene.tab).joinOtherSide({ dropWrites: true });
+
+async function judgeDeletion(scene: Scene, outcome: Outcome): Promise<void> {
+  scene.owed.clear();
+  // The user can finish an interrupted deletion only if the room is still listed.
+  if (outcome !== 'resolved')
+    for (const invitation of await scene.listedLinks())
+      await scene.tab.deleteCluster({ app: APP.app, invitation });
+  await expectNothingStored(scene);
+}
+
+async function loseHost(scene: Scene): Promise<void> {
+  await visitHost(scene);
+  scene.close(scene.host);
+  await scene.tabs.sleep(6000);
+}
+
+export const OPERATIONS = {
+  creating: {
+    host: 'none',
+    prepare: () => Promise.resolve(),
+    perform: openAndWrite,
+    judge(scene, outcome) {
+      if (outcome === 'resolved') scene.owed.add('new');
+    },
+  },
+  restoring: {
+    host: 'none',
+    async prepare(scene) {
+      for (const second of scene.ownTabs.slice(1)) await scene.create(second);
+    },
+    async perform({ tab, rooms }) {
+      rooms.set(tab, await tab.createCluster({ ...APP, from: backupWith('restored') }));
+    },
+    async judge(scene, outcome) {
+      if (outcome === 'resolved') scene.owed.add('restored');
+      if (outcome === 'rejected') expect(await scene.listedLinks()).toHaveLength(scene.ownTabs.length - 1);
+    },
+  },
+  joining: { prepare: (scene) => scene.create(scene.host), perform: openAndWrite },
+  adopting: {
+    prepare: revert,
+    async perform(scene) {
+      for (const second of scene.ownTabs.slice(1)) void scene.open(second).catch(() => undefined);
+      // A write before the download would fork the room.
+      const room = await scene.open(scene.tab);
+      while (!(await room.get('theirs', { timeoutMs: 15_000 }).catch(() => null)))
+        await scene.tabs.sleep(500);
+    },
+  },
+  rejoining: {
+    async prepare(scene) {
+      const { tabs } = scene;
+      tabs.options.config = { ...APP_DEFAULTS, timing: { ...APP_DEFAULTS.timing, removeLearnerMs: 5000 } };
+      await visitHost(scene);
+      scene.close(...scene.ownTabs);
+      await tabs.until(() => scene.roomOf(scene.host).status.members.length === 1);
+    },
+    perform: openAndWrite,
+  },
+  'startAnew()': {
+    host: 'missing',
+    prepare: loseHost,
+    perform: (scene) => scene.roomOf(scene.tab).startAnew(),
+    judge: judgeMove,
+    retry: (room) => room.startAnew({ successor: 'force' }),
+  },
+  'joinOtherSide()': {
+    host: 'missing',
+    prepare: missSuccessor,
+    perform: (scene) => scene.roomOf(scene.tab).joinOtherSide(),
+    judge: judgeMove,
+    retry: (room) => room.joinOtherSide({ dropWrites: true }),
+  },
+  'joinOtherSide() with dropWrites': {
+    prepare: fork,
+    perform: dropWrites,
+    judge(scene, outcome) {
+      judgeMove(scene, outcome);
+      forgiveUnsaved(scene, 'own');
+    },
+  },
+  'joinOtherSide() in a reverted browser': {
+    async prepare(scene) {
+      await revert(scene);
+      scene.close(scene.host);
+      await scene.join(...scene.ownTabs);
+      await scene.write('forked');
+      await scene.open(scene.host);
+      await scene.tabs.until(() => scene.roomOf(scene.tab).status.fork?.isOtherSideOpen === true);
+    },
+    perform: dropWrites,
+    judge: (scene) => forgiveUnsaved(scene, 'forked'),
+    retry: (room) => room.startAnew({ successor: 'force' }),
+  },
+  'leave()': {
+    endsRoom: true,
+    async prepare(scene) {
+      await scene.create(scene.tab);
+      await scene.join(scene.host, ...scene.ownTabs.slice(1));
+      await scene.write('own');
+    },
+    perform: (scene) => scene.roomOf(scene.tab).leave(),
+    judge: judgeLeave,
+  },
+  'leave() without a majority': {
+    usualOutcome: 'rejected',
+    endsRoom: true,
+    host: 'missing',
+    prepare: loseHost,
+    perform: (scene) => scene.roomOf(scene.tab).leave(),
+    judge: judgeLeave,
+  },
+  deleteCluster: { endsRoom: true, prepare: visitHost, perform: deleteFirstRoom, judge: judgeDeletion },
+  'deleteCluster without a majority': {
+    endsRoom: true,
+    host: 'missing',
+    prepare: loseHost,
+    perform: deleteFirstRoom,
+    judge: judgeDeletion,
+  },
+  'deleteCluster after a fork': {
+    endsRoom: true,
+    async prepare(scene) {
+      await fork(scene);
+      await dropWrites(scene);
+      await scene.tabs.sleep(1000);
+    },
+    perform: deleteFirstRoom,
+    async judge(scene, outcome) {
+      // A second tab keeps the two rooms separate. Otherwise the old link names both.
+      if (scene.ownTabs.length === 1) await judgeDeletion(scene, outcome);
+      else if (outcome === 'resolved') expect(await scene.listedLinks()).not.toContain(scene.link);
+    },
+  },
+} satisfies Record<string, Operation>;
+
+export type OperationName = keyof typeof OPERATIONS;
