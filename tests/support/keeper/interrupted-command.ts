@@ -137,7 +137,8 @@ class CommandRun {
     switch (fault) {
       case 'a crash':
       case 'a reverted profile':
-        return process.crash();
+        process.crash();
+        return;
       case 'a full disk':
         this.#browser.storage.quotaBytes = 0;
         this.#files.fullFolder = '';

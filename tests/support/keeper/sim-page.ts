@@ -49,6 +49,9 @@ export function playwrightPageOf(tab: SimTab, keeper: Thread, app: (url: string)
     // The scripts without options only patch browser APIs.
     addInitScript: (script: Script, options?: object) => options && script(options, scope),
     goto: (url: string) => evaluate(() => hooks.run(Reflect.get(scope, HOOK) as KeeperHook, app, url)),
-    close: () => Promise.resolve(tab.closeWithGoodbye()),
+    close: () => {
+      tab.closeWithGoodbye();
+      return Promise.resolve();
+    },
   } as unknown as Page;
 }

@@ -111,11 +111,10 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
         room.addEventListener('change', () => page.onChange());
         // `poll` ignores this state while the room is open, and reports it once the app has closed the room.
         page.set({ kind: 'no-room' });
-        if (purpose !== 'leave') return room;
+        return purpose === 'leave' ? await forever : room;
       } catch (error) {
         throw agent.refuse((error as Error).message);
       }
-      return forever;
     },
   };
   Reflect.set(scope, Symbol.for(hook), keeperHook);

@@ -66,8 +66,12 @@ test.each([
     notice(
       lineageIn({
         getItem: (key) => storage.getItem(key),
-        setItem: (key, value) => void (survives(key) && storage.setItem(key, value)),
-        removeItem: (key) => void (survives(key) && storage.removeItem(key)),
+        setItem: (key, value) => {
+          if (survives(key)) storage.setItem(key, value);
+        },
+        removeItem: (key) => {
+          if (survives(key)) storage.removeItem(key);
+        },
       }),
     );
     const reloaded = lineageIn(storage);
