@@ -37,7 +37,7 @@ export class AppliedWrites {
   }
 
   #respond(write: HeldWrite, result: WriteResult): void {
-    if (result.outcome === 'ok') this.acknowledgedIndex = Math.max(this.acknowledgedIndex, result.index ?? 0);
+    if (result.outcome === 'ok') this.acknowledgedIndex = Math.max(this.acknowledgedIndex, result.index);
     write.respond(result);
   }
 }

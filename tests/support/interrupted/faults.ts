@@ -7,10 +7,7 @@ const SPARE_BYTES = 3000;
 /** The interrupted step waits for a fault that returns a promise. */
 export const FAULTS = {
   'a crash'(scene: Scene): undefined {
-    const { steps, tabs } = scene;
     scene.crash(scene.tab);
-    steps.isCrashing = true;
-    tabs.time.after(0, () => (steps.isCrashing = false));
   },
   'a full disk'({ browser, steps }: Scene): undefined {
     browser.storage.quotaBytes = 0;

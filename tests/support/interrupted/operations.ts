@@ -71,7 +71,7 @@ async function revert(scene: Scene): Promise<void> {
   await scene.roomOf(scene.host).put('theirs', '1');
   await scene.tabs.sleep(500);
   scene.close(scene.tab);
-  scene.browser.restore(profile);
+  scene.steps.restore(profile);
 }
 
 function judgeMove(scene: Scene, outcome: Outcome): void {

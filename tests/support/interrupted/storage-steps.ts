@@ -1,5 +1,5 @@
 import type { Catalog } from '../../../src/cluster/platform.ts';
-import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
+import type { SimBrowser, SimProfile } from '../../../src/sim/platform/device/browser.ts';
 import type { Thread } from '../../../src/sim/platform/device/thread.ts';
 import type { Storage } from '../../../src/storage/common/storage.ts';
 
@@ -15,8 +15,8 @@ export class StorageSteps {
   onStep: (step: StorageStep) => Promise<void> | undefined = () => undefined;
   /** The catalog and `localStorage` accept no more data. The quota covers only replicas and rollbacks. */
   isFull = false;
-  /** A simulated page finishes its task after a crash. Set this meanwhile, so that it stores nothing. */
-  isCrashing = false;
+  /** The page whose task is running. A simulated page finishes its task after a crash, but must store nothing more. */
+  #activePage: Thread | null = null;
 
   /** Create it before the browser's first page opens a room. */
   constructor(private readonly browser: SimBrowser) {
@@ -24,6 +24,12 @@ export class StorageSteps {
     this.#watchRollbacks();
     this.#watchCatalog();
     this.#watchHints();
+  }
+
+  /** Reverts the browser, whose tabs are all closed. */
+  restore(profile: SimProfile): void {
+    this.#activePage = null;
+    this.browser.restore(profile);
   }
 
   #watchReplicas(): void {
@@ -72,6 +78,12 @@ export class StorageSteps {
     const { browser } = this;
     const openCatalog = browser.openCatalog.bind(browser);
     browser.openCatalog = (page, app): Catalog => {
+      // Each page opens the catalog before it stores anything.
+      this.#activePage = page;
+      page.enter = (task) => {
+        this.#activePage = page;
+        task();
+      };
       const real = openCatalog(page, app);
       const growing = <A extends unknown[]>(name: string, call: (...given: A) => Promise<void>) =>
         this.#step(page, name, (...given: A) =>
@@ -102,7 +114,7 @@ export class StorageSteps {
   /** Returns whether the step takes effect. */
   #syncStep(name: string): boolean {
     void this.onStep({ name, kind: 'sync' });
-    return !this.isCrashing;
+    return this.#activePage?.isAlive !== false;
   }
 
   #step<A extends unknown[], R>(

@@ -24,6 +24,7 @@ it(
     ada.tab.closeWithGoodbye();
     await tabs.until(() => bob.cluster.status.advice === 'start-anew');
 
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its sweep below
     const { examine } = ReplicaSweep.prototype;
     const spy = vi.spyOn(ReplicaSweep.prototype, 'examine');
     onTestFinished(() => spy.mockRestore());

@@ -15,7 +15,7 @@ const ADOPTED: readonly Step[] = [[4, 8], 'write'];
 function copyWith(steps: readonly Step[]): LogCopy {
   const log = markedLog(steps);
   const metadata = { ...snapshotAt(0, 0).metadata, ...storedConfigurations(log)[0], index: 0 };
-  return { ...log, snapshot: { metadata, data: createState().machine.snapshot() } } as LogCopy;
+  return { ...log, snapshot: { metadata, data: createState().machine.snapshot() } };
 }
 
 function browser() {
