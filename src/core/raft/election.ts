@@ -125,6 +125,10 @@ export function countOwnVote(raft: Raft): void {
 }
 
 function countVote(raft: Raft, voter: MemberId, granted: boolean): void {
+  if (!raft.rules.staysCandidate(mayCampaign(raft))) {
+    becomeFollower(raft, raft.term, null);
+    return;
+  }
   raft.election.votes = raft.rules.recordVote(raft.election.votes, { voter, granted });
   const { configuration } = configurationInForce(raft);
   if (raft.rules.isElected(configuration, raft.election.votes)) {

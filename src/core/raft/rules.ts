@@ -63,6 +63,14 @@ export const RULES = {
     return isQuorum(this.electorates(configuration), granted);
   },
 
+  /**
+   * Dissertation §4.2.2: a server does not lead once its demotion is committed. A candidate can learn of that in the
+   * middle of its election, from a late response to a write.
+   */
+  staysCandidate(isVoter: boolean): boolean {
+    return isVoter;
+  },
+
   /** Dissertation §9.6 (pre-vote): a server that times out first asks whether it could win an election. */
   asksBeforeCampaign(): boolean {
     return true;
@@ -275,8 +283,8 @@ export const RULES = {
   },
 
   /**
-   * Only the sole voter may skip joint consensus, because its own disk is the whole old majority. The leader may be
-   * another server: a candidate can win its election after its demotion (docs/decisions/membership.md).
+   * Only the sole voter may skip joint consensus, because its own disk is the whole old majority
+   * (docs/decisions/membership.md).
    */
   isSoleVoter(voters: readonly MemberId[], leader: MemberId): boolean {
     return voters.length === 1 && voters[0] === leader;

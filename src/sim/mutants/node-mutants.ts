@@ -624,7 +624,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     profile: 'room',
     breaks: 'committed is durable on a majority',
     bug: 'a demoted candidate that wins its election acts as the sole voter (tabraft 0.3.0 to 0.7.0)',
-    rules: () => ({ isSoleVoter: (voters) => voters.length === 1 }),
+    rules: () => ({ staysCandidate: () => true, isSoleVoter: (voters) => voters.length === 1 }),
   },
   {
     name: 'version-snapshot-commits',

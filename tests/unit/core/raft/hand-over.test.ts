@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { PROFILES } from '../../../../src/core/raft/profiles.ts';
+import { RULES } from '../../../../src/core/raft/rules.ts';
 import { configurationInForce } from '../../../../src/core/raft/state.ts';
 import { command, configuration, CoreCluster, id, logOf } from '../../../support/core-cluster.ts';
 
@@ -107,8 +108,7 @@ it('a leader of several voters hands over by a joint configuration, and starts t
   expect(leadersOf(cluster)).toBe('C');
 });
 
-it('a demoted candidate that wins its election cannot move the vote without the sole voter', () => {
-  const cluster = led('AB', 'C');
+function demoteCandidate(cluster: CoreCluster): void {
   cluster.autoPersist = false;
   cluster.request('A', { kind: 'change', changes: [{ kind: 'demote', id: id('B') }] });
   cluster.request('B', command(1));
@@ -117,6 +117,20 @@ it('a demoted candidate that wins its election cannot move the vote without the 
   cluster.input('B', { type: 'campaign' });
   cluster.autoPersist = true;
   cluster.settle();
+}
+
+it('a candidate gives up once it knows that its demotion is committed', () => {
+  const cluster = led('AB', 'C');
+  demoteCandidate(cluster);
+  expect(cluster.raft('B').role).toBe('follower');
+  cluster.tick(100);
+  expect(leadersOf(cluster)).toBe('A');
+});
+
+it('a leader without a vote could not move the vote without the sole voter', () => {
+  const cluster = led('AB', 'C');
+  Object.assign(cluster.raft('B'), { rules: { ...RULES, staysCandidate: () => true } });
+  demoteCandidate(cluster);
   expect(leadersOf(cluster)).toBe('B');
 
   cluster.isolate('A');
