@@ -95,7 +95,7 @@ export default tseslint.config(
     files: [
       'signaling/**/*.ts',
       '{src/tools/cli,scripts/tools}/**/*.ts',
-      '{bench,mutate,mutate/coverage}/main.ts',
+      '{bench,explore,mutate,mutate/coverage}/main.ts',
       'scripts/screenshots/main.ts',
       '{scripts,src/tools/common}/**/*.mjs',
     ],

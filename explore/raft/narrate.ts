@@ -1,0 +1,84 @@
+import type { LogEntry } from '../../src/core/raft/log-entry.ts';
+import type { Operation, RaftMessage } from '../../src/core/raft/message.ts';
+import { sentence, wordsOf } from '../search/model.ts';
+import type { Action, NodeEvent, RaftNode, Turn } from './driver.ts';
+
+/** Runs the event, and describes it together with its consequences for the node. */
+export function narrate(
+  node: RaftNode,
+  event: NodeEvent,
+  run: (node: RaftNode, event: NodeEvent) => Turn,
+): string {
+  const cause = describeEvent(node, event);
+  const { role, term, commitIndex } = node.raft;
+  const pending = new Set(node.writes);
+  const { facts } = run(node, event);
+  const { raft, writes } = node;
+  const results: string[] = [];
+  if (raft.role !== role || raft.term !== term)
+    results.push(`is now a ${wordsOf(raft.role)} in term ${raft.term}`);
+  const appended = writes.flatMap((write) => (pending.has(write) ? [] : write.entries));
+  if (appended.length > 0) results.push(`appends ${describeEntries(appended)}`);
+  if (raft.commitIndex > commitIndex) results.push(`commits up to entry ${raft.commitIndex}`);
+  for (const fact of facts)
+    if (fact.kind === 'replied') results.push(`tells its client "${fact.result.outcome}"`);
+  return sentence(event.at, cause, results);
+}
+
+function describeEvent({ writes: [write] }: RaftNode, event: NodeEvent): string {
+  if (event.kind === 'crash') return 'crashes and restarts';
+  if (event.kind === 'action') return describeAction(event.action);
+  if (event.kind === 'message') return `receives ${event.from}'s ${describeMessage(event.message)}`;
+  if (write?.snapshot) return 'stores its snapshot on disk';
+  return `stores ${write?.entries.length ? describeEntries(write.entries) : 'its term and vote'} on disk`;
+}
+
+const ACTIONS = {
+  campaign: 'is told to start an election',
+  compact: 'takes a snapshot',
+  expire: 'reaches the deadline of a call',
+  heartbeat: 'sends heartbeats',
+  timeout: 'hears nothing for an election timeout',
+};
+
+function describeAction(action: Action): string {
+  return action.type === 'request'
+    ? `is asked to ${describeOperation(action.operation)}`
+    : ACTIONS[action.type];
+}
+
+function describeOperation(operation: Operation): string {
+  if (operation.kind === 'change')
+    return operation.changes.map(({ kind, id }) => `${kind} ${id}`).join(' and ');
+  if (operation.kind === 'transfer') return `make ${operation.to} the leader`;
+  return operation.kind === 'read' ? 'read' : 'write';
+}
+
+function describeMessage(message: RaftMessage): string {
+  switch (message.type) {
+    case 'appendRequest':
+      return message.entries.length > 0
+        ? describeEntries(message.entries)
+        : `commit index ${message.commitIndex}`;
+    case 'appendResponse':
+      if (message.result.kind === 'rejected') return 'rejection of an append';
+      return `acknowledgement of entry ${message.result.matchIndex}`;
+    case 'preVoteResponse':
+    case 'voteResponse':
+      return `${wordsOf(message.type)} "${message.granted ? 'yes' : 'no'}" for term ${message.term}`;
+    case 'commitOffer':
+      return `offer to commit entry ${message.storedIndex}`;
+    case 'forwardRequest':
+      return 'forwarded write';
+    case 'forwardResponse':
+      return `result "${message.result.outcome}" for the forwarded write`;
+    case 'timeoutNow':
+      return 'request to start an election';
+    default:
+      return `${wordsOf(message.type)} of term ${message.term}`;
+  }
+}
+
+function describeEntries(entries: readonly LogEntry[]): string {
+  return `${entries.length === 1 ? 'entry' : 'entries'} ${entries.map(({ index }) => index).join(', ')}`;
+}

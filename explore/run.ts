@@ -1,0 +1,108 @@
+import type { Mutant } from '../src/sim/common/mutant.ts';
+import { plural } from '../src/text/plural.ts';
+import { explore, scenariosOf, topologyOf, transitionsOf, type Bounds } from './explore.ts';
+import type { Options } from './options.ts';
+import { replay, shorten } from './search/counterexample.ts';
+import { withNames } from './search/model.ts';
+import type { Scheduler, Step } from './search/scheduler.ts';
+
+const PASSED = 0;
+const VIOLATED = 1;
+const UNFINISHED = 3;
+
+/** Leaves room for the set of visited states to double, so that the process stays below 2 GB. */
+const MAX_MEMORY_BYTES = 1.4e9;
+
+export interface Terminal {
+  print(line: string): void;
+  progress(line: string): void;
+}
+
+const countOf = (count: number): string => Math.round(count).toLocaleString('en');
+
+/** Runs the command, and returns its exit status. */
+export function run({ plan, mutant, timeLimitMs, replay: codes }: Options, terminal: Terminal): number {
+  const began = performance.now();
+  let total = 0;
+  for (const bounds of plan) {
+    if (codes !== null) return printReplay(bounds, mutant, codes, terminal);
+    const outcome = explore(bounds, mutant, (states) => {
+      terminal.progress(`${countOf(states)} states so far: ${flagsOf(bounds)}`);
+      if (performance.now() - began > timeLimitMs) return 'time limit';
+      return process.memoryUsage.rss() > MAX_MEMORY_BYTES ? 'memory limit' : null;
+    });
+    total += outcome.states;
+    terminal.print(`${outcome.verdict} ${countOf(outcome.states).padStart(10)} states  ${flagsOf(bounds)}`);
+    if (outcome.verdict === 'violated') return printCounterexample(bounds, mutant, outcome, terminal);
+    if (outcome.verdict === 'passed') continue;
+    const done = `${outcome.scenarios} of ${plural(scenariosOf(bounds).length, 'scenario')}`;
+    terminal.print(
+      `\nUnfinished: the search reached its ${outcome.reason} after ${done}. This is not a pass.`,
+    );
+    return UNFINISHED;
+  }
+  const seconds = (performance.now() - began) / 1000;
+  const cost = `${seconds.toFixed(1)} s, ${countOf(total / seconds)} states/s, ${countOf(process.resourceUsage().maxRSS / 1024)} MB`;
+  const scenarios = plural(plan.flatMap(scenariosOf).length, 'scenario');
+  terminal.print(`\nNo violation within these bounds: ${countOf(total)} states in ${scenarios} (${cost}).`);
+  return PASSED;
+}
+
+function scenarioFlags({ protocol, members, operations }: Bounds): string {
+  return `--protocol ${protocol} --members ${members} --operations ${String(operations)}`;
+}
+
+export function flagsOf(bounds: Bounds): string {
+  const { among, slow, isOrdered } = bounds;
+  const kinds = among === undefined ? '' : ` --among ${[...new Set(scenariosOf(bounds).flat())].join()}`;
+  return `${scenarioFlags(bounds)} --slow ${slow === Infinity ? 'all' : slow}${isOrdered ? ' --ordered' : ''}${kinds}`;
+}
+
+function printCounterexample(
+  searched: Bounds,
+  mutant: Mutant | null,
+  { scheduler, steps }: { scheduler: Scheduler; steps: readonly Step[] },
+  terminal: Terminal,
+): number {
+  const bounds = { ...searched, operations: scheduler.operations };
+  const { codes, isShortest } = shorten(scheduler, steps);
+  printReplay(bounds, mutant, codes, terminal);
+  if (codes.length === 0) terminal.print('This happens while the cluster starts.');
+  else if (isShortest) terminal.print('This scenario has no shorter counterexample.');
+  else
+    terminal.print('A shorter counterexample may exist: there are too many interleavings to rule that out.');
+  const command = ['npm run explore --', scenarioFlags(bounds)];
+  if (mutant !== null) command.push(`--mutant ${mutant.name}`);
+  if (codes.length > 0) command.push(`--replay ${codes.join('.')}`);
+  terminal.print(`\nReplay: ${command.join(' ')}`);
+  return VIOLATED;
+}
+
+function printReplay(
+  bounds: Bounds,
+  mutant: Mutant | null,
+  codes: readonly string[],
+  terminal: Terminal,
+): number {
+  const { lines, violation } = replay(transitionsOf(bounds, mutant), scenariosOf(bounds).flat(), codes);
+  const { voters, learners } = topologyOf(bounds.members);
+  const start =
+    bounds.protocol === 'abd'
+      ? 'The register is empty.'
+      : 'A leads term 2, and entries 1 to 3 are committed.';
+  terminal.print(
+    withNames(`\nVoters: ${voters.join(', ')}. Learners: ${learners.join(', ') || 'none'}. ${start}\n`),
+  );
+  for (const [at, line] of lines.entries()) terminal.print(`${String(at + 1).padStart(3)}. ${line}`);
+  if (violation !== null) {
+    terminal.print(`\nViolation of "${violation.invariant}": ${violation.message}.`);
+    return VIOLATED;
+  }
+  const isComplete = lines.length === codes.length;
+  terminal.print(
+    isComplete
+      ? '\nThese steps violate no invariant.'
+      : `\nUnfinished: step ${lines.length + 1} cannot happen with this code.`,
+  );
+  return isComplete ? PASSED : UNFINISHED;
+}

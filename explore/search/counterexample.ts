@@ -1,0 +1,66 @@
+import { createHash } from 'node:crypto';
+import { Violation, type OperationKind } from './model.ts';
+import { eventOf, Scheduler, UNRESTRICTED, type Step } from './scheduler.ts';
+import { search } from './search.ts';
+import type { State, Transitions } from './transitions.ts';
+
+const MAX_SHORTENING_STATES = 500_000;
+
+export interface Counterexample {
+  /** Identifies each step by its content, so that it can be replayed in another process, or after a fix. */
+  readonly codes: readonly string[];
+  /** False: the search for a shorter run of this scenario was too large. */
+  readonly isShortest: boolean;
+}
+
+/** Searches all interleavings for a shortest counterexample. If there are too many, it uses only the given steps. */
+export function shorten({ transitions, operations }: Scheduler, steps: readonly Step[]): Counterexample {
+  const among = (allows?: (step: Step) => boolean): readonly Step[] | null => {
+    const scheduler = new Scheduler(transitions, operations, UNRESTRICTED, allows);
+    const result = search(scheduler, (states) => (states > MAX_SHORTENING_STATES ? 'too large' : null));
+    return result.verdict === 'violated' ? result.steps : null;
+  };
+  const shortest = among();
+  const best = shortest ?? among((step) => steps.includes(step)) ?? steps;
+  return { codes: best.map((step) => codeOf(transitions, step)), isShortest: shortest !== null };
+}
+
+function codeOf({ events }: Transitions, step: Step): string {
+  const content = JSON.stringify([events.row(eventOf(step)).event, step < 0]);
+  return createHash('sha256').update(content).digest('hex').slice(0, 6);
+}
+
+export interface Replay {
+  /** A description of each step that ran. The replay stops at a violation, or at a step that cannot happen. */
+  readonly lines: readonly string[];
+  readonly violation: Violation | null;
+}
+
+export function replay(
+  transitions: Transitions,
+  operations: readonly OperationKind[],
+  codes: readonly string[],
+): Replay {
+  const lines: string[] = [];
+  try {
+    let state = transitions.start();
+    for (const [at, code] of codes.entries()) {
+      const before = state;
+      const isNext = (step: Step): boolean => {
+        if (lines.length > at || codeOf(transitions, step) !== code) return false;
+        const copy = step < 0 ? ' A copy of the message stays in flight.' : '';
+        lines.push(transitions.narrate(before, eventOf(step)) + copy);
+        return true;
+      };
+      new Scheduler(transitions, operations, UNRESTRICTED, isNext).expand(
+        before,
+        (next: State) => (state = next),
+      );
+      if (lines.length === at) break;
+    }
+    return { lines, violation: null };
+  } catch (error) {
+    if (!(error instanceof Violation)) throw error;
+    return { lines, violation: error };
+  }
+}

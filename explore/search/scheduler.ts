@@ -1,0 +1,144 @@
+import { OPERATIONS, type OperationKind } from './model.ts';
+import { USED, type State, type Transitions } from './transitions.ts';
+
+/** An event's id, or its bitwise complement for the delivery of a copy, which leaves the message in flight. */
+export type Step = number;
+
+export const eventOf = (step: Step): number => (step < 0 ? ~step : step);
+
+/** One of a scenario's operations. */
+interface Slot {
+  readonly kind: OperationKind;
+  readonly request: number;
+  readonly bit: number;
+  /** Operations of one kind are interchangeable, so each waits for the previous one, which has this bit. */
+  readonly afterBit: number;
+  readonly nodes: readonly number[];
+}
+
+type Visit = (state: State) => void;
+
+/** Which schedules a search covers. A channel is a disk, or one direction of a link. */
+export interface Channels {
+  /** How many channels may have a backlog at a time. The others deliver at once. Infinity: all interleavings. */
+  readonly slow: number;
+  /** True: a link delivers its backlog in order. False: in any order, so it can also lose single messages. */
+  readonly isOrdered: boolean;
+}
+
+/** With these channels, each successor of a state is exactly one step away. */
+export const UNRESTRICTED: Channels = { slow: Infinity, isOrdered: false };
+
+/** Enumerates what can happen next. */
+export class Scheduler {
+  /** The steps from the expanded state to the one being visited, or to a violation. */
+  readonly trail: Step[] = [];
+  readonly #slots: readonly Slot[];
+
+  /** `operations` is sorted. `allows` restricts the steps that the scheduler chooses. */
+  constructor(
+    readonly transitions: Transitions,
+    readonly operations: readonly OperationKind[],
+    private readonly channels: Channels,
+    private readonly allows?: (step: Step) => boolean,
+  ) {
+    const { ids, peers } = transitions.model;
+    this.#slots = operations.map((kind, at) => {
+      const ordinal = at - operations.indexOf(kind);
+      // Symmetry: any run can be renamed so that its nth operation starts at one of the first n members of a role.
+      const nodes = peers.flatMap((group) => group.slice(0, at + 1)).map((id) => ids.indexOf(id));
+      const request = 10 * OPERATIONS.indexOf(kind) + ordinal + 1;
+      return { kind, request, bit: 1 << at, afterBit: ordinal === 0 ? 0 : 1 << (at - 1), nodes };
+    });
+  }
+
+  /** Visits each state that follows from one choice: an event from the backlog, or an operation. */
+  expand(state: State, visit: Visit): void {
+    const { transitions } = this;
+    for (let at = transitions.backlogStart; at < state.length; at += 1)
+      if (this.#isNext(state, at)) this.#choose(state.toSpliced(at, 1), state[at] ?? 0, 0, visit);
+    const used = state[USED] ?? 0;
+    for (const { kind, request, bit, afterBit, nodes } of this.#slots) {
+      if ((used & (bit | afterBit)) !== afterBit) continue;
+      if (kind === 'duplicate') this.#duplicate(state, bit, visit);
+      else
+        for (const node of nodes)
+          for (const event of transitions.choices(state, node, kind, request))
+            this.#choose(state.slice(), event, bit, visit);
+    }
+  }
+
+  #duplicate(state: State, bit: number, visit: Visit): void {
+    const { events, backlogStart } = this.transitions;
+    for (let at = backlogStart; at < state.length; at += 1)
+      if (this.#isNext(state, at) && events.row(state[at]).event.kind === 'message')
+        this.#choose(state.slice(), ~(state[at] ?? 0), bit, visit);
+  }
+
+  /** The backlog is sorted by this key, and events with equal keys happen in order. */
+  #keyOf(event = 0): number {
+    return this.channels.isOrdered ? this.transitions.events.row(event).channel : event;
+  }
+
+  #isNext(state: State, at: number): boolean {
+    return at === this.transitions.backlogStart || this.#keyOf(state[at]) !== this.#keyOf(state[at - 1]);
+  }
+
+  #choose(state: State, step: Step, bit: number, visit: Visit): void {
+    if (this.allows?.(step) === false) return;
+    const queue: number[] = [];
+    state[USED] = (state[USED] ?? 0) | bit;
+    this.#rewind(0);
+    // A step without effect only uses something up. It matters only if it lets another channel become slow.
+    if (this.#apply(state, step, queue) || (bit === 0 && this.channels.slow !== Infinity))
+      this.#settle(state, queue, visit);
+  }
+
+  /** Applies the queued events of fast channels. Before each, its channel may become slow instead. */
+  #settle(state: State, queue: number[], visit: Visit): void {
+    const slowChannels = this.channels.slow === Infinity ? null : this.#slowChannels(state);
+    for (let at = 0; at < queue.length; at += 1) {
+      const event = queue[at] ?? 0;
+      if (slowChannels === null || slowChannels.includes(this.transitions.events.row(event).channel)) {
+        this.#hold(state, event);
+        continue;
+      }
+      if (slowChannels.length < this.channels.slow) {
+        const { length } = this.trail;
+        this.#settle(this.#hold(state.slice(), event), queue.slice(at + 1), visit);
+        this.#rewind(length);
+      }
+      this.#apply(state, event, queue);
+    }
+    visit(state);
+  }
+
+  #apply(state: State, step: Step, queue: number[]): boolean {
+    this.trail.push(step);
+    const hasEffect = this.transitions.apply(state, eventOf(step), queue);
+    if (!hasEffect) this.trail.pop();
+    return hasEffect;
+  }
+
+  #rewind(length: number): void {
+    while (this.trail.length > length) this.trail.pop();
+  }
+
+  #slowChannels(state: State): number[] {
+    const channels: number[] = [];
+    for (let at = this.transitions.backlogStart; at < state.length; at += 1) {
+      const { channel } = this.transitions.events.row(state[at]);
+      if (!channels.includes(channel)) channels.push(channel);
+    }
+    return channels;
+  }
+
+  #hold(state: State, event: number): State {
+    const key = this.#keyOf(event);
+    let at = state.length;
+    for (; at > this.transitions.backlogStart && this.#keyOf(state[at - 1]) > key; at -= 1)
+      state[at] = state[at - 1] ?? 0;
+    state[at] = event;
+    return state;
+  }
+}

@@ -1,0 +1,89 @@
+import { spawnSync } from 'node:child_process';
+import { describe, expect, it } from 'vitest';
+import { parseOptions } from '../../explore/options.ts';
+import { DEEP, GATE } from '../../explore/plans.ts';
+import { command } from './support.ts';
+
+const LOST_WRITE = '--mutant commit-during-hand-over';
+const replayOf = (output: string) =>
+  /^Replay: npm run explore -- (.*)$/m.exec(output)?.[1] ?? expect.fail(output);
+const stepsOf = (output: string) => output.match(/(?<=^ +\d+\. ).*/gm) ?? [];
+
+describe('a failure', () => {
+  it('prints a shortest counterexample, although the search delivered more messages', () => {
+    const { status, output } = command(`--members 1+2 --operations change,write ${LOST_WRITE}`);
+    expect(status).toBe(1);
+    expect(stepsOf(output)).toEqual([
+      'A is asked to write. It appends entry 4.',
+      "B receives A's entry 4. It appends entry 4.",
+      'B stores entry 4 on disk.',
+      "A receives B's acknowledgement of entry 4.",
+      'A is asked to demote A and promote B. It appends entry 5, commits up to entry 4, and tells its client "ok".',
+    ]);
+    expect(output).toContain(
+      '"durability": if all nodes crashed now, A could be elected without the committed entry 4.',
+    );
+    expect(output).toContain('no shorter counterexample');
+  });
+
+  it.each([
+    '--members 3 --operations campaign,campaign,crash --slow 2 --ordered --mutant vote-before-durable',
+    '--members 3 --operations write,duplicate --slow all --mutant abd-counts-copies',
+    '--members 1+1 --operations write,change --slow all --mutant abd-early-handover',
+    '--members 1 --mutant own-write-not-awaited',
+  ])('prints a command that repeats it: %s', (flags) => {
+    const { output } = command(flags);
+    const again = command(replayOf(output));
+    expect(again.status).toBe(1);
+    expect(output).toContain(again.output.slice(again.output.indexOf('Voters')));
+  });
+
+  it('replays in another process, and passes once the bug is fixed', () => {
+    const flags = replayOf(command(`--members 1+1 --operations write,change ${LOST_WRITE}`).output);
+    const { status, stdout } = spawnSync(`npm run explore -- ${flags}`, { shell: true, encoding: 'utf8' });
+    expect([status, stepsOf(stdout).length]).toEqual([1, 5]);
+    expect(command(flags.replace(` ${LOST_WRITE}`, '')).status).toBe(0);
+  });
+});
+
+it('a replay whose step cannot happen is not a pass', () => {
+  const { status, output } = command('--protocol lab --operations write --replay 000000');
+  expect(status).toBe(3);
+  expect(output).toContain('step 1 cannot happen');
+});
+
+it('a pass prints its bounds and the number of states', () => {
+  // The states are the start, a pending write and a stored one.
+  const { status, output } = command('--protocol lab --members 1 --operations write --slow all');
+  expect(status).toBe(0);
+  expect(output).toMatch(/^passed +3 states {2}--protocol lab --members 1 --operations write --slow all$/m);
+  expect(output).toContain('3 states in 1 scenario');
+});
+
+it('an unfinished search is not a pass', () => {
+  const { status, output } = command('--members 5 --operations 4 --slow all --time-limit 1ms');
+  expect(status).toBe(3);
+  expect(output).toContain('reached its time limit after 0 of 715 scenarios');
+});
+
+it('--all adds the deeper bounds to the default ones', () => {
+  expect(parseOptions([])).toMatchObject({ plan: GATE });
+  expect(parseOptions(['--all'])).toMatchObject({ plan: [...GATE, ...DEEP] });
+});
+
+it.each([
+  ['--members 3+3', '--members: expected 1 to 5'],
+  ['--members 0+1', '--members: expected 1 to 5'],
+  ['--operations 0', '--operations: expected a number from 1 to 9'],
+  ['--operations write,jump', 'received "jump"'],
+  ['--operations write --among read', '--among needs a number'],
+  ['--protocol abd --operations campaign', 'received "campaign"'],
+  ['--protocol lab --mutant abd-amnesia', '--protocol: expected one of abd'],
+  ['--mutant applies-twice', 'the core has no mutant'],
+  ['--slow many', '--slow: expected'],
+  ['--all --members 2', '--all cannot be combined'],
+  ['--replay 000000', '--replay needs'],
+  ['--protocol lab --operations write --replay x', '--replay: expected'],
+])('%s is rejected', (flags, message) => {
+  expect(() => command(flags)).toThrow(message);
+});

@@ -1,0 +1,4 @@
+import { GATE } from '../../explore/plans.ts';
+import { testPlan } from './support.ts';
+
+testPlan(GATE);
