@@ -76,7 +76,8 @@ export class Circuit extends Path {
   /** Records that wait for credit. */
   readonly #waiting: Bytes[] = [];
   #port: MessagePort | null = null;
-  #lastPayload: Bytes | null = null;
+  /** The payload is null until the newest message is encrypted. An older one may name the lease of another history. */
+  #lastWords: { payload: Bytes | null } = { payload: null };
   #silentPeriods = 0;
   #cancelPeriod: () => void;
   #isClosed = false;
@@ -140,12 +141,15 @@ export class Circuit extends Path {
       LAST_NUMBER,
       prefixed(Record.control, new TextEncoder().encode(text)),
     );
-    this.#sending = this.#sending.then(async () => void (this.#lastPayload = await payload));
+    this.#lastWords = { payload: null };
+    const lastWords = this.#lastWords;
+    this.#sending = this.#sending.then(async () => void (lastWords.payload = await payload));
   }
 
   /** Sends the prepared last message within this task, and closes the circuit. */
   sayLastWords(): void {
-    if (this.#lastPayload !== null && this.isOpen) this.options.send(this.#lastPayload);
+    const { payload } = this.#lastWords;
+    if (payload !== null && this.isOpen) this.options.send(payload);
     this.close();
   }
 

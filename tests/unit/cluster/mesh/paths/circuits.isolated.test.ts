@@ -556,6 +556,17 @@ describe('a page that leaves', () => {
     ]);
   });
 
+  it('does not say outdated last words while newer ones are being encrypted', async () => {
+    const [a, b] = await relayed();
+    a.mesh.setLastWords(note(0));
+    await web.pass(50);
+    a.mesh.setLastWords(note(1));
+    a.mesh.leaveRoom();
+    a.end();
+    await web.pass(50);
+    expect(numbersAt(b)).toEqual([]);
+  });
+
   it('has sent the types of payload that earlier releases know', async () => {
     const [a] = await relayed();
     a.mesh.setLastWords(note(0));
