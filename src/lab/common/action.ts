@@ -7,21 +7,21 @@ import type { LessonAct } from '../model/view.ts';
 export type PageCommand =
   | { kind: 'isolate' | 'heal' | 'promote' | 'lead' | 'remove'; name: string }
   | { kind: 'snapshot' | 'reload-all' }
-  /** Asks the browser to keep what this tab has stored. */
+  /** Requests persistent storage from the browser. */
   | { kind: 'keep-data' }
-  /** Without a name: on this tab's own node. */
+  /** Acts on this tab's node if `name` is absent. */
   | { kind: NodeAction; name?: string }
   | { kind: 'preset'; preset: string; names: readonly string[] }
   | { kind: 'set-rule'; rule: FaultRule }
   | { kind: 'clear-rule'; id: string }
-  /** Clears the rules, and brings back the nodes that do not run. */
+  /** `clear-all-rules` also resumes or restarts the nodes that are not running. */
   | { kind: 'clear-all-rules' | 'split-vote' }
   | { kind: 'start-over' }
   | { kind: 'new-cluster' | 'start-anew' | 'cancel-test' | 'save-history' }
-  /** Wipes a removed member without asking, because what it has stored is of no use. */
+  /** Wipes a removed member without confirmation, because its data is no longer usable. */
   | { kind: 'rejoin' };
 
-/** What cannot simply be undone. The person is asked first (`confirmation.ts`). */
+/** Commands that are hard to undo, and therefore need confirmation (`confirmation.ts`). */
 const ASKED = [
   'promote',
   'remove',
@@ -36,29 +36,29 @@ export function isAsked(command: PageCommand): command is PageCommand & { kind: 
   return (ASKED as readonly string[]).includes(command.kind);
 }
 
-/** All that a component may ask of the page. The app carries it out. No other component sees the controller. */
+/** A request from a component. The app component performs it, because no other has access to the controller. */
 export type Action =
   | PageCommand
   | { kind: 'operation'; operation: PageOperation }
-  /** Tells why an operation of this page ended as unknown. */
+  /** Explains why an operation's outcome is `unknown`. */
   | { kind: 'explain'; id: number }
   /** Waits for the lock, and keeps it until it is released. */
   | { kind: 'take-lock' | 'release-lock'; name: string }
-  /** The view shows its progress. */
+  /** Starts a test. The view shows its progress. */
   | { kind: 'run-test'; name: string; options: TestRunOptions }
   /** Runs one test after the other, until one does not pass. */
   | { kind: 'run-tests'; runs: readonly { name: string; options: TestRunOptions }[] }
   | { kind: 'lesson'; act: LessonAct }
-  /** Others follow this page, or no longer do, or get clusters of their own. */
+  /** Starts or stops sharing this page with a class, or splits the class into separate clusters. */
   | { kind: 'open-class' | 'close-class' | 'form-groups' }
   /** Opens one tab, because popup blockers allow one for each click. */
   | { kind: 'open-tab' }
-  /** Moves this tab to the cluster that the fragment of a member's link names. */
+  /** Moves this tab to the cluster identified by a member link's fragment. */
   | { kind: 'follow-link'; fragment: string }
   | { kind: 'reload' }
-  /** Shows the simulated cluster, and begins a lesson or shows a place there. */
+  /** Switches to the simulated cluster, and optionally opens a lesson or section. */
   | { kind: 'simulate'; lesson?: string; place?: string }
-  /** Plays a story above the page: that of a safety rule, by the name of its mutant, or `opening`. */
+  /** Plays a story in an overlay. `name` is `opening`, or the name of a safety rule's mutant. */
   | { kind: 'story'; name: string }
   | { kind: 'show-real' }
   | { kind: 'steer'; steer: Steer }

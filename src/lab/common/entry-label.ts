@@ -23,9 +23,12 @@ export interface EntryLabel {
 export type LabelOf = (index: number, term: number | null, own?: readonly LogEntryView[]) => EntryLabel;
 
 const UNKNOWN: EntryLabel = { kind: 'unknown', text: '' };
-/** A key and its value share so many UTF-16 code units. A node reports a few more of each, which shows that one is longer. */
+/**
+ * The combined length limit for a key and its value, in UTF-16 code units. Nodes report slightly more of each, so that
+ * truncation can be detected.
+ */
 const ROOM = 30;
-/** A long key leaves the others to its value. */
+/** The key's maximum share of `ROOM`. */
 const KEY_ROOM = 16;
 
 /** Stands for the prefix of a lesson's key. A footnote of the stage explains it. */
@@ -91,7 +94,7 @@ function labelOf(entry: KnownEntry): EntryLabel {
 function contentLabel({ kind, data }: LogEntryView): EntryLabel {
   if (kind !== 'transaction') return { kind: 'internal', text: text.internal[kind] ?? kind };
   if (!Array.isArray(data)) return UNKNOWN;
-  // Of several changes of one key, the last one counts.
+  // If a key changes several times, the last change wins.
   const changes = new Map<string, string>();
   for (const instruction of data as Instruction[]) {
     const change = changeOf(instruction);

@@ -4,14 +4,14 @@ export interface Destination {
   readonly place: string;
 }
 
-/** Asks the page to show another place. */
+/** Asks the page to navigate to another section. */
 export class GoToEvent extends CustomEvent<string> {
   constructor(id: string) {
     super('tabraft-go-to', { detail: id, bubbles: true, composed: true });
   }
 }
 
-/** Tells that the page shows another place now. */
+/** Signals that the page has navigated to another section. */
 export class ArrivedEvent extends CustomEvent<Destination> {
   constructor(destination: Destination) {
     super('tabraft-arrived', { detail: destination, bubbles: true });

@@ -26,5 +26,5 @@ export class InSight implements ReactiveController {
   }
 }
 
-/** The time between two redraws of a list that is out of sight, and of everything in a hidden page. */
+/** The redraw interval for off-screen lists, and for everything in a hidden page. */
 export const SELDOM_MS = 10_000;

@@ -1,6 +1,6 @@
 const HUES = [215, 50, 305, 150, 15, 260, 95, 335, 180, 30];
 
-/** Each name has its own hue, to tell tabs apart. The name always stands beside it. */
+/** Derives a hue from a name, to distinguish tabs. The colour is always shown together with the name. */
 export function hueOf(name: string | null): number {
   if (name === null) return 220;
   let sum = 0;
@@ -8,7 +8,7 @@ export function hueOf(name: string | null): number {
   return HUES[sum % HUES.length] ?? 220;
 }
 
-/** Grey for a tab without a name, so that it does not look like one that has this hue. */
+/** An unnamed tab is grey, so that it cannot be confused with a named tab of a similar hue. */
 export function chromaOf(name: string | null): number {
   return name === null ? 0.02 : 0.1;
 }

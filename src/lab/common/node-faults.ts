@@ -32,7 +32,7 @@ export function isPossible(action: NodeAction, now: ShownNodeState): boolean {
   return POSSIBLE[now].includes(action);
 }
 
-/** What can be done to the node of any tab. */
+/** Controls for injecting faults into any tab's node. */
 @customElement('tabraft-node-faults')
 export class NodeFaults extends LitElement {
   @property({ attribute: false }) nodes: PageView['nodes'] = [];
@@ -64,7 +64,6 @@ export class NodeFaults extends LitElement {
   }
 }
 
-/** What can be done to a node, wherever its tab is. */
 function nodeButtons(
   { name, state: now }: PageView['nodes'][number],
   ask: (action: Action) => void,

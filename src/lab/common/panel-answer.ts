@@ -1,6 +1,6 @@
 import { css, html, type TemplateResult } from 'lit';
 
-/** The sentence with which a panel starts, and what qualifies it. */
+/** A panel's opening summary, with optional detail. */
 export function panelAnswer(sentence: string, detail = ''): TemplateResult {
   return html`<div class="answer number">
     <p class="sentence">${sentence}</p>

@@ -1,6 +1,6 @@
 import type { LitElement, ReactiveController } from 'lit';
 
-/** Calls back when a component changes its size, and once at first. */
+/** Calls `onChange` initially and whenever the component is resized. */
 export class Resized implements ReactiveController {
   readonly #observer: ResizeObserver;
 

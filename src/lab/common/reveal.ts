@@ -13,7 +13,7 @@ export class RevealEvent extends CustomEvent<EventPlace> {
   }
 }
 
-/** Asks the page to search what happened for these words. */
+/** Asks the page to search the events for these words. */
 export class SearchForEvent extends CustomEvent<string> {
   constructor(words: string) {
     super('tabraft-search-for', { detail: words, bubbles: true, composed: true });
@@ -22,7 +22,7 @@ export class SearchForEvent extends CustomEvent<string> {
 
 export interface Question {
   readonly operation: HistoryOperation;
-  /** Null: the page has said why there is no story. */
+  /** Receives the explanation, or null if there is none and the page has already told the user why. */
   readonly answer: (story: TraceStory | null) => void;
 }
 

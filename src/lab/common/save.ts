@@ -1,7 +1,7 @@
-/** Safari reads the file some time after the click, and saves nothing if its address is gone by then. */
+/** Safari reads the file some time after the click, and saves nothing if the URL has been revoked by then. */
 const ADDRESS_LIFE_MS = 60_000;
 
-/** Gives the person a text as a file. */
+/** Downloads `text` as a file. */
 export function saveText(text: string, name: string): void {
   const link = document.createElement('a');
   link.href = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));

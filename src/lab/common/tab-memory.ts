@@ -2,12 +2,12 @@ import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import { areInputsForgotten } from '../model/forget-inputs.ts';
 
-/** The member's own name is in the same storage, and must always find room. */
+/** Leaves space for the member's identity, which is also in `sessionStorage`. */
 const MAX_CHARACTERS = 100_000;
 
 /**
- * Keeps what somebody has typed into a component when the tab is reloaded, or discarded by the browser. After an update,
- * the new page reads what the old one has kept. So a component needs another `name` when the form of its values changes.
+ * Preserves a component's input when the tab is reloaded or discarded. A new release reads the values that the old one
+ * saved, so change `name` whenever their format changes.
  */
 export class TabMemory<T extends object> implements ReactiveController {
   /** What `read` returned before the reload. Empty in a new tab. */
@@ -46,7 +46,7 @@ export class TabMemory<T extends object> implements ReactiveController {
       sessionStorage.removeItem(this.#key);
       if (text.length <= MAX_CHARACTERS) sessionStorage.setItem(this.#key, text);
     } catch {
-      // The browser stores nothing for this page.
+      // Storage is unavailable.
     }
   };
 

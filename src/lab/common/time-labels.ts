@@ -1,12 +1,12 @@
 import { deviceTime } from '../model/page-time.ts';
 import { formatTime } from '../model/texts/format.ts';
 
-/** The time of day for a moment of the page's clock. */
+/** Formats a page timestamp as a time of day. */
 export function timeOfDay(at: number): string {
   return formatTime(deviceTime(at));
 }
 
-/** A time as precise as a step of this many milliseconds needs it. */
+/** Formats a time with enough precision to distinguish steps of `stepMs`. */
 export function timeLabel(at: number, stepMs: number): string {
   const time = deviceTime(at);
   const date = new Date(time);

@@ -1,4 +1,4 @@
-/** Calls `act` now if somebody can see the page, else once it is shown. */
+/** Calls `act` as soon as the page is visible. */
 export function whenVisible(act: () => void): void {
   if (!document.hidden) {
     act();

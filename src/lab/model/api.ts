@@ -23,7 +23,7 @@ export interface MemberStatus {
   id: string;
   name: string;
   kind: 'voter' | 'learner';
-  /** Something has come from this member recently, through the fault proxies. Always true for this node. */
+  /** A message from this member has recently passed the fault proxies. Always true for this node. */
   reachable: boolean;
 }
 
@@ -32,9 +32,9 @@ export interface PeerStatus {
   id: string;
   name: string | null;
   state: 'connecting' | 'connected' | 'failed';
-  /** Who carries consensus traffic. Null: the link is not open yet. */
+  /** The channel that carries consensus traffic. Null until the link is open. */
   channel: LinkChannel | null;
-  /** How the link gets to the other tab. Null: it is not open yet. */
+  /** The network path to the other tab. Null until the link is open. */
   path: PathKind | null;
   roundTripMs: number | null;
 }
@@ -57,23 +57,21 @@ export interface Status {
   stoppedReason: string | null;
   /** How often something was refused or lost since this node started, by kind. */
   counters: Record<string, number>;
-  /**
-   * The space that this browser has left for this site. `short`: it refuses writes that need more. Absent: not known yet.
-   */
+  /** The storage space left for this site. When it is `short`, writes that need more fail. Absent until known. */
   room?: 'ample' | 'low' | 'short';
   /** The other members whose browsers have no space left. Writes that add data fail meanwhile. Absent: there are none. */
   fullMembers?: string[];
 }
 
 /**
- * The place of a write in its client's session. A write that is repeated in the same place, at any node, is applied
- * once and answered alike.
+ * A write's position in its client's session. Retries with the same position, at any node, are applied once and return
+ * the same result.
  */
 export interface SessionUse {
   id: number;
-  /** Numbers the writes of the session, from 1 on. */
+  /** The write's number within the session, starting at 1. */
   sequence: number;
-  /** All writes below it have been answered and will not be repeated. */
+  /** All writes with a lower sequence number have completed and will not be retried. */
   lowestPending: number;
 }
 
@@ -84,7 +82,7 @@ export interface LabInstruction {
   val: string | null;
 }
 
-/** The fate of the messages from one member to another since both nodes started. */
+/** Message counts from one member to another since both nodes started. */
 export interface LinkCounters {
   from: string;
   to: string;
@@ -95,7 +93,7 @@ export interface LinkCounters {
   held: number;
   duplicated: number;
   reordered: number;
-  /** There was no channel, or no room. */
+  /** Messages lost because there was no channel, or a queue was full. */
   lost: number;
 }
 
@@ -114,8 +112,8 @@ export interface TestFigure {
 }
 
 /**
- * A fault that a test has met, but has not caused. `rule`: any fault rule but an isolation. `replaced`: the test's own tab
- * has become another member. `too-few`: the test needs more tabs.
+ * A fault that a test encountered but did not inject. `rule`: any fault rule except an isolation. `replaced`: the
+ * test's own tab became a different member. `too-few`: the test needs more tabs.
  */
 export interface TestObstacle {
   kind: 'isolate' | 'rule' | 'pause' | 'crash' | 'asleep' | 'closed' | 'replaced' | 'too-few';
@@ -143,13 +141,13 @@ export interface TestReport {
   cancelled?: true;
   /** The test could not do its job, and has found no broken guarantee. */
   inconclusive?: true;
-  /** Absent: the test has met only its own faults. */
+  /** Faults that the test did not inject itself. Absent if there were none. */
   obstacles?: TestObstacle[];
-  /** The operations that the checker has judged, including the library's calls. Absent: it has judged none. */
+  /** The number of operations checked, including library calls. Absent if none were checked. */
   checked?: number;
   /** The trace events on which Raft's invariants were checked. 0: tracing is off. */
   traceEvents?: number;
-  /** Absent: the test has found none. */
+  /** Absent if the test found no violations. */
   violations?: TestViolation[];
   seed: number;
   /** The operations that succeeded. */
@@ -188,8 +186,8 @@ export interface Tabraft {
   ready(timeoutMs?: number): Promise<Status>;
   status(): Promise<Status>;
   /**
-   * Founds a new cluster with the data that this tab holds, and leaves the old one, whose majority is gone for good.
-   * Rejects while this tab reaches a majority.
+   * Creates a new cluster from this tab's data and leaves the old one, to recover from permanent quorum loss. Rejects
+   * if this tab can reach a majority.
    */
   startAnew(): Promise<void>;
   raft: {
@@ -206,7 +204,7 @@ export interface Tabraft {
     transferLeadership(name: string): Promise<WriteResult>;
     snapshot(): Promise<void>;
   };
-  /** Keys with revisions, watches and locks, as an app has them (docs/library-reference.md). Calls that fail throw. */
+  /** The library's API for keys, revisions, watches and locks (docs/library-reference.md). Failed calls throw. */
   cluster: Shared;
   /** The quorum register. It needs a majority of the replicas, and no leader. */
   abd: {
@@ -232,14 +230,9 @@ export interface Tabraft {
      * may take minutes.
      */
     export(format: 'jsonl' | 'shiviz' | 'text', scope?: 'node' | 'cluster', span?: Span): Promise<string>;
-    /**
-     * One page of what this tab's node has stored. `after` is 0, then the `next` of the previous page. Null: there
-     * is no more for now.
-     */
+    /** One page of this node's stored trace. Pass 0 as `after`, then each page's `next` until that is null. */
     page(after: number): Promise<TracePage>;
-    /**
-     * The inputs of the cores of this tab's node, for `npm run replay`. Rejects if the node does not record them.
-     */
+    /** The recorded inputs to this node's cores, for `npm run replay`. Rejects if recording is off. */
     recording(): Promise<string>;
   };
   /** Consistency tests of this cluster, one at a time. */
@@ -249,9 +242,9 @@ export interface Tabraft {
     run(name: string, o?: TestRunOptions): Promise<TestReport>;
     /** Ends the running test. Resolves once its faults are healed. */
     cancel(): Promise<void>;
-    /** The calls and answers of the last test's clients. */
+    /** The requests and responses of the last test's clients. */
     history(): Promise<HistoryEvent[]>;
-    /** Internal: a running test makes the library's calls in this tab through it. */
+    /** Internal: lets a running test make library calls in this tab. */
     agent(name: string, args: readonly unknown[], o: { timeoutMs: number }): Promise<ReadResult>;
   };
 }

@@ -2,18 +2,18 @@ import type { BriefEntry } from '../node/contract.ts';
 import type { FaultRule, MemberStatus } from './api.ts';
 import type { ClientCall, LiveNode, PageView, StageDetails } from './view.ts';
 
-/** The sentence of the lesson that the teacher looks at. */
+/** The lesson step that the teacher is viewing. */
 export interface LessonScene {
   title: string;
   step: number;
   steps: number;
   text: string;
-  /** Teachers of releases before 0.5.0 send none. */
+  /** Absent if the teacher runs a release before 0.5.0. */
   shows?: StageDetails | undefined;
   question: {
     id: string;
     options: string[];
-    /** How often each option was chosen. Null: the teacher has not gone on yet. */
+    /** The votes for each option. Null until the teacher continues. */
     tally: number[] | null;
   } | null;
 }
@@ -26,7 +26,7 @@ export interface ClassScene {
   nodes: PageView['nodes'];
   rules: FaultRule[];
   live: Omit<LiveNode, 'at' | 'seq'>[];
-  /** Teachers of earlier releases send no entries and no calls. */
+  /** `entries` and `calls` are absent if the teacher runs an earlier release. */
   entries?: BriefEntry[] | undefined;
   calls?: ClientCall[] | undefined;
   lesson: LessonScene | null;
@@ -37,16 +37,16 @@ export interface ClassView {
   readonly followers: number;
 }
 
-/** What the teacher's page does with its class. */
+/** The teacher's interface to the class. */
 export interface Classroom {
   readonly view: ClassView;
   /** How often each option of the question was chosen. */
   tally(question: string, options: number): number[];
-  /** Everybody sees this soon. */
+  /** Schedules the scene to be sent to all followers. */
   show(scene: ClassScene): void;
   /**
-   * Gives each three followers a cluster of their own. One or two who are left over join the last group. Returns how
-   * many groups there are.
+   * Splits the followers into groups of three, each with its own cluster. Any remaining followers join the last group.
+   * Returns the number of groups.
    */
   formGroups(): number;
   close(): void;

@@ -4,7 +4,7 @@ import { endpointOf, type Endpoint, type Method } from './endpoint.ts';
 
 export type { MemberAction };
 
-/** The way to a cluster of tabs: from within one of them, or from outside through the browser. */
+/** Access to a cluster of tabs, either from one of the tabs or through browser automation. */
 export interface ClusterPort {
   /** The status as one of the open tabs sees it. Rejects if no tab is open. */
   status(): Promise<Status>;
@@ -12,7 +12,7 @@ export interface ClusterPort {
   call(member: string, method: Method, args: readonly unknown[]): Promise<unknown>;
   /** Adds or replaces rules, in all tabs. */
   setRules(rules: readonly FaultRule[]): Promise<void>;
-  /** Clears those of the rules that are in force. */
+  /** Clears the rules with these ids, ignoring any that are not active. */
   clearRules(ids: readonly string[]): Promise<void>;
   /** The counts as the tabs know them. A link may appear more than once. */
   links(): Promise<LinkCounters[]>;
@@ -42,8 +42,8 @@ export class ClusterUnderTest {
 }
 
 /**
- * What is still missing. Null: every voter is reachable, a leader is known, and the registers are where the voters
- * are.
+ * Describes why the cluster has not settled. Returns null once every voter is reachable, a leader is known, and the
+ * registers have been transferred to the voters.
  */
 export function unsettled({ members, leader, registers }: Status, voters: number): string | null {
   const wanted = members.filter(({ kind }) => kind === 'voter');

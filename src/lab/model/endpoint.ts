@@ -21,7 +21,7 @@ export type Method =
   | 'trace.page'
   | 'tests.agent';
 
-/** Carries a call to a member's tab, and the answer back. Expected failures are values. */
+/** Forwards a call to a member's tab and returns the response. Expected failures are returned, not thrown. */
 export type MethodCaller = (method: Method, args: readonly unknown[]) => Promise<unknown>;
 
 /** An endpoint that sends all its calls through `carry`. */

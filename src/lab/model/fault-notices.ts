@@ -6,11 +6,11 @@ import { faultSentence } from './texts/fault-rule.ts';
 export type PresentFaults = Pick<PageView, 'rules' | 'nodes'>;
 export type NewNotice = Omit<Notice, 'id' | 'time'>;
 
-/** Reports the start and the end of each fault, of links and of members, whichever tab has caused it. */
+/** Reports when each link or member fault starts and ends, regardless of which tab caused it. */
 export class FaultNotices {
   #faults: readonly string[] = [];
   readonly #states = new Map<string, ShownNodeState>();
-  /** The members that this tab's node has heard since its start. */
+  /** The members that this tab's node has heard from since it started. */
   readonly #heard = new Set<string>();
 
   /** This tab has closed its own links, because its node stops or restarts. */
@@ -39,7 +39,7 @@ export class FaultNotices {
   #ofNodes({ nodes }: PresentFaults): NewNotice[] {
     const notices: NewNotice[] = [];
     for (const { name, state } of nodes) {
-      // Each member is out of reach until its link opens. That is no fault.
+      // A member is unreachable until its link first opens, which is not a fault.
       if (state === 'gone' && !this.#heard.has(name)) continue;
       this.#heard.add(name);
       if (state === (this.#states.get(name) ?? 'running')) continue;

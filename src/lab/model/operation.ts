@@ -5,7 +5,7 @@ import type { Algorithm, Consistency, LabInstruction, ReadResult, WriteResult } 
 /** The operations of the key-value section. */
 export type PageOperation =
   | { kind: 'get'; algorithm: Algorithm; key: string; consistency: Consistency }
-  /** `isEphemeral`: the key goes with this tab. `isCutOff`: no other tab is reached until the write has ended. */
+  /** `isEphemeral` deletes the key when this tab closes. `isCutOff` isolates this tab during the write. */
   | {
       kind: 'put';
       algorithm: Algorithm;
@@ -20,17 +20,17 @@ export type PageOperation =
 
 export type PageOutcome = ReadResult | WriteResult | ({ readonly outcome: 'ok' } & Written);
 
-/** One operation of this page's user. It runs while `result` is null. */
+/** An operation by this page's user. It is in flight while `result` is null. */
 export interface OperationRecord {
   id: number;
   operation: PageOperation;
   /** Milliseconds since the epoch. */
   startedAt: number;
   result: { outcome: PageOutcome; durationMs: number } | null;
-  /** The name of the member that took it. Absent or null: this tab's node did. */
+  /** The name of the member that handled the operation. Absent or null for this tab's node. */
   at?: string | null;
-  /** Whom this tab followed when it was asked, by name. */
+  /** The leader's name and the term, as known to this tab when the operation started. */
   lead?: { leader: string | null; term: number };
-  /** Why it ended as unknown. Absent: nobody has asked yet. */
+  /** Explains an `unknown` outcome. Absent until the user asks for it. */
   story?: TraceStory;
 }

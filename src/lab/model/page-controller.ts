@@ -6,10 +6,10 @@ import type { OpenPairing } from './pairing.ts';
 import type { Steer } from './simulation.ts';
 import type { FollowCall, LessonAct, PageView } from './view.ts';
 
-/** What components may ask for. Only the controller behind it talks to the worker. */
+/** The UI's interface to the cluster. Only the controller communicates with the worker. */
 export interface PageController {
   readonly view: PageView;
-  /** Calls back after changes of `view`, at most ten times a second. Returns a function that ends this. */
+  /** Calls `listener` when `view` changes, at most ten times a second. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void;
   readonly api: Tabraft;
   /**
@@ -21,29 +21,29 @@ export interface PageController {
   readonly pairing: OpenPairing;
   /** The link by which this page was opened, if it carries another device's code. */
   readonly carriedLink: string | null;
-  /** Lets others follow this page. `onChange`: somebody has come, gone or answered. */
+  /** Lets others follow this page. Calls `onChange` when a follower joins, leaves or answers. */
   openClass(onChange: () => void): Promise<Classroom>;
   /** Calls `window.tabraft` in the tab of a member. Absent: the nodes are simulated. */
   readonly callMember?: ClusterPort['call'];
-  /** Reloads this tab, and all others that would come back with their data. Absent: the nodes are simulated. */
+  /** Reloads this tab and every other tab whose data survives a reload. Absent for simulated nodes. */
   reloadAll?(): void;
   /** Moves this tab and all connected ones to a new, empty cluster. Absent: the nodes are simulated. */
   startOver?(): void;
   /** Leaves this cluster, and creates another one. */
   newCluster(): Promise<void>;
-  /** Asks the browser to keep what this tab has stored. The view shows the answer. */
+  /** Requests persistent storage from the browser. The view shows the result. */
   keepData(): Promise<void>;
-  /** The person has read that the tab was discarded. */
+  /** Dismisses the notice that the browser discarded this tab. */
   dismissDiscarded(): void;
-  /** Acts for the reader of a lesson. The view shows the result. */
+  /** Performs the user's action in a lesson. The view shows the result. */
   lesson(act: LessonAct): void;
   /** Shows a call of the page's client in the diagram. Absent: the cluster records all calls itself. */
   readonly follow?: FollowCall;
   /**
-   * Says whether the page shows single heartbeats or their counts. Otherwise those of an idle cluster come up to 750 ms
-   * late. Absent: they always come on time.
+   * Sets whether the page displays heartbeats or their counts. If it does not, an idle cluster's heartbeats are
+   * reported up to 750 ms late. Absent if reports are never delayed.
    */
   showHeartbeats?(isShown: boolean): void;
-  /** Absent: the nodes are real tabs. */
+  /** Controls the simulation. Absent for real tabs. */
   steer?(steer: Steer): void;
 }

@@ -1,11 +1,11 @@
-/** How far the page's clock is ahead of the device's, because that was set back. */
+/** How far the page's clock is ahead, after the device's clock was set back. */
 let aheadMs = 0;
 let last = 0;
 
 /**
- * The page's clock, in milliseconds since the epoch. All pictures of the page use it. It follows the device's clock,
- * also through a sleep, which `performance.now()` does not count in most browsers. But it never runs backwards:
- * otherwise the pictures would show the past again, with what happens now among it.
+ * The clock for all of the page's diagrams, in milliseconds since the epoch. It follows the device's clock, including
+ * time spent asleep, which `performance.now()` omits in most browsers. It never runs backwards, because the diagrams
+ * would then mix new events with old ones.
  */
 export function pageTime(): number {
   const now = Date.now() + aheadMs;
@@ -14,12 +14,12 @@ export function pageTime(): number {
   return last;
 }
 
-/** What the device's clock says for a moment of the page's clock. People compare it with other clocks. */
+/** Converts page time to device time, which users can compare with other clocks. */
 export function deviceTime(at: number): number {
   return at - aheadMs;
 }
 
-/** What the page's clock says for a moment of the device's clock. */
+/** Converts device time to page time. */
 export function pageTimeOf(device: number): number {
   return device + aheadMs;
 }

@@ -2,7 +2,7 @@
 export interface ShownCode {
   readonly text: string;
   readonly endsAtMs: number;
-  /** True once the other device is connected. False: the code has ended or was replaced. */
+  /** Resolves with true when the other device connects, or false if the code expires or is replaced. */
   readonly connected: Promise<boolean>;
 }
 
@@ -11,10 +11,10 @@ export type CodeProblem =
   | 'damaged'
   /** It belongs to another cluster. */
   | 'foreign'
-  /** This page has made it. */
+  /** This page created the code. */
   | 'own'
   | 'ended'
-  /** It answers a code that this page does not show, or no longer. */
+  /** It answers an offer that this page is not currently showing. */
   | 'stale'
   /** This device has no network. */
   | 'offline'
@@ -25,11 +25,11 @@ export type Entered =
   | { readonly kind: 'connected' }
   /** The code was an offer. The other device needs this answer. */
   | { readonly kind: 'answer'; readonly code: ShownCode }
-  /** The code is an offer of another cluster. A page with this fragment joins that one. */
+  /** The code is an offer from another cluster. Opening the page with this fragment joins that cluster. */
   | { readonly kind: 'elsewhere'; readonly fragment: string }
   | { readonly kind: 'refused'; readonly problem: CodeProblem };
 
-/** Connects this tab to another device by codes that the user carries. */
+/** Connects this tab to another device through codes that the user copies between them. */
 export interface CodeExchange {
   /** The code for another device. Null: this device has no network. */
   offer(): Promise<ShownCode | null>;

@@ -1,6 +1,6 @@
 import type { PageView } from './view.ts';
 
-/** Tells the fault rules of a lesson from those of a person. */
+/** Distinguishes a lesson's fault rules from the user's. */
 export const LESSON_RULE_PREFIX = 'lesson:';
 
 export function isOfLesson({ id }: { readonly id: string }): boolean {

@@ -1,4 +1,4 @@
-/** The requests and faults of a consistency test over time. Times are milliseconds by the clock of its history. */
+/** A consistency test's requests and faults over time, in milliseconds on the test history's clock. */
 export interface RunChart extends Period {
   readonly lanes: readonly ChartLane[];
   readonly faults: readonly FaultPeriod[];
@@ -19,7 +19,7 @@ export interface ChartLane {
 }
 
 export interface FaultPeriod extends Period {
-  /** A kind of the nemesis, or of an obstacle. */
+  /** A nemesis fault kind, or a `TestObstacle` kind. */
   readonly kind: string;
   readonly member: string | null;
   readonly isOfTest: boolean;
@@ -31,7 +31,7 @@ export interface TimedRequest extends Period {
   readonly isAnswered: boolean;
 }
 
-/** The picture has the same size for a run of any length. */
+/** Fixed, so that the chart's size does not depend on the length of the run. */
 export const SLICES = 72;
 
 /** The chart lasts from the first request until `toMs`. Null: there was no request. */

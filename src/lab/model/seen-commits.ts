@@ -1,13 +1,13 @@
 import type { LogSummary, NodeDetail } from '../node/contract.ts';
 
-/** The entries of this log are committed up to here, as its node says or as the page has seen. */
+/** The highest index known to be committed, either by the node or by the page. */
 export function committedUpTo({ commitIndex, seenCommitted = 0 }: LogSummary): number {
   return Math.max(commitIndex, seenCommitted);
 }
 
 /**
- * A restarted node has forgotten a part of its commit index (Figure 2). This adds to its report which of the entries
- * from its disk are committed in the logs that the page has seen.
+ * A restarted node's commit index may be too low, because it is volatile (Figure 2). This annotates the node's report
+ * with the restored entries that the page has seen committed in other logs.
  */
 export function withSeenCommits(detail: NodeDetail, seen: readonly LogSummary[]): NodeDetail {
   const { log, restored } = detail;
@@ -16,7 +16,7 @@ export function withSeenCommits(detail: NodeDetail, seen: readonly LogSummary[])
   return { ...detail, log: { ...log, seenCommitted: Math.min(shared, restored.entries) } };
 }
 
-/** Two logs with the same term at an index are equal up to there (§5.3). They can part only where a term ends. */
+/** Logs with the same term at an index are identical up to it (§5.3), so they diverge only at term boundaries. */
 function sharedCommits(log: LogSummary, other: LogSummary): number {
   const limit = Math.min(log.last, committedUpTo(other));
   const ends = [limit, ...[...log.terms, ...other.terms].map(([first]) => first - 1)];
@@ -25,7 +25,7 @@ function sharedCommits(log: LogSummary, other: LogSummary): number {
   return Math.max(0, ...ends.filter(isShared));
 }
 
-/** Null: the summary does not reach back so far. */
+/** Returns null if the index is older than the summary. */
 export function termAt({ terms }: LogSummary, index: number): number | null {
   return terms.findLast(([from]) => from <= index)?.[1] ?? null;
 }

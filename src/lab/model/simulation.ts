@@ -2,7 +2,7 @@ import type { Act, Setup } from '../../sim/steered/script.ts';
 import type { Milestone } from '../../sim/steered/steered-run.ts';
 import type { Grade } from './grade.ts';
 
-/** What a page with a simulated cluster has beside the usual view and controller. */
+/** Additions to the view and the controller for a simulated cluster. */
 
 export interface MessageView {
   readonly id: number;
@@ -19,26 +19,26 @@ export interface SimulatedView {
   /** The virtual time, and the latest one that this run has reached. */
   readonly ms: number;
   readonly endMs: number;
-  /** The virtual time as a date, which is what events have. */
+  /** The virtual time in milliseconds since the epoch, as used in events. */
   readonly date: number;
   /** Virtual time for each real second. */
   readonly speed: number;
   readonly isPaused: boolean;
-  /** The run goes to a moment as fast as it can. */
+  /** The run is fast-forwarding to a target time. */
   readonly isSeeking: boolean;
   /** The run cannot go on: it has reached its limit, or a seed has violated an invariant. */
   readonly isOver: boolean;
   readonly isInLesson: boolean;
-  /** Null: the run is not that of a challenge. */
+  /** Null unless the run is a challenge. */
   readonly grade: Grade | null;
   readonly hash: string;
-  /** The address of this moment. Null: the run is not paused. */
+  /** A link to the current moment. Null unless the run is paused. */
   readonly link: string | null;
-  /** The node at which the person reads and writes, and a sentence about it. */
+  /** The node that handles the user's reads and writes. `seatText` describes it. */
   readonly seat: string;
   readonly seatText: string;
   readonly messages: readonly MessageView[];
-  /** What the person must know: a violated invariant, a limit, a bad link, or a rule that is off. */
+  /** Tells the user about a violated invariant, a limit, an invalid link or a disabled rule. */
   readonly notice: { readonly level: 'info' | 'error'; readonly text: string } | null;
 }
 
@@ -52,7 +52,7 @@ export type Steer =
   | { readonly do: 'start'; readonly setup: Setup }
   | { readonly do: 'open'; readonly link: string };
 
-/** With what the simulated page opens. */
+/** The lesson, section or link that the simulated page opens first. */
 export interface SimulateWish {
   readonly lesson?: string;
   readonly place?: string;

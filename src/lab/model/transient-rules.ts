@@ -1,6 +1,6 @@
 import type { FaultRule } from './api.ts';
 
-/** Ends the id of a rule that its tab will clear in a moment. If that tab closes first, the others clear it. */
+/** The id suffix of a rule that its tab will clear shortly. If that tab closes first, the others clear the rule. */
 export const TRANSIENT = ':transient';
 
 /** The ids of the preset `swizzle` are public, so they cannot have the suffix. */

@@ -34,7 +34,7 @@ import type { NodeDetail } from '../node/contract.ts';
 export type PagePhase =
   'starting' | 'joining' | 'alone' | 'ready' | 'no-quorum' | 'stopped' | 'crashed' | 'removed';
 
-/** This tab reaches no majority of the voters. If they are gone for good, it can start anew from its data. */
+/** Whether this tab cannot reach a quorum, and may therefore force recovery from its own data. */
 export function canStartAnew({ phase, status }: PageView): boolean {
   return phase === 'no-quorum' && whyNotStartAnew({ ...status, hasQuorum: false, removed: false }) === null;
 }
@@ -44,7 +44,7 @@ export function timeOf({ simulated }: Pick<PageView, 'simulated'>): number {
   return simulated?.date ?? pageTime();
 }
 
-/** The node does nothing now. */
+/** Whether the node is no longer running. */
 export function hasEnded(phase: PagePhase): boolean {
   return phase === 'stopped' || phase === 'crashed' || phase === 'removed';
 }
@@ -60,23 +60,23 @@ export function hearsNoLeader({ phase, status: { role, members, memberId } }: Pa
 }
 
 export interface SignalingView {
-  /** `refused`: the server answers, but does not let this page in. `full`: it takes no more tabs of this cluster. */
+  /** `refused`: the server rejected this page. `full`: it accepts no more tabs for this cluster. */
   state: 'connecting' | 'connected' | 'lost' | 'refused' | 'full';
   url: string;
-  /** A sentence, if there is something to say: why the server was lost, or what it refused. */
+  /** Explains why the connection was lost or what the server rejected, if known. */
   detail: string | null;
 }
 
 /** Whether this browser can open the page without its server. */
 export interface OfflineView {
   state: 'preparing' | 'ready' | 'impossible';
-  /** Why it is impossible. */
+  /** Why offline use is impossible. */
   detail: string | null;
-  /** What the server has changed, and a reload takes over. */
+  /** An update on the server that takes effect on reload. */
   update: 'version' | 'configuration' | null;
 }
 
-/** One line for the person at the page: an election, a member that joined or left, an error. */
+/** A one-line message for the user, for example about an election, a membership change or an error. */
 export interface Notice {
   id: number;
   /** Milliseconds since the epoch. */
@@ -99,7 +99,7 @@ export interface TestView {
   /** The options of the nemesis. */
   durationMs: number;
   faults: readonly string[];
-  /** The faults that are on now, and that the test has not caused. */
+  /** The active faults that the test did not inject. */
   obstacles: readonly TestObstacle[];
   report: TestReport | null;
   /** The reports of the runs before this one: the last for each test and algorithm. */
@@ -107,17 +107,17 @@ export interface TestView {
   chart: RunChart | null;
   /** The checker's findings, for the picture. */
   check: CheckResult | null;
-  /** When the clock of the test's history was at zero, by the page's clock. */
+  /** The page time at which the test history's clock started. */
   historyBegin: number;
   /** The writes in the history that ended without an answer. */
   openWrites: readonly OpenWrite[];
 }
 
-/** The details that a story or a lesson talks about. The stage shows each of them without being asked. */
+/** The details that a story or lesson mentions, which the stage shows automatically. */
 export interface StageDetails {
   /** Whom each member has voted for. */
   readonly votes?: boolean;
-  /** Which members each one takes for the voters. */
+  /** The voters in each member's configuration. */
   readonly voters?: boolean;
   /** The commit, match and next indexes. */
   readonly indexes?: boolean;
@@ -127,21 +127,21 @@ export interface StageDetails {
   readonly entries?: readonly number[];
 }
 
-/** One step of a lesson: what the reader was told and, after it, what was seen. */
+/** One step of a lesson: its introduction (`tell`) and its observed result (`seen`). */
 export interface LessonStepView {
   readonly tell: string;
   readonly seen: string | null;
   /** When it happened, in milliseconds since the epoch. Null: not yet. */
   readonly span: TimelineSpan | null;
-  /** The cluster when the step was told, and when its result was seen. */
+  /** The cluster's state when the step was introduced (`toldIn`) and when its result was observed (`seenIn`). */
   readonly toldIn?: Picture;
   readonly seenIn?: Picture;
-  /** The details of `tell`, and those of `seen`. */
+  /** The details to show with `tell`. `thenShows` has those for `seen`. */
   readonly shows?: StageDetails | undefined;
   readonly thenShows?: StageDetails | undefined;
 }
 
-/** A part of what the pictures can show again. */
+/** A time range that the diagrams can replay. */
 export interface TimelineSpan {
   readonly from: number;
   readonly to: number;
@@ -165,10 +165,10 @@ export type LessonMoment =
       readonly options: readonly string[];
       readonly wrong: WrongAnswer | null;
     }
-  /** `missed`: the lesson did not see what it is about. */
+  /** `missed`: the behavior that the lesson demonstrates did not occur. */
   | { readonly kind: 'over'; readonly end: 'done' | 'missed' | 'left'; readonly text: string };
 
-/** A lesson of this page, running or over. */
+/** A running or finished lesson on this page. */
 export interface LessonView {
   readonly name: string;
   readonly steps: readonly LessonStepView[];
@@ -194,7 +194,7 @@ export interface LiveNode {
   readonly at: number;
   /** The number of the node's newest event that this state contains. */
   readonly seq: number;
-  /** The members in the node's log. Absent: the page has not asked, or the node does not tell. */
+  /** The members according to the node's log. Absent if not requested or not reported. */
   readonly members?: readonly Omit<Status['members'][number], 'reachable'>[] | undefined;
   /** The report is from before the tab's reload, or its node's restart. */
   readonly isRemembered?: true;
@@ -206,14 +206,14 @@ export function stopped(node: LiveNode): LiveNode {
   return { ...node, role: 'stopped', leader: null, detail };
 }
 
-/** The node asks whether it would be elected. Its role is `candidate` then, although it is none yet. */
+/** Whether the node is in the pre-vote phase. Its reported role is already `candidate` during that phase. */
 export function isInPreVote(node: LiveNode | null | undefined): boolean {
   return node?.detail.campaign?.isPreVote === true;
 }
 
 /**
- * `gone`: no tab reports about it. `asleep`: neither, since the browser has frozen the tab or has discarded it to save
- * memory. It wakes when somebody looks at it.
+ * `gone`: no tab reports on the node. `asleep`: the browser froze the tab or discarded it to save memory, and it wakes
+ * when it becomes visible.
  */
 export type ShownNodeState = 'running' | 'paused' | 'stopped' | 'asleep' | 'gone';
 
@@ -228,36 +228,36 @@ export function isAway(state: ShownNodeState): boolean {
   return state === 'stopped' || state === 'asleep' || state === 'gone';
 }
 
-/** What a client has asked a node, and what it was told. Times are in milliseconds since the epoch. */
+/** A client's request to a node, and the response. Times are in milliseconds since the epoch. */
 export interface ClientCall {
   /** The name of the node. Null: it is not known. */
   readonly at: string | null;
   readonly algorithm: Algorithm;
-  /** `local-read`: the node answers from its own copy. */
+  /** `local-read`: the node answers from its own replica. */
   readonly kind: 'write' | 'read' | 'local-read';
   readonly key: string;
   /** What a write stores, or what a read has returned. Null: the key is absent, or no read has returned. */
   readonly value: string | null;
   readonly askedAt: number;
-  /** Null: the client still waits. */
+  /** Null while the call is in flight. */
   readonly answer: { readonly outcome: 'ok' | 'failed' | 'unknown'; readonly at: number } | null;
 }
 
-/** Takes a call when it is made. The returned function takes its result. */
+/** Records the start of a call, and returns a function that records its result. */
 export type FollowCall = (
   call: Omit<ClientCall, 'askedAt' | 'answer'>,
 ) => (result: { readonly outcome: 'ok' | 'failed' | 'unknown'; readonly value?: unknown }) => void;
 
-/** What all nodes do, while this page watches them. */
+/** The state and activity of all nodes while this page watches them. */
 export interface LiveNodesView {
   readonly nodes: readonly LiveNode[];
-  /** The page knows only what running nodes report. Absent: it looks into a simulator. */
+  /** The page knows only what running nodes report. Absent for a simulation, whose state it reads directly. */
   readonly isObserved?: true;
-  /** By time. The newest events replace the oldest. */
+  /** The most recent events, sorted by time. */
   readonly events: readonly TraceEvent[];
   /** How many events the page did not get, because there were too many. */
   readonly skipped: number;
-  /** What these events prove about Raft's promises. */
+  /** The results of checking Raft's invariants against these events. */
   readonly verdicts: readonly TraceVerdict[];
   /** The newest entries of all members' logs. Index and term identify an entry in every log. */
   readonly entries?: readonly LogEntryView[];
@@ -271,33 +271,33 @@ export interface LiveNodesView {
 export interface Marks {
   /** The names of the members that are involved. */
   readonly members: readonly string[];
-  /** The index of the entry in question. Null: it is about no entry. */
+  /** The index of the entry involved, if any. */
   readonly index: number | null;
-  /** The term whose votes are in question. Null: it is about no vote. */
+  /** The term whose votes are involved, if any. */
   readonly term: number | null;
 }
 
 /** The page is a function of this object. Each change creates another one. */
 export interface PageView {
   phase: PagePhase;
-  /** The reason for the phase, in a sentence for people. Null: the phase says it all. */
+  /** Explains the phase to the user. Null if no explanation is needed. */
   phaseDetail: string | null;
-  /** The code of the reason why the node has stopped. Absent: it runs, or the reason has no code. */
+  /** Why the node stopped. Absent if it is running, or if the reason has no code. */
   stopCode?: StopCode;
   paused: boolean;
-  /** The leader does not add this tab. `phaseDetail` says why. */
+  /** The leader refuses to add this tab. `phaseDetail` says why. */
   isRefused: boolean;
   /** This tab joins, and the leader is sending it the data. */
   isSupplied: boolean;
-  /** This page has seen the learner as a voter. While it was away, another member took its vote. */
+  /** This member was a voter, but another member was promoted to replace it while it was away. */
   isReplaced: boolean;
   /** This tab's node has crashed, and another tab runs its member. */
   isTakenOver?: boolean;
-  /** That of this tab's node. What the node cannot know of the members and their leader comes from the others. */
+  /** The status of this tab's node, supplemented with the other nodes' reports about the members and the leader. */
   status: Status;
   signaling: SignalingView;
   offline: OfflineView;
-  /** How the browser keeps this page from other devices: it still asks its user, was told to, or has no WebRTC. */
+  /** Why the browser blocks connections to other devices: permission is pending or denied, or WebRTC is missing. */
   blockedBy: 'prompt' | 'denied' | 'no-webrtc' | null;
   rules: FaultRule[];
   /** Every directed link between members. */
@@ -311,7 +311,7 @@ export interface PageView {
     /** The ids of the members to which it has a direct link. Null: its browser has no WebRTC. */
     direct?: readonly string[] | null | undefined;
   }[];
-  /** The device of each member's page. `text` is what the page says itself; null: it has not said. */
+  /** Each member's device. `text` is the description that its page has reported, if any. */
   devices: { memberId: string; text: string | null; isThisBrowser: boolean }[];
   /** The page's address with the cluster's secret in its fragment. */
   joinLink: string;
@@ -325,11 +325,11 @@ export interface PageView {
   lesson: LessonView | null;
   /** A test or a lesson runs, in any tab. Absent: the nodes are simulated. */
   isScripted?: boolean;
-  /** This tab would come back from a reload with its data, and no test or lesson runs. */
+  /** This tab's data would survive a reload, and no test or lesson is running. */
   canReloadAll?: boolean;
   live: LiveNodesView;
   keeping: PersistenceView;
-  /** The browser had discarded this tab, and the person has not been told yet. */
+  /** The browser discarded this tab, and the user has not dismissed the notice yet. */
   wasDiscarded: boolean;
   /** The observers that this page knows, and its own id if it is one of them. Absent: there are none. */
   observers?: { readonly count: number; readonly self: string | null };
@@ -337,7 +337,7 @@ export interface PageView {
   simulated?: SimulatedView;
 }
 
-/** What the picture of the cluster shows. */
+/** The data for the cluster diagram. */
 export type Picture = Pick<
   PageView,
   'rules' | 'nodes' | 'live' | 'simulated' | 'observers' | 'canReloadAll'
@@ -345,7 +345,7 @@ export type Picture = Pick<
   readonly status: Pick<Status, 'members' | 'leader'>;
 };
 
-/** A sentence of a lesson, and the cluster when it was said. Null: the sentence is about the present. */
+/** A lesson's sentence and the cluster state that it describes. `picture` is null for the current state. */
 export interface Said {
   readonly sentence: string;
   readonly shows?: StageDetails | undefined;
@@ -355,8 +355,10 @@ export interface Said {
 /** How long the browser keeps what it has stored for this page. */
 export interface PersistenceView {
   /**
-   * `unknown`: the browser has not said, or does not say. `evictable`: it may delete the data when space runs short.
-   * `refused`: the same, though the person has asked it to keep the data. `kept`: only the person deletes it.
+   * - `unknown`: the browser has not reported the state.
+   * - `evictable`: the browser may delete the data when space runs low.
+   * - `refused`: the data is evictable because the browser denied the request for persistent storage.
+   * - `kept`: only the user can delete the data.
    */
   readonly state: 'unknown' | 'evictable' | 'refused' | 'kept';
   /** Safari deletes what a site has stored after seven days without a visit, except for installed pages. */

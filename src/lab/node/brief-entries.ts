@@ -6,9 +6,9 @@ import { describeEntry } from './log-view.ts';
 import { foldedEntries, runUpTo } from './script-runs.ts';
 import { shortenEntry, SHOWN_ENTRIES } from './shorten.ts';
 
-/** The entries of a log that grows faster than people can read. */
+/** How many entries are reported when a log grows too fast to read. */
 const SHOWN_IF_BUSY = 16;
-/** The first copy of a command is looked for among so many earlier entries. */
+/** How many earlier entries are searched for the first copy of a command. */
 export const LOOKED_BACK = 32;
 
 export function briefEntry(entry: LogEntry): BriefEntry {
@@ -21,7 +21,7 @@ export function newestEntries(log: RaftLog, count = SHOWN_ENTRIES): LogEntry[] {
   return log.range(Math.max(log.firstIndex, log.lastIndex - count + 1), log.lastIndex);
 }
 
-/** The newest entries that a page lacks, if it has seen this log end at `seen`. Null: it has not seen the log. */
+/** The newest entries after `seen`, the last entry that the page has seen (null if it has not seen this log). */
 export function entriesAfter(log: RaftLog, seen: LogPosition | null): BriefEntry[] {
   const unseen = unseenEntries(log, seen);
   if (unseen.length === 0) return [];
@@ -35,14 +35,14 @@ export function entriesAfter(log: RaftLog, seen: LogPosition | null): BriefEntry
 }
 
 function unseenEntries(log: RaftLog, seen: LogPosition | null): LogEntry[] {
-  // With another term there, entries before `seen` may have been replaced too (§5.3).
+  // If the term at `seen` has changed, earlier entries may have been replaced too (§5.3).
   const known = seen !== null && log.termAt(seen.index) === seen.term ? seen.index : 0;
   let limit = seen !== null && log.lastIndex - seen.index > SHOWN_ENTRIES ? SHOWN_IF_BUSY : SHOWN_ENTRIES;
   const entries: LogEntry[] = [];
   for (const entry of foldedEntries(log, SHOWN_IF_BUSY)) {
     if (entry.index <= known || entries.length === limit) break;
     entries.push(entry);
-    // A test has made the log busy, and the page needs the user's writes before it.
+    // A test has filled the log, but the page still needs the user's earlier writes.
     if (runUpTo(log, entry) !== undefined) limit = SHOWN_ENTRIES;
   }
   return entries.reverse();

@@ -1,29 +1,29 @@
 import type { Clock } from '../../base/clock.ts';
 import type { StatesPage } from './contract.ts';
 
-/** One page of a large state takes some milliseconds, so the node does its other work in between. */
+/** Limits the work for one page to a few milliseconds, so that a large state does not block the node. */
 const PAGE_KEYS = 10_000;
 const PAGE_CHARACTERS = 1_048_576;
-/** How long a capture waits for its page to ask for more. */
+/** A capture expires if its next page is not requested within this time. */
 const PATIENCE_MS = 30_000;
 
 interface Capture {
   readonly rest: Iterator<readonly [string, string]>;
-  /** The next key with its value, and the number of that key. */
+  /** The next key-value pair. `at` is its position. */
   ahead: IteratorResult<readonly [string, string]>;
   at: number;
-  /** Ends the wait for the page that reads the capture. */
+  /** Cancels the expiry timer. */
   cancel: () => void;
 }
 
-/** States as they were at one moment, for pages that read them piece by piece. */
+/** Point-in-time captures of the key-value state, which are read with pagination. */
 export class CapturedStates {
   readonly #captures = new Map<number, Capture>();
   #last = 0;
 
   constructor(private readonly clock: Pick<Clock, 'after'>) {}
 
-  /** Returns the number of the capture. `states` is read page by page, and must not change. */
+  /** Returns the capture's id. `states` is read lazily, so it must not change. */
   add(states: Iterable<readonly [string, string]>): number {
     const rest = states[Symbol.iterator]();
     this.#last += 1;
@@ -32,7 +32,7 @@ export class CapturedStates {
     return id;
   }
 
-  /** The texts from key number `from` on, where the page before has ended. The last page ends the capture. */
+  /** `from` must be the position at which the previous page ended. Reading the last page releases the capture. */
   page(id: number, from: number): StatesPage {
     const capture = this.#captures.get(id);
     if (capture?.at !== from) throw new Error('The node no longer holds these states. Read them again.');

@@ -11,8 +11,8 @@ export interface ContentAnswer {
 }
 
 /**
- * What a node adds to its report for a page that knows `known`. If the node has a newer write than the page knows, its
- * copy is of that write's key already.
+ * The log content that a node adds to its report. `copy` is the node's value for the key of the newest write that
+ * either the node or the page knows.
  */
 export function contentOf(raft: Raft, values: KeyValueMachine, known: KnownContent): ContentAnswer {
   const lastWrite = lastWriteOf(raft, values);

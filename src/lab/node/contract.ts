@@ -7,7 +7,7 @@ import type { TracePage } from '../../trace/log/log.ts';
 import type { ScriptRun } from '../../base/script-keys.ts';
 import type { LiveRole } from './live-role.ts';
 
-/** What the lab's page and its worker say to each other, besides what every node offers. */
+/** The interface between the lab's page and its worker, which extends the standard node API. */
 
 /** A log without the contents of its entries. */
 export interface LogSummary {
@@ -30,7 +30,7 @@ export interface LogSummary {
   readonly entries?: readonly LogEntryView[];
 }
 
-/** What a leader knows of another member. */
+/** A leader's record of another member's replication progress. */
 export interface ProgressView {
   readonly name: string;
   readonly state: 'probe' | 'replicate' | 'snapshot';
@@ -45,28 +45,28 @@ export interface Campaign {
   readonly granted: readonly string[];
 }
 
-/** A value of ABD with its tag. Long values are shortened. */
+/** An ABD value and its tag. Long values are shortened. */
 export interface Tagged {
   readonly value: string | null;
   readonly counter: number;
   readonly writer: string;
 }
 
-/** An operation of ABD, with the replicas that have answered in each phase. */
+/** An ABD operation, and the replicas that have responded in each phase. */
 export interface Phases {
   readonly kind: 'read' | 'write';
   readonly key: string;
   readonly queried: readonly string[];
-  /** What the second phase stores. Null: it has not begun, or a read has needed none. */
+  /** The value that the second phase stores. Null before that phase, or if a read skipped it. */
   readonly storing: Tagged | null;
   readonly stored: readonly string[];
   readonly outcome: 'ok' | 'failed' | 'unknown' | null;
 }
 
 export interface RegisterDetail {
-  /** The registers that were written last, the newest last. */
+  /** The most recently written registers, oldest first. */
   readonly held: readonly (Tagged & { readonly key: string })[];
-  /** The replica has further registers. */
+  /** The replica has more registers than `held` lists. */
   readonly hasMore: boolean;
   /** The newest operation that this node has run. */
   readonly operation: Phases | null;
@@ -79,19 +79,19 @@ export interface Copy {
   readonly value: string | null;
 }
 
-/** What a node has read from its disk when it started. */
+/** The state that a node loaded from disk at startup. */
 export interface Restored {
-  /** Includes those that its snapshot covers. */
+  /** The number of log entries, including those in the snapshot. */
   readonly entries: number;
   readonly registers: number;
   /**
-   * The last of these entries that changes the key of the node's `Copy`, while it is not applied. Without `value`, only
-   * the state machine can tell the result.
+   * The last loaded entry that changes the key in the node's `Copy` and is not applied yet. `value` is absent if the
+   * result cannot be computed without the state machine.
    */
   readonly unapplied?: { readonly index: number; readonly value?: string | null | undefined } | undefined;
 }
 
-/** The names of the voters in a node's own configuration in force. */
+/** The names of the voters in the node's active configuration. */
 export interface Voters {
   readonly current: readonly string[];
   /** Null: the configuration is not joint. */
@@ -104,20 +104,20 @@ export interface Voters {
  */
 export interface NodeDetail {
   readonly votedFor: string | null;
-  /** How long the node has heard from no leader, and when it campaigns. Null: it has no election timer now. */
+  /** The election timer. Null if it is not running. */
   readonly timer: { readonly elapsedMs: number; readonly timeoutMs: number } | null;
   readonly log: LogSummary;
   /** Empty unless this node leads. */
   readonly progress: readonly ProgressView[];
-  /** Absent: the node asks for no votes, or is of an earlier release. */
+  /** Absent if the node is not campaigning, or runs an earlier release. */
   readonly campaign?: Campaign | undefined;
-  /** Absent: the node has no registers, or is of an earlier release. */
+  /** Absent if the node has no registers, or runs an earlier release. */
   readonly registers?: RegisterDetail | undefined;
-  /** The node's value of the last key written. Absent: nothing was written yet, or the node does not tell. */
+  /** The node's value for the most recently written key. Absent before the first write, or if not reported. */
   readonly copy?: Copy | undefined;
-  /** Absent: the node began with an empty disk, has applied a newer write since, or does not tell. */
+  /** Absent if the node started with an empty disk, has since applied a newer write, or does not report this. */
   readonly restored?: Restored | undefined;
-  /** Absent: the node is a real one. */
+  /** Only simulated nodes report this. */
   readonly voters?: Voters | undefined;
 }
 
@@ -132,10 +132,10 @@ export interface LabStatus extends NodeStatus {
 export interface WatchedEvents {
   readonly events: readonly TraceEvent[];
   readonly skipped: number;
-  /** The requested number. It is higher if the requested events are gone. */
+  /** The requested sequence number, or a higher one if the oldest requested events were discarded. */
   readonly after: number;
   readonly last: number;
-  /** The node's own time after these events. Null: it keeps no trace, or its page is of an earlier release. */
+  /** The node's clock after these events. Null if tracing is off, or the node's page runs an earlier release. */
   readonly now: number | null;
 }
 
@@ -150,12 +150,12 @@ export interface BriefChange {
   readonly val: string | null;
 }
 
-/** An entry with only as much content as a box of a log can show. */
+/** A log entry, shortened to fit a box in the log diagram. */
 export interface BriefEntry extends LogPosition {
   readonly kind: string;
   /** Null for all but short transactions. */
   readonly data: readonly BriefChange[] | null;
-  /** The run that ends with this entry. Absent: there is none, or the node is of an earlier release. */
+  /** The run of test or lesson entries that ends here, if any. Earlier releases do not report it. */
   readonly run?: ScriptRun | undefined;
 }
 
@@ -165,15 +165,15 @@ export interface LastWrite extends LogPosition {
   readonly key: string | null;
 }
 
-/** What a page knows already when it asks a node. */
+/** The log content that a page already has when it polls a node. */
 export interface KnownContent {
   /** The last entry of this node's log in its previous report. Null: there was none. */
   readonly logEnd: LogPosition | null;
-  /** In the logs of all members. Null: the page knows no write. */
+  /** The newest write that the page has seen in any member's log, or null. */
   readonly lastWrite: LastWrite | null;
 }
 
-/** What a node tells of the content of its log. */
+/** The log content in a node's report. */
 export interface Content {
   /** The newest entries after `KnownContent.logEnd`. */
   readonly entries: readonly BriefEntry[];
@@ -181,9 +181,9 @@ export interface Content {
   readonly lastWrite: LastWrite | null;
 }
 
-/** The state of the node after these events. */
+/** A node's recent events, and its state after them. */
 export interface WatchedByPages extends WatchedEvents {
-  /** Null: the page that asked, or the one that answered, is of an earlier release. */
+  /** Null if the requesting or the responding page runs an earlier release. */
   readonly content: Content | null;
   readonly state: Pick<LabStatus, 'term' | 'leader' | 'detail'> & { readonly role: LiveRole };
 }
@@ -198,7 +198,7 @@ export interface StatesRow {
 
 /** A part of the key-value state as this node has applied it. */
 export interface StatesExcerpt {
-  /** In the order of the keys. */
+  /** Sorted by key. */
   readonly rows: readonly StatesRow[];
   /** How many keys contain the filter. */
   readonly matching: number;
@@ -206,11 +206,11 @@ export interface StatesExcerpt {
   readonly total: number;
 }
 
-/** A piece of the key-value state. */
+/** One page of the key-value state. */
 export interface StatesPage {
   /** Each key, followed by its value. */
   readonly texts: readonly string[];
-  /** The number of the next piece's first key. Null: this piece is the last one. */
+  /** The position of the next page's first key. Null on the last page. */
   readonly next: number | null;
 }
 
@@ -223,7 +223,7 @@ export interface StatesCapture {
 }
 
 export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
-  /** Whether somebody looks at the page. Otherwise the worker does not report that the log grows. */
+  /** Tells the worker whether the page is visible. It does not report log growth to a hidden page. */
   setSeen(isPageVisible: boolean): void;
   /** May be called before the node runs, so that the rules apply from its first message on. */
   setRules(rules: readonly FaultRule[]): void;
@@ -253,8 +253,8 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   resume(): void;
   campaign(): WriteResult;
   /**
-   * Null: a snapshot covers everything that was applied when this was called. A number: the node is still taking one. A
-   * call with that number as `awaited` waits on.
+   * Resolves with null once a snapshot covers all entries that were applied at the time of the call. If it is still in
+   * progress at the timeout, resolves with an index; pass that as `awaited` to keep waiting.
    */
   takeSnapshot(timeoutMs: number, awaited: number | null): Promise<Failure | number | null>;
 }
@@ -284,9 +284,7 @@ export interface LogEntryView {
 
 export type PingResult = { ok: true; rttMs: number } | { ok: false; reason: string };
 
-/**
- * Where the quorum registers are, as far as this node has applied the log. Members are named by their display names.
- */
+/** The quorum registers' replica set, according to this node's applied log. Uses the members' display names. */
 export interface RegisterStatus {
   /** 0: there are no registers yet. */
   epoch: number;

@@ -7,14 +7,12 @@ import type { RegisterSight } from '../../instruments/register-watch.ts';
 import type { LogSummary, NodeDetail, RegisterDetail, Tagged, Voters } from './contract.ts';
 import { MAX_TEXT_LENGTH } from './shorten.ts';
 
-/** The runs of equal terms in a summary of a log. Older runs are left out. */
+/** A log summary includes at most this many runs of equal terms, and omits older ones. */
 const MAX_TERM_RUNS = 64;
 
 type NameOf = (id: MemberId) => string | null;
 
-/**
- * The state of a server as Figure 2 describes it. `deferredTicks`: ticks that have passed without the core being told.
- */
+/** A server's state as in Figure 2. `deferredTicks` counts elapsed ticks that the core has not received yet. */
 export function detailOf(raft: Raft, deferredTicks: number, nameOf: NameOf): NodeDetail {
   const { votedFor, leadership, role } = raft;
   const named = (id: MemberId): string => nameOf(id) ?? id;
@@ -46,7 +44,7 @@ export function votersOf(raft: Raft, nameOf: (id: MemberId) => string): Voters {
   return { current: current.map(nameOf), outgoing: outgoing?.map(nameOf) ?? null };
 }
 
-/** A replica of ABD as the diagram shows it. */
+/** An ABD replica's state, for the diagram. */
 export function registersOf({ held, hasMore, operation }: RegisterSight, nameOf: NameOf): RegisterDetail {
   const named = (id: MemberId): string => nameOf(id) ?? id;
   const tagged = ({ tag, value }: Found): Tagged => ({

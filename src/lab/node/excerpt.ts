@@ -3,12 +3,12 @@ import { nextTask } from '../../storage/common/tasks.ts';
 import { firstAt } from '../../base/first-at.ts';
 import type { StatesExcerpt, StatesRow } from './contract.ts';
 
-/** A search looks at so many keys in some milliseconds. The node does its other work in between. */
+/** A search yields after this many keys (a few milliseconds), so that it does not block the node. */
 const KEYS_AT_ONCE = 10_000;
 
 /**
- * The first `limit` keys that contain `filter`, in their order, each with at most `valueLength` characters of its
- * value. It shows the state at the time of the call.
+ * The first `limit` keys that contain `filter`, sorted, with values truncated to `valueLength` characters. The result
+ * reflects the state at the time of the call.
  */
 export async function excerptOf(
   values: Pick<KeyValueMachine, 'size' | 'range' | 'view'>,

@@ -3,10 +3,10 @@ import type { TraceEvent } from '../../trace/events/event.ts';
 import type { NodeDetail } from './contract.ts';
 
 const IDLE_MESSAGES: readonly MessageType[] = ['heartbeat', 'heartbeatResponse', 'ping', 'pong'];
-/** Heartbeats keep an election timer below this part of its timeout. */
+/** Heartbeats keep an election timer below this fraction of its timeout. */
 const IDLE_TIMER = 0.25;
 
-/** An idle cluster records only such events. */
+/** Whether the event belongs to a heartbeat or a ping, which is all that an idle cluster records. */
 export function isIdleEvent(event: TraceEvent): boolean {
   return (event.kind === 'send' || event.kind === 'receive') && IDLE_MESSAGES.includes(event.message);
 }

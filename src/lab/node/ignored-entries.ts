@@ -2,10 +2,10 @@ import { DecodeError } from '../../core/common/bytes.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { decodeEnvelope, uncompressedLength } from '../../core/session/envelope.ts';
 
-/** A longer command is not decoded, because the node would pay for it with each write. */
+/** Longer commands are not decoded for display, because that would slow down each write. */
 const MAX_COMMAND_BYTES = 16_384;
 
-/** The place of a command in its session. */
+/** A command's position in its session. */
 interface Place {
   readonly session: number;
   readonly sequence: number;
@@ -21,15 +21,16 @@ export function isTooLongToDecode({ payload }: LogEntry): boolean {
 }
 
 /**
- * Those of some consecutive entries that change nothing: further copies of a command that was sent again, and copies that
- * have overtaken an earlier command (docs/decisions/writes.md). An entry counts only if these entries prove it.
+ * Finds the entries that have no effect: duplicates of a retried command, and commands that overtook an earlier one
+ * (docs/decisions/writes.md). `entries` must be consecutive. An entry is returned only if they alone prove that it is
+ * ignored.
  */
 export function ignoredAmong(entries: readonly LogEntry[]): Set<LogEntry> {
   const ignored = new Set<LogEntry>();
   /** The numbers of the commands that have taken effect, by session. */
   const applied = new Map<number, number[]>();
   for (const entry of entries) {
-    // It may be of any session.
+    // An entry that is not decoded could belong to any session.
     if (isTooLongToDecode(entry)) applied.clear();
     const place = placeOf(entry);
     if (place === null) continue;

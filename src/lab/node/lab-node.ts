@@ -49,7 +49,7 @@ export interface LabNodeParts extends Omit<HostedParts<PageConfig>, 'onNotice'> 
   onNotice(notice: NodeNotice): void;
 }
 
-/** A node of the lab. People and tests can look into it, disturb it, pause it and control it. */
+/** The lab's node, which users and tests can inspect, control, pause and inject faults into. */
 export class LabNode implements HostedReplica<LabStatus> {
   readonly #node: NetworkedReplica<Stamp>;
   readonly #captured = new CapturedStates(systemClock);
@@ -107,7 +107,7 @@ export class LabNode implements HostedReplica<LabStatus> {
     };
   }
 
-  // ── What a person or a test asks of it ────────────────────────────────────────────────────────
+  // ── Calls from users and tests ────────────────────────────────────────────────────────────────
 
   async openSession(timeoutMs: number): Promise<SessionResult> {
     return new Promise((resolve) => this.#node.core.clients.open(timeoutMs, resolve));
@@ -193,7 +193,7 @@ export class LabNode implements HostedReplica<LabStatus> {
     this.#node.core.registers?.resume();
   }
 
-  /** As `LabNodeApi.takeSnapshot`. */
+  /** See `LabNodeApi.takeSnapshot`. */
   async takeSnapshot(timeoutMs: number, awaited: number | null): Promise<Failure | number | null> {
     const { raft, driver } = this.#node.core;
     const appliedIndex = awaited ?? raft.appliedIndex;
@@ -272,7 +272,7 @@ export class LabNode implements HostedReplica<LabStatus> {
 class Plug extends InstrumentPlug {
   readonly traffic = new NodeTraffic();
   readonly awaitingSnapshot = new Set<() => void>();
-  /** How often the proxy has lost messages, because it kept too many. */
+  /** Counts the messages that the proxy dropped because a queue was full. */
   readonly counters: Record<string, number> = {};
   readonly registers: NonNullable<NodeExtension<Stamp>['registers']>;
   #raft: Raft | null = null;

@@ -17,7 +17,7 @@ import { LabNode } from './lab-node.ts';
 import { liveRole } from './live-role.ts';
 import type { WorkerPlatform } from '../../node/platform/platform.ts';
 
-/** The lab's kind of node, with a trace beside its storage. */
+/** Starts lab nodes, and manages their traces and fault rules. */
 class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
   #tracer: Tracer | null = null;
   #rules: readonly FaultRule[] = [];
@@ -29,7 +29,7 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
     try {
       this.#node = await LabNode.start({ ...parts, tracer });
     } catch (error) {
-      // There is no node that would close the trace, and open files cannot be deleted.
+      // The node did not start, so close the trace here. Open files cannot be deleted.
       tracer?.log.close();
       this.#tracer = null;
       throw error;
@@ -67,7 +67,7 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
     return { ...log.page(after), newest };
   }
 
-  /** Null: the node keeps no trace. Without its storage the node runs all the same. */
+  /** Returns null if tracing is off or the trace storage cannot be opened. The node runs either way. */
   async #openTrace(parts: HostedParts<PageConfig>): Promise<Tracer | null> {
     const { memberId, config, onNotice } = parts;
     const warn = (text: string): void => onNotice({ level: 'warning', text });

@@ -16,15 +16,15 @@ import { MAX_KEY_LENGTH, shortenValue, SHOWN_ENTRIES } from './shorten.ts';
 /** How many revisions the search in the state machine's history goes back. */
 const MAX_REVISIONS = 4096;
 
-/** The result of the last search in each history. It outlasts a test that fills the history. */
+/** Caches each state machine's last search result, so that it survives when a test overflows the history. */
 const searched = new WeakMap<
   KeyValueMachine,
   { readonly revision: number; readonly write: LastWrite | null }
 >();
 
 /**
- * The newest write of a user or a running lesson that a node knows. The history of its state machine has those that are compacted, far back
- * in the log or too long to decode. Null: the node knows none.
+ * The newest write by a user or a running lesson, or null if the node knows none. Writes that are compacted, far back
+ * in the log or too long to decode are looked up in the state machine's history.
  */
 export function lastWriteOf(raft: Raft, values: KeyValueMachine): LastWrite | null {
   const logged = lastLogged(raft);
@@ -32,7 +32,7 @@ export function lastWriteOf(raft: Raft, values: KeyValueMachine): LastWrite | nu
   return newerWrite(logged, lastApplied(raft, values));
 }
 
-/** What this state machine holds for the key of a write. Undefined: there is no such key. */
+/** The state machine's value for the key of `write`. Undefined if there is no write, or its key was omitted. */
 export function copyOf(values: KeyValueMachine, write: LastWrite | null): Copy | undefined {
   const key = write?.key ?? null;
   return key === null ? undefined : { key, value: shortenValue(values.get(key)) };
@@ -52,7 +52,7 @@ function lastLogged({ log }: Raft): LastWrite | null {
   return null;
 }
 
-/** Of several keys, the first one counts: the label of the entry shows it. */
+/** If the entry writes several keys, returns the first, which is the one in the entry's label. */
 function keyWrittenBy(entry: LogEntry, isLessonOver: boolean): string | null {
   if (isTooLongToDecode(entry)) return null;
   const { kind, data } = describeEntry(entry);
@@ -83,8 +83,8 @@ function lastAmong(raft: Raft, changes: readonly StoredChange[]): LastWrite | nu
 }
 
 /**
- * Some of the users' newest changes. The search widens step by step, because the history decodes every change that it
- * returns. It narrows again if it reaches changes that the history has forgotten.
+ * Returns some of the newest user changes. The search range grows gradually, because the history decodes every change
+ * that it returns, and shrinks if it extends beyond the retained history.
  */
 function newestChanges(values: KeyValueMachine, revisions: number): StoredChange[] {
   let tooFew = 0;
@@ -101,7 +101,7 @@ function newestChanges(values: KeyValueMachine, revisions: number): StoredChange
   return [];
 }
 
-/** Tests and lessons delete their keys at the end. The cards would then look as if data were lost. */
+/** Hides the keys of tests and finished lessons. They get deleted, which would look like data loss on the cards. */
 function isShown(key: string, isLessonOver: boolean): boolean {
   const script = scriptOf(key);
   return script === null ? !key.startsWith(RESERVED) : script === 'lesson' && !isLessonOver;

@@ -1,6 +1,6 @@
 import type { Role } from '../../node/contract/contract.ts';
 
-/** What nodes say of themselves to all pages. Earlier releases do not know observers, so these call themselves learners. */
+/** The role that a node reports to pages. Observers report `learner`, because earlier releases lack their role. */
 export type LiveRole = Exclude<Role, 'observer'>;
 
 export function liveRole(role: Role): LiveRole {

@@ -2,10 +2,10 @@ import type { MemberId } from '../../core/common/ids.ts';
 import type { DriverEvent } from '../../runtime/driver/driver.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 
-/** A node that joins hears the leader before it knows any name. "A member" would read like the member A. */
+/** A joining node hears from the leader before it knows any names. "A member" could be misread as member A. */
 const UNNAMED = 'One of the members';
 
-/** Describes an event for the person at the page. Null: only traces record it. */
+/** Describes an event for the user. Returns null for events that appear only in traces. */
 export function describeEvent(
   event: DriverEvent,
   nameOf: (id: MemberId) => string | null,

@@ -18,7 +18,7 @@ type Values = Pick<KeyValueMachine, 'get'>;
 export class RestoredDisk {
   readonly #entries: number;
   readonly #lastTerm: number | null;
-  /** Pages ask several times a second, and the answer decodes entries. */
+  /** Cached because pages poll several times a second, and computing the result decodes entries. */
   #cached: { readonly question: string; readonly unapplied: Restored['unapplied'] } | null = null;
 
   /** Call it when the node starts. */
@@ -52,7 +52,10 @@ export class RestoredDisk {
   }
 }
 
-/** Follows plain conditions and writes, and changes no state. After any other instruction, the values are unknown. */
+/**
+ * Finds the last change to `wanted` by simulating SET and ASSERT, without changing any state. Any other instruction
+ * makes the values unknown.
+ */
 function lastChange(entries: readonly LogEntry[], values: Values, wanted: string): Restored['unapplied'] {
   const written = new Map<string, string | null>();
   let isExact = true;
@@ -82,7 +85,7 @@ function isPlain(instruction: Instruction): instruction is ValueInstruction {
   return instruction.op === 'SET' || instruction.op === 'ASSERT';
 }
 
-/** Empty: a condition fails. */
+/** Returns an empty map if a condition fails. */
 function writesOf(
   instructions: readonly ValueInstruction[],
   read: Values['get'],

@@ -15,7 +15,7 @@ const authors = new WeakMap<LogEntry, Author>();
 /** An entry has the same predecessors in every log (§5.3), so its run never changes. */
 const runs = new WeakMap<LogEntry, ScriptRun>();
 
-/** The run that ends with this entry. Undefined: the entry is neither a test's nor a lesson's clean-up. */
+/** The run of test or lesson entries that ends here. Undefined unless a test or a lesson's cleanup wrote `entry`. */
 export function runUpTo(log: RaftLog, entry: LogEntry): ScriptRun | undefined {
   const author = authorOf(entry);
   if (author !== 'test' && author !== 'clean-up') return undefined;
@@ -25,7 +25,7 @@ export function runUpTo(log: RaftLog, entry: LogEntry): ScriptRun | undefined {
   return run;
 }
 
-/** The entries of a log, the newest first. After the first `unfolded` ones, the last entry of a run stands for all of it. */
+/** Yields log entries, newest first. After the first `unfolded` entries, yields only the last entry of each run. */
 export function* foldedEntries(log: RaftLog, unfolded = 0): Generator<LogEntry> {
   let entry = entryAt(log, log.lastIndex);
   while (entry !== undefined) {

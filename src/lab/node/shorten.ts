@@ -1,13 +1,13 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
 import type { BriefChange, BriefEntry, KnownEntry } from './contract.ts';
 
-/** Of a key or a value, in UTF-16 code units. A box of a log shows fewer. */
+/** The maximum reported length of a key or value, in UTF-16 code units. The log diagram shows fewer. */
 export const MAX_TEXT_LENGTH = 32;
-/** The pages ask for no member's value of a longer key. */
+/** Pages do not request the members' values for longer keys. */
 export const MAX_KEY_LENGTH = 256;
 /** A box shows the first change of a transaction, and whether there is another. */
 export const MAX_CHANGES = 2;
-/** The newest entries of each log whose content is shown. */
+/** How many of each log's newest entries are shown with their content. */
 export const SHOWN_ENTRIES = 64;
 
 /** The start of a long value, with an ellipsis. It does not end within a surrogate pair. */

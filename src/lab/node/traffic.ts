@@ -35,8 +35,8 @@ export class NodeTraffic {
   }
 
   /**
-   * The counts for these members. A joining node exchanges messages before it knows the members, and the other end keeps
-   * its counts. So the counts of the newest strangers stay too.
+   * Returns the counts for these members. Counts for the most recent non-members are retained, because a joining node
+   * exchanges messages before it knows the members, and both ends of a link must count them.
    */
   views(members: ReadonlySet<MemberId>): LinkTraffic[] {
     const strangers = [...this.#links.keys()].filter((peer) => !members.has(peer));

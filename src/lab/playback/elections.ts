@@ -2,14 +2,14 @@ import type { TraceEvent } from '../../trace/events/event.ts';
 import { firstAt } from '../../base/first-at.ts';
 import type { TimelineSpan } from '../model/view.ts';
 
-/** What belongs to an election before its winner is known, and after it (milliseconds). */
+/** How far before a win to search for the start of the election. */
 const MAX_BEFORE_MS = 3000;
 const AFTER_MS = 60;
 const BEFORE_MS = 10;
 
 /**
- * The last election that was won in this part of the events: from the first candidate until the winner has told the
- * others. Null: none was won.
+ * The last successful election in this time range, from the first candidacy until the winner has notified the others.
+ * Null if there was none.
  */
 export function electionIn(events: readonly TraceEvent[], { from, to }: TimelineSpan): TimelineSpan | null {
   let won: number | null = null;

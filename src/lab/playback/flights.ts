@@ -11,19 +11,19 @@ export interface Flight {
   /** The number of the event in which it was sent. Null: its sender keeps no trace. */
   readonly sent: number | null;
   readonly end: 'arrives' | 'dropped' | 'held';
-  /** The part of the way that it has gone, from 0 to 1. */
+  /** The fraction of the distance traveled, from 0 to 1. */
   readonly progress: number;
   /** The small fields of the message. Absent: the page does not have the event in which it was sent. */
   readonly facts?: MessageFacts | undefined;
 }
 
-/** A message of a simulated cluster, whose whole way is known. Times are in milliseconds since the epoch. */
+/** A simulated message, whose start and end times are known. Times are in milliseconds since the epoch. */
 export interface Transit extends Omit<Flight, 'progress'> {
   readonly leftAt: number;
   readonly endsAt: number;
 }
 
-/** The messages on their way at this time. The ends of a link are left out, because a label would cover the card. */
+/** The messages in flight at time `at`. They avoid the ends of a link, where a label would cover a card. */
 export function flightsOf(transits: readonly Transit[], at: number): Flight[] {
   return transits.flatMap(({ leftAt, endsAt, ...flight }) => {
     const share = (at - leftAt) / Math.max(1, endsAt - leftAt);
@@ -37,12 +37,12 @@ export const FLIGHT_KINDS = {
 } as const;
 export type FlightKind = (typeof FLIGHT_KINDS)[Algorithm][number];
 
-/** Real messages take a fraction of a millisecond. None is drawn faster than this, by the reader's clock. */
+/** The minimum real time for which a message is animated. Actual delivery takes less than a millisecond. */
 export const FLIGHT_MS = 450;
-/** A message that took longer is drawn only from this long before its arrival. */
+/** A slow message's animation starts at most this long before its arrival. */
 const MAX_REAL_MS = 2000;
 const MAX_FLIGHTS = 48;
-/** The proxy decides at once, so few events lie between a message's `send` event and its fate. */
+/** The proxy decides immediately, so a message's `proxy` event closely follows its `send` event. */
 const MAX_EVENTS_SINCE_SEND = 32;
 
 export function flightKind(type: MessageType): FlightKind {
@@ -69,8 +69,8 @@ export interface InFlight {
 }
 
 /**
- * The messages in flight at the moment `at`. `events` are in the order of time. `slowness`: how many times slower
- * than real time the view is. A message moves as fast as it really did, but slowly enough to follow it.
+ * The messages in flight at time `at`. `events` must be sorted by time, and `slowness` is the playback's slow-motion
+ * factor. Messages move at their real speed unless that is too fast to follow.
  */
 export function flightsAt(
   events: readonly TraceEvent[],

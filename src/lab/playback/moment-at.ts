@@ -3,10 +3,10 @@ import { firstAt } from '../../base/first-at.ts';
 import type { Moment, Moments } from './moments.ts';
 import { stateAfter } from './state-after.ts';
 
-/** A moment has no older report of a node that runs. */
+/** The maximum age of a running node's report within a moment. */
 const MAX_AGE_MS = 3000;
 
-/** The state at `at`. It follows from the reports of the nodes up to `reportedBy`, and from their events since. */
+/** Reconstructs the state at `at` from the nodes' reports up to `reportedBy` and their later events. */
 export function momentAt(
   moments: Moments,
   at: number,
@@ -23,7 +23,7 @@ export function momentAt(
     const event = events[place];
     if (event === undefined || event.time > at) break;
     const node = nodes.get(event.node);
-    // The report of the node has the event already.
+    // Skip events that the node's report already reflects.
     if (node === undefined || event.seq <= node.seq) continue;
     const next = stateAfter(node, event, nameOf);
     if (next !== null) nodes.set(event.node, next);

@@ -22,7 +22,7 @@ export function momentOf({ status, rules, nodes, live }: Picture, at: number): M
   return { at, members: status.members, rules, states: nodes, nodes: live.nodes, leader: status.leader };
 }
 
-/** What the page has shown, for people who look back. The newest moment is the current state. */
+/** The history of displayed states, for rewinding. The newest moment is the current state. */
 export class Moments {
   readonly #moments: Moment[] = [];
 

@@ -3,27 +3,25 @@ import type { TraceEvent } from '../../trace/events/event.ts';
 import { flightsAt, type Flight, type InFlight } from './flights.ts';
 import type { TimelineSpan } from '../model/view.ts';
 
-/**
- * Events arrive a few times a second. The view shows them this much later, so that they move evenly (milliseconds).
- */
+/** Events arrive in batches a few times a second. The view lags by this much so that animations are smooth. */
 export const LIVE_DELAY_MS = 500;
 
 /** The speeds of the view, as divisors of real time. */
 export const SPEEDS = [1, 2, 5, 10, 20, 50] as const;
 
-/** People can follow what takes about this long to show again. */
+/** The target duration of a replay, which makes it slow enough to follow. */
 const REPLAY_MS = 8000;
 
 export type Mode = 'live' | 'playing' | 'paused';
 
-/** The present of a simulated cluster. Its messages are known while they are in flight. */
+/** The current time and in-flight messages of a simulated cluster. */
 export interface Present {
   now(): number;
   isPaused(): boolean;
   flights(): readonly Flight[];
 }
 
-/** The clock of the pictures: live, slower, paused, or in the past. It does not affect the nodes. */
+/** The diagrams' clock, which can be live, slowed, paused or rewound. It does not affect the nodes. */
 export class Playback {
   #mode: Mode = 'live';
   /** Real time is divided by this. */
@@ -52,12 +50,12 @@ export class Playback {
     return this.#slowness;
   }
 
-  /** Nothing moves. */
+  /** Whether the playback or the live simulation is paused. */
   get isStill(): boolean {
     return this.#mode === 'paused' || (this.#mode === 'live' && this.present?.isPaused() === true);
   }
 
-  /** How far the pictures' clock moves in one millisecond of real time. */
+  /** Playback milliseconds per real millisecond. */
   get rate(): number {
     return this.isStill ? 0 : 1 / this.#slowness;
   }
@@ -108,7 +106,7 @@ export class Playback {
     this.#end = setTimeout(() => this.live(), lasts(slowness));
   }
 
-  /** Whether a replay is under way, which returns to the present by itself. */
+  /** Whether a replay is in progress. It returns to live mode automatically. */
   get isReplay(): boolean {
     return this.#end !== null;
   }

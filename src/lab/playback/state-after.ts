@@ -12,7 +12,7 @@ const ROLES: Readonly<Partial<Record<string, LiveRole>>> = {
 
 type NameOf = (memberId: string) => string | null;
 
-/** The state of a node after this event of it. Null: the event changes nothing that is drawn. */
+/** Applies one of a node's events to its state. Returns null if nothing visible changes. */
 export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): LiveNode | null {
   const named = (memberId: string): string => nameOf(memberId) ?? memberId;
   switch (event.kind) {
@@ -31,7 +31,7 @@ export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): L
     case 'leader':
       return { ...inTerm(node, event.term), leader: event.leader === null ? null : named(event.leader) };
     case 'vote':
-      // A pre-vote is an opinion, and binds nobody.
+      // A pre-vote is not binding, so it changes neither the term nor the vote.
       return event.preVote ? null : voted(inTerm(node, event.term), named(event.candidate));
     case 'receive':
       return afterGrant(node, event, named(event.from)) ?? afterReceiving(node, event);
@@ -42,12 +42,12 @@ export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): L
   }
 }
 
-/** A learner follows, too. */
+/** Trace events report a learner as a follower, so this preserves the learner role. */
 function roleOf({ role }: LiveNode, next: string): LiveRole {
   return role === 'learner' && next === 'follower' ? role : (ROLES[next] ?? role);
 }
 
-/** A node begins with what its disk has kept. That may be an earlier term than it had. */
+/** A node restarts from its durable state, whose term may be older than the one that it had in memory. */
 function afterStart(node: LiveNode, event: TraceEvent & { kind: 'start' }): LiveNode {
   const { term, lastIndex: last, commitIndex, snapshotIndex } = event;
   const { log } = node.detail;
@@ -77,7 +77,10 @@ function afterGrant(
 
 const RESPONSES_WITH_TERM = ['voteResponse', 'appendResponse', 'heartbeatResponse', 'snapshotResponse'];
 
-/** A follower adopts the newer term of a late response, and sends nothing. A granted pre-vote has a term that may never begin. */
+/**
+ * A follower adopts the newer term of a late response without sending anything. A granted pre-vote is excluded, because
+ * its term may never start.
+ */
 function afterReceiving(
   node: LiveNode,
   { message, facts }: TraceEvent & { kind: 'receive' },
@@ -94,7 +97,7 @@ function afterSending(node: LiveNode, event: TraceEvent & { kind: 'send' }, name
   const isOwnTerm = !event.message.startsWith('preVote');
   if (!isOwnTerm || typeof term !== 'number' || term <= node.term) return null;
   const next = inTerm(node, term);
-  // It asks for votes again, and has voted for itself.
+  // The node has started another election and voted for itself.
   return event.message === 'voteRequest'
     ? campaigning(voted(next, name), { isPreVote: false, granted: [name] })
     : next;
@@ -142,7 +145,7 @@ function logAfter(log: LogSummary, event: TraceEvent): Partial<LogSummary> | nul
   }
 }
 
-/** The snapshot stands in place of the log up to its index. */
+/** An installed snapshot replaces the log up to its index. */
 function afterInstall(log: LogSummary, { index }: { readonly index: number }): Partial<LogSummary> {
   return {
     snapshotIndex: index,

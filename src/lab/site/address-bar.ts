@@ -5,13 +5,13 @@
 
 const PARAMETER = 'view';
 
-/** The state of all entries that were made after one link was opened. They differ only in their view. */
+/** Identifies the history entries created since a link was opened. They differ only in their view. */
 interface Visit {
   readonly id: number;
 }
 
 let visit: Visit | null = null;
-/** The fragment of what this page runs. */
+/** The URL fragment that this page is currently using. */
 let fragment = '';
 
 /** Null: the address names no view. */
@@ -44,7 +44,7 @@ export function replaceFragment(hash: string): void {
   history.replaceState(visit, '', location.origin + location.pathname + location.search + hash);
 }
 
-/** Calls `onMove` when Back or Forward leads to another view. Another link in this tab reloads the page. */
+/** Calls `onMove` when Back or Forward changes the view. Opening a different link in this tab reloads the page. */
 export function followHistory(onMove: () => void): void {
   visit = visitOfEntry() ?? { id: Math.random() };
   replaceFragment(location.hash);
@@ -54,7 +54,7 @@ export function followHistory(onMove: () => void): void {
       location.reload();
       return;
     }
-    // The tab may have founded another cluster since this entry was made. Back must not lead into the old one.
+    // The tab may have created another cluster since this entry was added. Back must not return to the old one.
     replaceFragment(fragment);
     onMove();
   });

@@ -1,9 +1,9 @@
 import { buildCache, buildIn, pageCache } from './offline-contract.ts';
 import { ask } from './server.ts';
 
-/** In the cache of a build: all its files are there. */
+/** The cache entry that marks a build as completely downloaded. */
 const COMPLETE = 'complete';
-/** A connection that hangs must not keep later attempts waiting. */
+/** Prevents a stalled download from blocking later attempts. */
 const FILE_TIMEOUT_MS = 60_000;
 
 /** dist/build.json, which scripts/page/offline-build.ts writes. */
@@ -13,7 +13,7 @@ interface BuildList {
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** The builds of the page that this browser keeps. */
+/** The builds of the page that this browser has cached. */
 export class Builds {
   /** `folder` is the address of the page's folder. */
   constructor(private readonly folder: string) {}
@@ -23,7 +23,7 @@ export class Builds {
     return find(this.folder, pageCache(this.folder));
   }
 
-  /** A file of any build. The names of files contain a hash, so builds never disagree. */
+  /** Finds a file in any cached build. File names contain a content hash, so builds never conflict. */
   async file(request: Request): Promise<Response | undefined> {
     return find(request);
   }
@@ -32,7 +32,7 @@ export class Builds {
     return (await find(this.#address(COMPLETE), buildCache(this.folder, build))) !== undefined;
   }
 
-  /** Keeps the server's build. Rejects if a file is missing or of another build. */
+  /** Caches the server's build. Rejects if a file is missing or belongs to another build. */
   async keepNewest(): Promise<void> {
     await navigator.locks.request(`${pageCache(this.folder)} keep`, async () => {
       const { build, files } = (await (await this.#get('build.json')).json()) as BuildList;
@@ -55,7 +55,7 @@ export class Builds {
       }),
     ).catch(async (error: unknown) => {
       if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
-      // The node needs the space more than the copy: it stops if it cannot write.
+      // Free the space for the node, which stops if it cannot write.
       await caches.delete(cacheName);
       throw new Error('This site’s storage quota is exhausted', { cause: error });
     });
@@ -69,7 +69,7 @@ export class Builds {
     await cache.put(this.folder, page);
   }
 
-  /** Keeps the previous build for now: a tab may have just got its page, and not have its lock yet. */
+  /** `builds` includes the previous build, because a tab may have loaded its HTML but not acquired its lock yet. */
   async #deleteUnused(builds: readonly string[]): Promise<void> {
     const { held = [] } = await navigator.locks.query();
     const used = new Set([
@@ -92,7 +92,7 @@ export class Builds {
   }
 }
 
-/** A cache that cannot be read must not keep the server's files from the page. */
+/** Treats an unreadable cache as a miss, so that the page can still load from the server. */
 async function find(request: Request | string, cacheName?: string): Promise<Response | undefined> {
   const options = { ignoreVary: true, ...(cacheName === undefined ? {} : { cacheName }) };
   return caches.match(request, options).catch(() => undefined);

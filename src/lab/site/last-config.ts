@@ -4,16 +4,16 @@ import { pageCache } from './offline-contract.ts';
 import { newestBuild, patienceMs, within } from './server.ts';
 
 /**
- * The server's configuration, or the last one that it gave to this browser if it does not answer. `fresh` rejects with
- * an `UnreachableError` then.
+ * Returns the server's configuration, or the cached one if the server is slow or `fresh` rejects with an
+ * `UnreachableError`.
  */
 export async function freshOrLast(fresh: Promise<Config>): Promise<Config> {
-  // A late answer is for the next reload.
+  // Cache even a late response, for the next reload.
   const remembering = fresh.then((config) => {
     void remember(config);
     return config;
   });
-  // It may reject before this function looks at it.
+  // Avoid an unhandled rejection while the cache is being read.
   remembering.catch(() => undefined);
   const last = await remembered();
   if (last === null) return remembering;
@@ -30,12 +30,12 @@ async function isOutdated(): Promise<boolean> {
   return newest !== null && newest !== document.documentElement.dataset['build'];
 }
 
-/** Servers at several addresses of one origin have configurations of their own. */
+/** Each folder of an origin has its own configuration. */
 function folder(): string {
   return new URL('.', location.href).href;
 }
 
-/** In a cache, because a browser writes `localStorage` to its disk only after some time. */
+/** Uses the Cache API, because browsers delay writing `localStorage` to disk. */
 async function remember(config: Config): Promise<void> {
   try {
     const cache = await caches.open(pageCache(folder()));
@@ -44,7 +44,7 @@ async function remember(config: Config): Promise<void> {
     const isKept = (await (await cache.match(address))?.text()) === JSON.stringify(config);
     if (!isKept) await cache.put(address, Response.json(config));
   } catch {
-    // A browser that stores nothing for this page does not open it offline either.
+    // Without storage, the page cannot open offline anyway.
   }
 }
 

@@ -5,10 +5,7 @@ import { freshOrLast } from './last-config.ts';
 import { isGatewayError } from './server.ts';
 import { StartError, UnreachableError } from './start-error.ts';
 
-/**
- * Returns the host’s configuration, or its last one if it does not answer, with what the page’s address overrides.
- * Throws a `StartError`.
- */
+/** Returns the host's configuration (the cached one if offline) with URL overrides. Throws a `StartError`. */
 export async function loadConfig(): Promise<PageConfig> {
   const config = await freshOrLast(fetchConfig());
   const overridden = applyUrlOverrides(config, new URLSearchParams(location.search));
@@ -23,7 +20,7 @@ async function fetchConfig(): Promise<Config> {
       `The server is not responding: ${messageOf(error)}`,
     ]);
   });
-  // A static host sends the file as it was saved.
+  // A static host sends the file in whatever encoding it was saved in.
   const text = decodeText(new Uint8Array(await response.arrayBuffer()));
   const parsed = parseConfig(isMissing(response, text) ? {} : await parseAnswer(response, text));
   if (!parsed.ok) throw new StartError('config.json is not valid', parsed.problems);
@@ -34,7 +31,7 @@ async function fetchConfig(): Promise<Config> {
   return parsed.config;
 }
 
-/** Some hosts answer every path for which they have no file with their index.html. */
+/** Some hosts serve index.html for any missing file. */
 function isMissing({ ok, status }: Response, text: string): boolean {
   return status === 404 || status === 410 || (ok && text.trimStart().startsWith('<'));
 }
@@ -42,7 +39,7 @@ function isMissing({ ok, status }: Response, text: string): boolean {
 async function parseAnswer({ ok, status, statusText }: Response, text: string): Promise<unknown> {
   let json: unknown;
   try {
-    // JSON.parse accepts the placeholder for invalid bytes within a text.
+    // JSON.parse would accept the placeholder for invalid bytes inside a string.
     if (indexOfInvalid(text) !== -1) throw new SyntaxError(INVALID_REASON);
     json = JSON.parse(text);
   } catch (error) {
@@ -67,7 +64,7 @@ async function parseAnswer({ ok, status, statusText }: Response, text: string): 
   throw new StartError(title, problems.map(String));
 }
 
-/** A static host sends the file as it is. Its parser is loaded only if `json` has fewer keys than the text. */
+/** Static hosts do not validate the file. Loads the parser only if `json` has fewer keys than the text. */
 async function warnOfRepeatedKeys(text: string, json: unknown): Promise<void> {
   const keyEnd = /"\s*:/;
   if (text.split(keyEnd).length === JSON.stringify(json).split(keyEnd).length) return;

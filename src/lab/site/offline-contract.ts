@@ -14,7 +14,7 @@ export function buildCache(folder: string, build: string): string {
   return `${pageCache(folder)} ${build}`;
 }
 
-/** A page asks the worker to keep the server's newest build. */
+/** Asks the service worker to cache the server's newest build. */
 export interface KeepRequest {
   readonly type: 'keep';
 }
@@ -22,11 +22,11 @@ export interface KeepRequest {
 export interface KeepResponse {
   /** The browser can open the page without its server, perhaps in an older build. */
   readonly isReady: boolean;
-  /** Why the browser does not have the newest build. Null: it has all of it. */
+  /** Why the newest build could not be cached. Null on success. */
   readonly problem: string | null;
 }
 
-/** Reads the build from a page's HTML. Null: the page is no build of tabraft, or it comes from the dev server. */
+/** Reads the build id from a page's HTML. Null if the page is not tabraft's, or comes from the dev server. */
 export function buildIn(html: string): string | null {
   return /<html\b[^>]*\sdata-build="(\w+)"/.exec(html)?.[1] ?? null;
 }

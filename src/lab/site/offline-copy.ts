@@ -5,26 +5,26 @@ import type { OfflineView } from '../model/view.ts';
 import { buildCache, pageCache, type KeepResponse, type KeepRequest } from './offline-contract.ts';
 import { newestBuild } from './server.ts';
 
-/** Tabs stay open for days. */
+/** Checks for updates periodically, because tabs stay open for days. */
 const CHECK_EVERY_MS = 3_600_000;
-/** People return to a tab many times an hour. */
+/** The minimum interval between checks when the tab becomes visible, which can happen often. */
 const REST_MS = 60_000;
 
 const FOLDER = new URL('.', location.href).href;
 
-/** Lets this browser keep the page, so that it opens without its server. Notices what a reload would change. */
+/** Caches the page for offline use, and detects updates that a reload would apply. */
 export class OfflineCopy {
   view: OfflineView = { state: 'preparing', detail: null, update: null };
   onChange: () => void = () => undefined;
   /** The build that this page runs. Null: the page comes from the dev server. */
   readonly #build = document.documentElement.dataset['build'] ?? null;
-  /** What the page runs with. Null: its node has not started yet. */
+  /** The active configuration. Null until the node has started. */
   #config: PageConfig | null = null;
   #checkedAtMs = -Infinity;
 
   constructor() {
     if (this.#build === null) return;
-    // The tab holds the lock until it is gone. The service worker then keeps the files of this build.
+    // Hold the lock for the tab's lifetime, so that the service worker retains this build's files.
     const untilGone = (): Promise<never> => new Promise(() => undefined);
     // WebKit rejects the request when the page enters the back/forward cache.
     navigator.locks
@@ -32,7 +32,7 @@ export class OfflineCopy {
       .catch(() => undefined);
   }
 
-  /** Call it once the node has started, because the copy can wait. */
+  /** Call this after the node has started, because caching is less urgent. */
   start(config: PageConfig): void {
     this.#config = config;
     if (this.#build === null) {
@@ -48,7 +48,7 @@ export class OfflineCopy {
     this.check();
   }
 
-  /** Keeps the server's newest build and configuration for the next reload. */
+  /** Caches the server's newest build and configuration for the next reload. */
   check(): void {
     if (this.#build === null || this.#config === null) return;
     this.#checkedAtMs = performance.now();
@@ -62,7 +62,7 @@ export class OfflineCopy {
     }));
     this.#change(isReady ? { state: 'ready', detail: null } : { state: 'impossible', detail: problem });
     const newest = await newestBuild();
-    // Without an answer, a reload changes what it would have changed before.
+    // If the server does not respond, the previous update status still applies.
     if (newest === null) return;
     const config = await loadConfig().catch(() => null);
     const isChanged = config !== null && comparable(config) !== comparable(running);
@@ -75,14 +75,14 @@ export class OfflineCopy {
   }
 }
 
-/** A host may make new credentials for each answer. */
+/** Ignores the ICE servers, because a host may generate new credentials for each response. */
 function comparable(config: PageConfig): string {
   return JSON.stringify({ ...config, iceServers: null });
 }
 
 /** Rejects if this browser has no service worker for this page. */
 async function askWorker(request: KeepRequest): Promise<KeepResponse> {
-  // Types promise it everywhere. Private windows of some browsers lack it.
+  // Private windows in some browsers lack this API, although the DOM types always declare it.
   if (!('serviceWorker' in navigator)) throw new Error('This browser does not support offline pages');
   const registration = await navigator.serviceWorker.register(`${FOLDER}sw.js`);
   const worker = registration.active ?? (await navigator.serviceWorker.ready).active;
@@ -91,7 +91,7 @@ async function askWorker(request: KeepRequest): Promise<KeepResponse> {
   const answered = new AbortController();
   return new Promise<KeepResponse>((resolve) => {
     port1.onmessage = ({ data }: MessageEvent<KeepResponse>) => resolve(data);
-    // A new worker may take over before the old one has the question.
+    // A new worker may take over before the old one receives the request.
     const askAgain = (): void => {
       if (worker.state === 'redundant') resolve(askWorker(request));
     };

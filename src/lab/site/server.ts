@@ -1,9 +1,9 @@
-/** A reverse proxy answers so if the server behind it is stopped. */
+/** A reverse proxy returns these statuses when the server behind it is down. */
 export function isGatewayError(status: number): boolean {
   return status >= 502 && status <= 504;
 }
 
-/** Asks the server. Null: it is stopped, or cannot be reached. */
+/** Like `fetch`, but returns null if the server is down or unreachable. */
 export async function ask(request: Request | string, init?: RequestInit): Promise<Response | null> {
   try {
     const response = await fetch(request, init);
@@ -22,8 +22,8 @@ export async function newestBuild(): Promise<string | null> {
 }
 
 /**
- * How long to wait for the server if the browser has what it needs. A network that drops all packets gives no answer
- * at all. The own machine always answers, or refuses at once: if it is silent, it is only busy.
+ * How long to wait for the server before using the cache. A network that drops packets never responds. Localhost gets
+ * more time, because it refuses immediately if the server is down, so a delay only means that it is busy.
  */
 export function patienceMs(hostname: string): number {
   return /^(?:localhost|.*\.localhost|127\.[\d.]+|\[::1\])$/.test(hostname) ? 10_000 : 1000;

@@ -1,9 +1,6 @@
 import { css } from 'lit';
 
-/**
- * Styles that the components share: the native controls beside the library's, and a few patterns, in the tokens of
- * theme.css.
- */
+/** Shared styles, based on theme.css: native controls that match Web Awesome's, and a few common patterns. */
 export const controls = css`
   :host {
     display: block;

@@ -39,8 +39,8 @@ const PATHS = {
 export type IconName = keyof typeof PATHS;
 
 /**
- * Decoration beside a word with the same meaning, so it is hidden from assistive technology. `slot`: for a place in
- * one of the library's components.
+ * A decorative icon, hidden from assistive technology because the adjacent text has the same meaning. `slot` places it
+ * in a Web Awesome component.
  */
 export function icon(name: IconName, slot?: 'start' | 'icon'): TemplateResult {
   return svg`<svg class="icon" slot=${slot ?? nothing} viewBox="0 0 16 16" aria-hidden="true"><path d=${PATHS[name]} /></svg>`;

@@ -1,8 +1,6 @@
 import { html, type TemplateResult } from 'lit';
 
-/**
- * A button's text in a table row. People see from the row what it is about, and screen readers hear its full name.
- */
+/** A button label with a full name for screen readers. Sighted users get the context from the table row. */
 export function label(shown: string, name: string): TemplateResult {
   return html`<span aria-hidden="true">${shown}</span><span class="hidden-text">${name}</span>`;
 }

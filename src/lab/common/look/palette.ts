@@ -4,12 +4,12 @@ import { onThemeInForce } from './theme.ts';
 /** The colour of a token of theme.css. */
 export type ColourOf = (token: string) => string;
 
-/** The theme's colours for a canvas. Reading one from a style in each frame would take as long as the painting. */
+/** Caches the theme's colours for a canvas. Reading computed styles in each frame would cost as much as painting. */
 export class Palette implements ReactiveController {
   readonly #colours = new Map<string, string>();
   #unsubscribe: (() => void) | null = null;
 
-  /** `onChange`: everything that was painted with them must be painted again. */
+  /** Calls `onChange` when the colours change and the canvas needs repainting. */
   constructor(
     private readonly host: ReactiveControllerHost & HTMLElement,
     private readonly onChange: () => void,

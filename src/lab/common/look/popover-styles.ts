@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** A box that a button of the header opens below the header's end. */
+/** A popover that opens below the right end of the header. */
 export const popoverStyles = css`
   [popover] {
     position: absolute;

@@ -1,6 +1,6 @@
 const reduced = matchMedia('(prefers-reduced-motion: reduce)');
 
-/** Whether the person wants less motion. */
+/** Whether the user prefers reduced motion. */
 export function isCalm(): boolean {
   return reduced.matches;
 }

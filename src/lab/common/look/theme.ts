@@ -1,10 +1,10 @@
 import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
 
-/** The page's themes. `system` follows the system at any time. */
+/** The page's themes. `system` tracks the operating system's setting. */
 export const THEMES = ['system', 'light', 'dark'] as const;
 export type Theme = (typeof THEMES)[number];
 
-/** The key in this browser's storage, for all tabs of this address. public/theme.js reads it too. */
+/** The `localStorage` key, shared by all tabs of this origin. public/theme.js reads it too. */
 export const THEME_KEY = STORAGE_KEYS.labTheme.key();
 
 /** The theme that was chosen last. */
@@ -12,7 +12,7 @@ export function rememberedTheme(): Theme {
   try {
     return parse(localStorage.getItem(THEME_KEY));
   } catch {
-    return 'system'; // the browser stores nothing for this page
+    return 'system'; // storage is unavailable
   }
 }
 
@@ -23,11 +23,11 @@ export function chooseTheme(theme: Theme): void {
     if (theme === 'system') localStorage.removeItem(THEME_KEY);
     else localStorage.setItem(THEME_KEY, theme);
   } catch {
-    // Without storage, the person chooses again next time.
+    // Storage is unavailable, so the choice is not saved.
   }
 }
 
-/** The colours follow `color-scheme` (theme.css), and the browser's own bars `theme-color` (index.html). */
+/** Page colours follow `color-scheme` (theme.css), and the browser's toolbars follow `theme-color` (index.html). */
 export function applyTheme(theme: Theme): void {
   const { dataset } = document.documentElement;
   if (theme === 'system') delete dataset['theme'];
@@ -38,7 +38,7 @@ export function applyTheme(theme: Theme): void {
   }
 }
 
-/** Calls back once other colours are in force, whoever has changed them. Returns a function that ends this. */
+/** Calls `callback` when the user or the system changes the theme. Returns an unsubscribe function. */
 export function onThemeInForce(callback: () => void): () => void {
   const ofSystem = matchMedia('(prefers-color-scheme: dark)');
   const chosen = new MutationObserver(callback);
@@ -50,7 +50,7 @@ export function onThemeInForce(callback: () => void): () => void {
   };
 }
 
-/** Calls back when a theme is chosen in another tab. Returns a function that ends this. */
+/** Calls `callback` when a theme is chosen in another tab. Returns an unsubscribe function. */
 export function onThemeChosenElsewhere(callback: (theme: Theme) => void): () => void {
   const listener = ({ key, newValue }: StorageEvent): void => {
     // Null: the whole storage was cleared.

@@ -1,6 +1,6 @@
 export const node = 'Node';
 
-/** The whole name of a button, for those who do not see where it stands. */
+/** A button's full name, for screen readers. */
 export function actOn(action: string, name: string): string {
   return `${action}: node ${name}`;
 }

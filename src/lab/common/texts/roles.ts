@@ -1,6 +1,6 @@
 import type { Role } from '../../model/api.ts';
 
-/** In place of `candidate`, while a node only asks whether it would be elected. */
+/** Shown instead of `candidate` during the pre-vote phase. */
 export const preVote = 'Pre-vote';
 
 export const roles: Readonly<Record<Role, string>> = {

@@ -1,4 +1,4 @@
-/** The names of the views and of their places. A place has its name as its heading. */
+/** The names of the views and their sections. A section's name is also its heading. */
 
 export const start = 'Start';
 

@@ -1,7 +1,7 @@
 const INTEGER = new Intl.NumberFormat('en');
 export const SHOWN_CHARACTERS = 160;
 
-/** In place of a value: there is none. */
+/** Shown in place of a missing value. */
 export const absent = 'absent';
 
 export function formatCount(count: number): string {
@@ -13,15 +13,12 @@ export function formatMs(ms: number): string {
   return `${ms.toFixed(ms < 100 ? 1 : 0)} ms`;
 }
 
-/** The time of day for a moment of the device's clock, on a 24-hour clock. */
+/** Formats a device timestamp as a 24-hour time of day. */
 export function formatTime(timeMs: number): string {
   return new Date(timeMs).toLocaleTimeString('en-GB');
 }
 
-/**
- * A value in quotes, visibly shortened if it is long. `absent`: there is none. `length`: the length of the whole
- * value, if `value` is only its start.
- */
+/** Quotes a value and truncates it if it is long. If `value` is already truncated, pass its full `length`. */
 export function formatValue(value: string | null, length = value?.length ?? 0): string {
   if (value === null) return absent;
   if (length <= SHOWN_CHARACTERS) return `"${value}"`;
