@@ -71,10 +71,10 @@ async function start(): Promise<void> {
   }
 }
 
-/** A link with another device's code opens the place that answers it. */
+/** If the link contains another device's pairing code, opens the Join section to answer it. */
 function openFirstView(app: LabApp, { carriedLink }: LabController): void {
   const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
-  // A page of 0.4.0 kept its place only in the tab's memory.
+  // Release 0.4.0 stored the current section only in `sessionStorage`, not in the URL.
   const name = addressedView() ?? (navigation?.type === 'reload' ? app.here : null);
   const first = destinationOf(carriedLink === null ? name : 'join');
   replaceView(viewName(first));
@@ -91,7 +91,7 @@ async function showAddressed(real: LabApp): Promise<void> {
   else await simulator.showReal(real, place);
 }
 
-/** The first connection counts, too: the server may have been replaced since the page came from it. */
+/** Calls `act` on every signaling connection, even the first: the server may have changed since the page loaded. */
 function onConnected(controller: LabController, act: () => void): void {
   let wasConnected = false;
   controller.subscribe(() => {
@@ -107,12 +107,12 @@ addEventListener('pageshow', (event) => {
 });
 followHistory(() => {
   closeDialogs(document);
-  // The page of a class has no views.
+  // A class follower's page has no views.
   if (classLinkIn(location.hash) === null) void withApp(showAddressed);
 });
 document.body.addEventListener('tabraft-arrived', ({ detail }) => pushView(viewName(detail)));
 
-/** The address of a class shows what its teacher shows. */
+/** Opens a class link, which mirrors the teacher's page. */
 async function follow(link: Fragment): Promise<void> {
   const app = document.querySelector('tabraft-app');
   if (app === null) throw new Error('index.html has no <tabraft-app>');

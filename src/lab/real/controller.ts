@@ -37,16 +37,16 @@ import { takeWorker } from './node-worker.ts';
 
 declare global {
   interface Document {
-    /** The browser had discarded this tab, and has loaded it again. Only Chromium says so. */
+    /** The browser discarded this tab and then reloaded it. Only Chromium reports this. */
     readonly wasDiscarded?: boolean;
   }
 }
 
 const MEMBER_KEY = STORAGE_KEYS.labMember.key();
-/** A page stays so long before it reloads, because it may have to pass the request on to other pages. */
+/** Delays a reload, because the page may have to forward the reload request to other pages. */
 const RELOAD_DELAY_MS = 200;
 
-/** The lab's page: puts its parts together, and tells the components what to show. */
+/** The controller for real tabs. It connects the page's parts and builds the view that components render. */
 export class LabController implements PageController {
   view: PageView;
   readonly api: Tabraft;
@@ -62,7 +62,7 @@ export class LabController implements PageController {
   #showsHeartbeats = false;
   #isStartingOver = false;
   readonly #listeners = new Set<() => void>();
-  /** Called with each change. `#listeners` are called with each view, which a hidden page has once a second. */
+  /** Called on every change. `#listeners` are called only for each new view, once a second in a hidden page. */
   readonly #awaiting = new Set<() => void>();
   readonly #refresher = new Refresher(() => {
     this.view = this.#buildView();
@@ -71,10 +71,7 @@ export class LabController implements PageController {
     for (const listener of this.#listeners) listener();
   });
 
-  /**
-   * Finds this page's cluster, hands out the controller, and starts its node. Throws only if the page can show
-   * nothing but an error.
-   */
+  /** Finds this page's cluster, passes the controller to `onCreated`, and starts the node. Throws only fatal errors. */
   static async open(
     config: PageConfig,
     signalingUrl: string,
@@ -160,7 +157,7 @@ export class LabController implements PageController {
     if (this.#canReload) setTimeout(() => location.reload(), RELOAD_DELAY_MS);
   }
 
-  /** The page must load again, and its node must find its data. */
+  /** A reload is safe if the page can load again and the node's data is persistent. */
   get #canReload(): boolean {
     return this.#canLoad && this.config.storage.kind !== 'memory';
   }
@@ -205,7 +202,7 @@ export class LabController implements PageController {
     this.#lessons.act(act);
   }
 
-  /** A read changes no node's status, so its answer wakes the page. */
+  /** A read does not change any node's status, so its response has to trigger polling explicitly. */
   readonly follow: FollowCall = (call) => {
     const onResult = this.#calls.follow(call);
     return (result) => {
@@ -292,7 +289,7 @@ export class LabController implements PageController {
       stage: {
         port,
         follow: this.follow,
-        // The page's view follows a moment later, and a lesson's picture must have the answer that it has just got.
+        // `this.view` lags slightly, but a lesson's diagram must include the response that it has just received.
         view: () => ({ ...this.view, live: { ...this.view.live, calls: this.#calls.list } }),
         subscribe: (listener) => this.subscribe(listener),
         transferLeadership: (name) => this.api.raft.transferLeadership(name),
@@ -304,7 +301,7 @@ export class LabController implements PageController {
       testers: () => this.#testers(),
       onChange: () => this.#changed(),
       onRunning: () => {
-        // A lesson's client begins with no earlier calls.
+        // Each lesson starts with an empty call log.
         if (this.#lessons.running !== null) this.#calls.list = [];
         this.#look();
         this.#member?.live.wake();
@@ -313,9 +310,9 @@ export class LabController implements PageController {
     });
   }
 
-  // ── What the parts tell each other ────────────────────────────────────────────────────────────
+  // ── Shared state and notifications ────────────────────────────────────────────────────────────
 
-  /** A hidden page does not watch the nodes, unless a lesson does. */
+  /** A hidden page watches the nodes only while a lesson is running. */
   get #isWatching(): boolean {
     return document.visibilityState === 'visible' || this.#lessons.running !== null;
   }
@@ -372,7 +369,7 @@ export class LabController implements PageController {
   }
 }
 
-/** A reload must not answer the other device's code again, so the address keeps only the cluster. */
+/** Removes another device's pairing code from the URL, so that a reload does not answer it again. */
 function takeCarriedLink(): string | null {
   const { hash } = location;
   const fragment = parseFragment(hash);

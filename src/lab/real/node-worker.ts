@@ -11,9 +11,7 @@ function startWorker(): NodeWorker {
 
 let ready: NodeWorker | null = null;
 
-/**
- * Starts a worker while the page still reads its configuration. Later the page draws, which would delay the worker.
- */
+/** Starts a worker while the configuration is loading. Later, rendering would delay its startup. */
 export function prepareWorker(): void {
   ready = startWorker();
 }

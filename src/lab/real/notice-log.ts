@@ -7,7 +7,7 @@ import type { Notice } from '../model/view.ts';
 
 const MAX_NOTICES = 200;
 
-/** What the page has told its user, the newest last. The node's notices also go to the console. */
+/** The notices shown to the user, oldest first. The node's notices also go to the console. */
 export class NoticeLog {
   notices: readonly Notice[] = [];
   #next = 1;

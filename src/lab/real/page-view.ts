@@ -26,7 +26,7 @@ export interface PageFacts extends Pick<
   readonly signalingUrl: string;
 }
 
-/** Builds the view of a member. Null: no member has been started yet. */
+/** Builds the page's view. `member` is null until one has been started. */
 export function buildPageView(
   member: LabHandle | null,
   { clusterId, signalingUrl, calls = [], ...facts }: PageFacts,
@@ -56,7 +56,7 @@ export function buildPageView(
   };
 }
 
-/** The last status of a crashed node soon becomes untrue, so the reports of the others replace it. */
+/** A crashed node's last status soon becomes stale, so the other nodes' reports override it. */
 function shownStatus(member: LabHandle | null, view: Pick<PageView, 'status' | 'nodes' | 'live'>): Status {
   if (member === null) return view.status;
   if (!member.hasCrashed) return { ...view.status, members: [...member.members] };

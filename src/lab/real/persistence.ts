@@ -8,8 +8,8 @@ export class StoragePersistence {
   constructor(private readonly onChange: () => void) {}
 
   /**
-   * Firefox asks the person, who would not know why when a page opens. The others decide by themselves, and may agree
-   * at a later visit.
+   * Requests persistent storage at startup, except in Firefox, whose permission prompt would surprise the user. Other
+   * browsers decide silently, and may grant it on a later visit.
    */
   async look(): Promise<void> {
     const isSilent = describeDevice(navigator).browser !== 'Firefox';
@@ -17,11 +17,11 @@ export class StoragePersistence {
       const isKept = await (isSilent ? navigator.storage.persist() : navigator.storage.persisted());
       this.#set(isKept ? 'kept' : 'evictable');
     } catch {
-      // Without an answer there is nothing to show, and nothing to ask for.
+      // The state stays `unknown`, so the page shows nothing about it.
     }
   }
 
-  /** The person wants it. */
+  /** Requests persistent storage at the user's request. The browser may show a prompt. */
   async ask(): Promise<void> {
     this.#set((await navigator.storage.persist()) ? 'kept' : 'refused');
   }
@@ -32,7 +32,7 @@ export class StoragePersistence {
   }
 }
 
-/** On iPhones and iPads, every browser is Safari within. */
+/** Safari deletes the data of unused sites unless they are installed. All iPhone and iPad browsers use its engine. */
 function isDeletedUnused(): boolean {
   const { browser, system } = describeDevice(navigator);
   const isSafari = browser === 'Safari' || ['iPhone', 'iPad'].includes(system);

@@ -1,8 +1,8 @@
 const PERIOD_MS = 100;
 
 /**
- * Calls `refresh` soon after changes, but no more often than a reader can follow. A hidden page has no frames, and
- * still gets a view now and then.
+ * Calls `refresh` after changes, throttled to a readable rate. A timer covers hidden pages, which get no animation
+ * frames.
  */
 export class Refresher {
   #isPending = false;

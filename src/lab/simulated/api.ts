@@ -85,7 +85,8 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
   };
   return {
     config,
-    // An answer is of the kind that its call asks for. A simulated node always answers, so `within` needs no timer.
+    // The cast is safe because each response matches its call's type. A simulated node always responds, so `within`
+    // needs no timer.
     calls: calls as OperationDeps['calls'],
     running: () => ({ node: node as never, within: (_, response) => response }),
     snapshot: () => parts.observer().status(name),

@@ -30,13 +30,13 @@ const folder = scope.registration.scope;
 const patience = patienceMs(new URL(folder).hostname);
 const builds = new Builds(folder);
 
-/** Files whose names tell their content: `assets/main-B2x.js`, `theme.js?0123abcd`. */
+/** Matches file names with a content hash, such as `assets/main-B2x.js` and `theme.js?0123abcd`. */
 const HASHED = /^(?:assets\/[^?]+|[\w.-]+\?[\da-f]{8})$/;
 const PAGE = /^(?:index\.html)?(?:\?.*)?$/;
-/** How long a tab waits for a new build before it opens with the one that the browser has. */
+/** How long a tab waits for a new build before it opens the cached one. */
 const NEW_BUILD_MS = 3000;
 
-// The worker keeps no state of a build, so a new one can replace it under running tabs.
+// The worker is independent of the build, so it can be replaced while tabs are running.
 scope.addEventListener('install', () => void scope.skipWaiting());
 
 scope.addEventListener('fetch', (event) => {
@@ -60,7 +60,7 @@ async function serveFile(request: Request): Promise<Response> {
   return (await builds.file(request)) ?? fetch(request);
 }
 
-/** The server's page, once the browser has all files of its build. Else the one that the browser has. */
+/** Serves the server's page once its build is fully cached. Otherwise serves the cached page. */
 async function servePage(event: FetchEvent): Promise<Response> {
   const { request } = event;
   const kept = await builds.page();
@@ -72,7 +72,7 @@ async function servePage(event: FetchEvent): Promise<Response> {
   if (build === null || (await builds.isComplete(build))) return response;
   const keeping = builds.keepNewest().then(
     () => builds.page(),
-    // The browser has no room for the build, or the host alters files. The server's page works as without this worker.
+    // Caching failed because storage is full or the host modifies files. Serve the page from the network.
     () => within(patience, ask(request)),
   );
   event.waitUntil(keeping);
@@ -81,7 +81,7 @@ async function servePage(event: FetchEvent): Promise<Response> {
 
 async function keep(): Promise<KeepResponse> {
   try {
-    // A first visit, or a reload that passed the worker by, is not yet under its control.
+    // The worker does not control the page yet after a first visit or a hard reload.
     await scope.clients.claim();
     await builds.keepNewest();
     return { isReady: true, problem: null };

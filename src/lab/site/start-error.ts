@@ -1,6 +1,6 @@
 import { messageOf } from '../../core/common/error-text.ts';
 
-/** The page cannot start. It has a title, and a line for each problem. */
+/** An error that prevents the page from starting, with a title and one line per problem. */
 export class StartError extends Error {
   constructor(
     readonly title: string,

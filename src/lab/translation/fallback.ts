@@ -12,7 +12,7 @@ export function withFormerBanners<B extends { readonly id: string }>(translated:
   return english.map((banner) => translated.find(({ id }) => id === banner.id) ?? banner);
 }
 
-/** A template of Lit is a plain object, too, but it is one text. */
+/** A Lit template is also a plain object, but counts as a single text. */
 function isTable(value: unknown): value is Record<string, unknown> {
   return value instanceof Object && value.constructor === Object && !('_$litType$' in value);
 }

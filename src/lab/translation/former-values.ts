@@ -5,7 +5,7 @@ export function isNewerVersion(reason: string): boolean {
   return reason.includes('newer version');
 }
 
-/** The page converts a time to the device's clock before it calls a text. */
+/** Returns its argument, because the page already converts times before it passes them to texts. */
 export function deviceTime(at: number): number {
   return at;
 }

@@ -4,8 +4,8 @@ import type { StatesResult } from '../../model/api.ts';
 import type { LabNodeApi, StatesPage } from '../../node/contract.ts';
 
 /**
- * Reads the whole state in pieces, because one message with a million keys would keep node and page busy for seconds.
- * All pieces are of one moment. `ask` limits the time of each piece.
+ * Reads the whole state with pagination, because one message with a million keys would block the worker and the UI for
+ * seconds. All pages come from one capture. `ask` applies a timeout to each request.
  */
 export async function readAllStates(
   ask: <T>(call: (node: Remote<LabNodeApi>) => Promise<T | Failure>) => Promise<T | Failure>,

@@ -21,7 +21,7 @@ export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'isFound
   readonly data: SharedData<string>;
   restart(wipe: boolean): Promise<void>;
   startAnew(): Promise<void>;
-  /** A test or a lesson runs, in any tab. It may cut tabs off for a while. */
+  /** Whether any tab is running a test or lesson, which may isolate tabs temporarily. */
   isTesting(): boolean;
   tests(): Tests;
   onWarning(text: string): void;

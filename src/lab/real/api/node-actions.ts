@@ -8,10 +8,7 @@ export interface NodeActionDeps {
   readonly restart: (wipe: boolean) => Promise<void>;
 }
 
-/**
- * The part of `window.tabraft` that stops and starts nodes. It acts on this tab's node, or asks the page of another
- * one.
- */
+/** The node controls of `window.tabraft`. Actions on another node are forwarded to its page. */
 export function createNodeActions(deps: NodeActionDeps): Tabraft['node'] {
   const act = (action: NodeAction, name: string | undefined): Promise<void> => actOn(deps, action, name);
   return {

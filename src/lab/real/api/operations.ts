@@ -45,7 +45,7 @@ export interface OperationDeps {
   links(): Promise<LinkCounters[]>;
   /** Waits in the cluster's time, which is virtual in a simulated one. */
   sleep(ms: number): Promise<void>;
-  /** The voter between this node and a member to which it needs no link. Null: it is linked, or should be. */
+  /** A voter that is linked to both this node and the member. Null if the two are, or should be, linked directly. */
   between(name: string): RemoteMember | null;
   call(
     member: RemoteMember,
@@ -75,7 +75,7 @@ export function createOperations(deps: OperationDeps): Pick<Tabraft, 'raft' | 'a
   ): Promise<T | Failure> {
     const handle = deps.running();
     if (handle === null) return NOT_RUNNING;
-    // An answer may be null itself.
+    // Wrap the response to distinguish a null response from a timeout.
     const answering = call(handle.node)
       .catch(endedIfGone)
       .then((answer) => ({ answer }));
@@ -247,8 +247,8 @@ function createFaults(deps: OperationDeps): Tabraft['faults'] {
 const SWIZZLE_STEP_MS = 500;
 
 /**
- * Clogs one member after the other with its two rules, then frees them in random order. A caller may free a member
- * earlier by clearing its rules. Clearing all of them ends the swizzle.
+ * Blocks the members' traffic one member at a time, using two rules each, then unblocks them in random order. Clearing
+ * a member's rules unblocks it early, and clearing all rules ends the swizzle.
  */
 async function swizzle(deps: OperationDeps, rules: readonly FaultRule[]): Promise<void> {
   const random = createRandom(deps.config.proxy.seed);

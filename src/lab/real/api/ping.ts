@@ -4,13 +4,13 @@ import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 export interface PingDeps {
   /** Sends a ping from this tab's node. */
   ping(name: string): Promise<PingResult>;
-  /** The voter between this node and a member to which it needs no link. Null: it is linked, or should be. */
+  /** A voter that is linked to both this node and the member. Null if the two are, or should be, linked directly. */
   between(name: string): RemoteMember | null;
   /** Has another tab's node send a ping. */
   pingFrom(member: RemoteMember, name: string): Promise<RemoteCallOutcome>;
 }
 
-/** In a large cluster, learners are linked only to voters. A ping between two of them is one to a voter and one from it. */
+/** In a large cluster, learners link only to voters, so a ping between two learners adds up two hops. */
 export async function pingMember(deps: PingDeps, name: string): Promise<PingResult> {
   const voter = deps.between(name);
   if (voter === null) return deps.ping(name);

@@ -14,13 +14,13 @@ export interface ReadyDeps {
   /** When this tab's member was started (`performance.now`). */
   startedAt(): number;
   isFounding(): boolean;
-  /** Calls `listener` after each change. The returned function ends this. */
+  /** Calls `listener` after each change. Returns an unsubscribe function. */
   onChange(listener: () => void): () => void;
 }
 
 /**
- * Resolves once the tab has joined, knows a leader and has no connecting links. A learner that is about to become a voter
- * is ready once it is one.
+ * Resolves once the tab has joined, knows a leader and has no links that are still connecting. A learner that is about
+ * to be promoted also waits for its promotion.
  */
 export async function untilReady(deps: ReadyDeps, timeoutMs: number): Promise<Status> {
   const deadline = performance.now() + timeoutMs;
@@ -55,7 +55,7 @@ function untilViewIsReady(deps: ReadyDeps, deadline: number, timeoutMs: number):
   });
 }
 
-/** Whether the learners that are there will become voters. */
+/** Whether the reachable learners are about to be promoted. */
 function willVote(members: Status['members'], targetVoters: number): boolean {
   const voters = members.filter(({ kind }) => kind === 'voter').length;
   const learners = members.filter(({ kind, reachable }) => kind === 'learner' && reachable).length;

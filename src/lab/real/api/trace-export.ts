@@ -7,9 +7,7 @@ import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 const PAGE_TIMEOUT_MS = 10_000;
 const FORMATS = ['jsonl', 'shiviz', 'text'];
 const SCOPES = ['node', 'cluster'];
-/**
- * How much more of each trace to read before and after the span. Messages across its ends help to compare the clocks.
- */
+/** Extra trace to read on each side of the span. Messages that cross its boundaries help to align the clocks. */
 const MARGIN_MS = 5000;
 
 export interface TraceDeps {
@@ -29,7 +27,7 @@ export interface TraceDeps {
     args: readonly unknown[],
     timeoutMs: number,
   ): Promise<RemoteCallOutcome>;
-  /** Tells the person about a problem that does not stop the export. */
+  /** Warns the user about a problem that does not stop the export. */
   onWarning(text: string): void;
 }
 
@@ -45,7 +43,8 @@ export async function exportTraces(
   if (!SCOPES.includes(scope)) throw new TypeError('scope: expected node or cluster');
   if (!(span.from <= span.to)) throw new TypeError('span: expected { from, to }, where from is not after to');
   const before = (memberId: string): Seen | null => deps.lastBefore(memberId, span.from - MARGIN_MS);
-  // An idle node may have no event in the span that this page has seen yet. Then an earlier one relates the clocks.
+  // The page may not have seen an event from an idle node in the span. In that case, align the clocks with an earlier
+  // event.
   const seen = deps.firstAfter(deps.self(), span.from) ?? before(deps.self());
   const read = async (memberId: string, pageOf: PageOf): Promise<string> =>
     pagesFrom(
@@ -67,7 +66,7 @@ export async function exportTraces(
   return exportTrace(texts, format, span, seen);
 }
 
-/** Reads the events after number `first`, up to number `until` or to the event that is the newest now. */
+/** Reads the events after sequence number `first`, up to `until` or the newest event at the time of the call. */
 async function pagesFrom(first: number, until: number, pageOf: PageOf): Promise<string> {
   const pages: string[] = [];
   let end = until;

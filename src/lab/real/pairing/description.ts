@@ -15,7 +15,7 @@ export interface Description {
 
 interface Candidate {
   readonly kind: CandidateKind;
-  /** An IP address, or a name of multicast DNS. */
+  /** An IP address or an mDNS name. */
   readonly address: string;
   readonly port: number;
 }
@@ -32,10 +32,10 @@ const MAX_NAME_BYTES = 64;
 const MDNS_NAME = /^([0-9a-f]{8})-([0-9a-f]{4})-([0-9a-f]{4})-([0-9a-f]{4})-([0-9a-f]{12})\.local$/;
 const IPV4 = /^\d{1,3}(\.\d{1,3}){3}$/;
 
-/** How an address is written. */
+/** How an address is encoded. */
 const AddressForm = { ipv4: 0, mdns: 1, text: 2 } as const;
 
-/** Null: the description has no fingerprint or no candidate, or is of another kind. */
+/** Returns null if the SDP lacks ICE credentials, a SHA-256 fingerprint or a usable candidate. */
 export function parseDescription(sdp: string): Description | null {
   const valueOf = (name: string): string | undefined =>
     new RegExp(`^a=${name}:(.+)$`, 'm').exec(sdp)?.[1]?.trim();
@@ -119,7 +119,7 @@ export function readDescription(reader: Reader): Description {
   return { fragment, password, fingerprint, candidates };
 }
 
-/** The 64 characters of ICE are those of base64, so four of them need three bytes. */
+/** ICE credentials use the base64 alphabet, so four characters fit in three bytes. */
 function writeIceText(writer: Writer, text: string): void {
   const padded = text.padEnd(Math.ceil(text.length / 4) * 4, 'A');
   const bytes = fromBase64Url(padded.replaceAll('+', '-').replaceAll('/', '_'));

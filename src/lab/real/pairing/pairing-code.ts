@@ -4,9 +4,9 @@ import { readDescription, writeDescription, type Description } from './descripti
 import { sealBytes, unsealBytes, type ClusterKeys } from '../../../cluster/lab.ts';
 
 /**
- * The codes by which two devices connect without a signaling server. One shows an offer, and the other answers with a
- * code of its own. Users type and scan them, so they have only capital letters and digits: a QR code needs less space
- * for these, and none looks like another (Crockford's base 32).
+ * The codes that connect two devices without a signaling server. One device shows an offer, and the other shows an
+ * answer. Users type or scan them, so they use Crockford's base 32, whose capital letters and digits are hard to
+ * confuse and compact in a QR code.
  */
 export type PairingMessage =
   | {
@@ -23,10 +23,7 @@ export type PairingMessage =
       readonly description: Description;
     };
 
-/**
- * `damaged`: it is not a code, or a character is wrong. `foreign`: it is intact, but sealed with the secret of another
- * cluster.
- */
+/** `damaged`: not a code, or mistyped. `foreign`: intact, but encrypted with another cluster's secret. */
 export type ReadCode = PairingMessage | { readonly kind: 'damaged' } | { readonly kind: 'foreign' };
 
 const ALPHABET = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
@@ -35,7 +32,7 @@ const OFFER_ID_BYTES = 4;
 const CHECK_BYTES = 2;
 const OFFER = 1;
 const ANSWER = 2;
-/** Separates these codes from the signals between pages, which the same key seals. */
+/** Separates pairing codes from signaling messages, which are encrypted with the same key. */
 const ENVELOPE = { from: 'pairing', to: 'pairing' };
 
 /** Identifies an offer. Each connection has a certificate of its own. */
@@ -65,7 +62,7 @@ export async function readCode(keys: ClusterKeys, text: string): Promise<ReadCod
   try {
     return readMessage(new Reader(plain));
   } catch (error) {
-    if (error instanceof DecodeError) return { kind: 'damaged' }; // a later release may have sealed something else
+    if (error instanceof DecodeError) return { kind: 'damaged' }; // a later release may use another format
     throw error;
   }
 }
@@ -92,7 +89,7 @@ function bytesOf(id: string): Uint8Array {
   return bytes;
 }
 
-/** Distinguishes a mistyped code from one of another cluster. Neither can be unsealed. */
+/** A checksum that distinguishes a mistyped code from another cluster's code, since neither can be decrypted. */
 async function checkOf(sealed: Uint8Array<ArrayBuffer>): Promise<Uint8Array> {
   return new Uint8Array(await crypto.subtle.digest('SHA-256', sealed)).subarray(0, CHECK_BYTES);
 }
@@ -109,7 +106,7 @@ function toBase32(bytes: Uint8Array): string {
   return bits === 0 ? text : text + ALPHABET.charAt((rest << (5 - bits)) & 31);
 }
 
-/** Accepts letters that look like digits, lower case, and any grouping. Other characters end the code. */
+/** Accepts lower case, spaces, hyphens and letters that look like digits. Any other character yields no bytes. */
 function fromBase32(text: string): Uint8Array<ArrayBuffer> {
   const bytes: number[] = [];
   let bits = 0;

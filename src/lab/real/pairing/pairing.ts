@@ -6,7 +6,7 @@ import { offerIdOf, readCode, writeCode, type PairingMessage } from './pairing-c
 import { fragmentWithOffer, offerIn, parseFragment } from '../../../cluster/lab.ts';
 import type { ClusterKeys } from '../../../cluster/lab.ts';
 
-/** Creates the connections whose signals the user carries. `Mesh` implements it. */
+/** Creates connections that use manual signaling. `Mesh` implements it. */
 export interface PairingHost {
   /** This page's id. */
   readonly self: string;
@@ -15,7 +15,7 @@ export interface PairingHost {
   giveUp(connection: Connection): void;
 }
 
-/** A user carries codes between two devices. Each code takes a minute, and the user may have to find a camera first. */
+/** Copying each code to the other device takes about a minute, and the user may have to find a camera first. */
 const LIFETIME_MS = 10 * 60_000;
 /** How far the clocks of two devices may be apart. */
 const CLOCK_ERROR_MS = 2 * 60_000;
@@ -39,8 +39,8 @@ interface Offer {
 }
 
 /**
- * Connects two devices without a signaling server. One shows an offer, the other answers it with a code of its own, and
- * the first one takes that code. From then on, the pages introduce each other's tabs.
+ * Connects two devices without a signaling server. The first shows an offer, the second shows an answer, and the user
+ * enters that answer on the first. The two pages then introduce their other tabs to each other.
  */
 export class Pairing implements CodeExchange {
   #offer: Promise<Offer | null> | null = null;
@@ -51,7 +51,7 @@ export class Pairing implements CodeExchange {
     private readonly host: PairingHost,
   ) {}
 
-  /** The code for another device. It stays the same until a device is connected or it ends. Null: no network. */
+  /** The code for another device, reused until a device connects or it expires. Null without a network. */
   async offer(): Promise<ShownCode | null> {
     const offer = await (this.#offer ??= this.#createOffer());
     return offer?.code ?? null;

@@ -44,7 +44,7 @@ const SYSTEMS: readonly (readonly [RegExp, string])[] = [
   [/Linux/, 'Linux'],
 ];
 
-/** Tells devices apart for people, without version or model. */
+/** A short device description for display, without the version or model. */
 export function describeDevice(navigator: Navigator): TabDevice {
   return { browser: browserOf(navigator), system: systemOf(navigator) };
 }

@@ -11,20 +11,20 @@ export interface GossipDeps {
   readonly self: string;
   readonly saved: Pick<SavedFaults, 'load' | 'save'>;
   connectedPages(): readonly string[];
-  /** Also those that `send` reaches through others. */
+  /** Includes the pages that `send` reaches indirectly. */
   allPages(): readonly string[];
   send(page: string, entries: readonly RuleEntry[], token: number): void;
   confirm(page: string, token: number): void;
-  /** Puts the rules in force in this tab. */
+  /** Applies the rules in this tab. */
   apply(rules: readonly FaultRule[]): Promise<void>;
   onUnconfirmed(pages: readonly string[]): void;
 }
 
 /**
- * The set of fault rules, replicated to all tabs over the control channels. It is a map of last-writer-wins
- * registers by rule id, with cleared rules as tombstones. Merges in any order, and repeated ones, end in the same
- * set, so a late or healed tab just gets everything. Each tab passes news on, so tabs that cannot reach each other
- * get them through others.
+ * The fault rules, replicated to all tabs over the control channels. They form a map of last-writer-wins registers
+ * keyed by rule id, with tombstones for cleared rules. Merging is commutative and idempotent, so a tab that joins or
+ * reconnects simply receives the whole map. Tabs forward updates, which therefore also reach tabs that are not
+ * connected directly.
  */
 export class FaultGossip {
   readonly #entries = new Map<string, RuleEntry>();
@@ -60,7 +60,7 @@ export class FaultGossip {
     return cleared.map(({ id }) => id);
   }
 
-  /** A page has come or gone. A page that has gone can no longer clear its transient rules itself. */
+  /** Called when a page connects or disconnects. Clears the transient rules of the pages that have left. */
   onPages(): void {
     const pages = this.deps.allPages();
     const gone = this.#pages.filter((page) => !pages.includes(page));
@@ -68,7 +68,7 @@ export class FaultGossip {
     const left = [...this.#entries.values()].filter(
       ({ id, author }) => isTransient(id) && gone.includes(author),
     );
-    // This fails only if this tab's node does. Its next run gets the rules anew.
+    // This fails only if this tab's node has failed. The node receives the rules again when it restarts.
     this.clear(left.map(({ id }) => id)).catch(() => undefined);
   }
 
@@ -109,10 +109,7 @@ export class FaultGossip {
     });
   }
 
-  /**
-   * Passes news on without waiting for answers: a tab that sets rules waits only for the tabs to which it is
-   * connected.
-   */
+  /** Forwards updates without waiting. Only the tab that set the rules waits for confirmations. */
   #passOn(from: string, news: readonly RuleEntry[]): void {
     for (const page of this.deps.connectedPages()) {
       if (page !== from) this.deps.send(page, news, this.#takeToken());

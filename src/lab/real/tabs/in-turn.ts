@@ -1,11 +1,11 @@
 import { FEW_TABS } from '../../../cluster/lab.ts';
 
-/** Other tabs that a visible page asks at once. With more, it would keep a whole class awake. */
+/** How many other tabs a visible page polls at once. Polling more would keep a whole classroom's tabs busy. */
 export const AT_ONCE = 4;
-/** A round among many learners has so many turns. It ends before a node stops keeping its events at hand. */
+/** The number of turns needed to poll every learner, small enough that nodes still have their events in memory. */
 const ROUND_TURNS = 30;
 
-/** Picks a few of many, all in turn. */
+/** Selects a few items at a time, round-robin. */
 export class InTurn {
   #next = 0;
 
@@ -18,8 +18,8 @@ export class InTurn {
 }
 
 /**
- * Picks the nodes whose events a page asks for. In a large cluster, a question to a learner goes through a voter, and the
- * picture shows little of that learner. So voters get more turns there.
+ * Selects the nodes to poll for events. In a large cluster, voters are polled more often, because requests to learners
+ * are routed through a voter and the diagram shows little about them.
  */
 export class WatchTurns {
   readonly #voters = new InTurn();

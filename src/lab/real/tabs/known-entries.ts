@@ -9,7 +9,7 @@ import type {
 import { newerWrite } from '../../node/newer-write.ts';
 import { SHOWN_ENTRIES } from '../../node/shorten.ts';
 
-/** Entries that stay for people who look back, besides those at the end of each log. */
+/** How many entries are retained for rewinding, in addition to those at the end of each log. */
 const MAX_KEPT = 256;
 
 interface KnownLog {
@@ -17,32 +17,32 @@ interface KnownLog {
   readonly lastWrite: LastWrite | null;
 }
 
-/** What this page knows of the content of all members' logs. A node tells each entry once. */
+/** The entries that this page has seen in the members' logs. A node reports each entry only once. */
 export class KnownEntries {
   #ids: Set<string>;
   readonly #logs = new Map<string, KnownLog>();
 
   constructor(
-    /** In the order in which they came. Each change creates another array. */
+    /** In order of arrival. Each change creates a new array. */
     public list: readonly BriefEntry[] = [],
   ) {
     this.#ids = new Set(list.map(idOf));
   }
 
-  /** What the next question tells this member. */
+  /** The known content to send with the next poll of this member. */
   knownOf(memberId: string): KnownContent {
     const writes = [...this.#logs.values()].map(({ lastWrite }) => lastWrite);
     return { logEnd: this.#logs.get(memberId)?.end ?? null, lastWrite: writes.reduce(newerWrite, null) };
   }
 
-  /** Takes the content that came with a report of this log. */
+  /** Records the log content from a member's report. */
   take(memberId: string, log: LogSummary, { entries, lastWrite }: Content): void {
     const term = log.terms.at(-1)?.[1];
     this.#logs.set(memberId, { end: term === undefined ? null : { index: log.last, term }, lastWrite });
     const added = entries.filter((entry) => !this.#ids.has(idOf(entry)));
     if (added.length === 0) return;
     const all = [...this.list, ...added];
-    // The entries of tests have their own bound, so that they push out none of the user's.
+    // Test entries have a separate limit, so that they do not evict the user's entries.
     const kept = new Set([
       ...all.filter(({ run }) => run === undefined).slice(-MAX_KEPT),
       ...all.filter(({ run }) => run !== undefined).slice(-MAX_KEPT),
@@ -56,7 +56,7 @@ export class KnownEntries {
     this.#logs.delete(memberId);
   }
 
-  /** A log that has fallen behind still shows old entries. */
+  /** Whether the entry is near the end of any log. A lagging log still displays old entries. */
   #isAtAnEnd({ index, term }: BriefEntry): boolean {
     for (const { end } of this.#logs.values())
       if (end !== null && term <= end.term && index <= end.index && index > end.index - SHOWN_ENTRIES)
@@ -65,7 +65,7 @@ export class KnownEntries {
   }
 }
 
-/** A node of an earlier release tells an entry without its run. The page then keeps both forms. */
+/** Earlier releases report an entry without its run. The id includes the run, so that both forms are kept. */
 function idOf({ index, term, run }: BriefEntry): string {
   return `${index} ${term} ${run?.by ?? ''}`;
 }

@@ -43,13 +43,13 @@ export interface LabHandlers {
   onCall(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
   /** The consistency test or the lesson that this page runs. Null: none. */
   runningTest(): string | null;
-  /** The page shows single heartbeats, or their counts. */
+  /** Whether the page displays individual heartbeats or their counts. */
   showsHeartbeats(): boolean;
-  /** What this page knows of its tab. */
+  /** This tab's visibility state. */
   sight(): TabSight;
   /** A tab that ran a consistency test or a lesson closed before the end. */
   onTestAbandoned(): void;
-  /** This page would come back from a reload with its data. */
+  /** Whether this page can reload without losing its data. */
   canReload(): boolean;
   onReload(): void;
   onStartOver(secret: string): void;
@@ -60,17 +60,17 @@ type ReportedPaths = Pick<RemoteNodeReport, 'paths' | 'direct'>;
 /** If the worker is busy for longer, the page keeps the last report. */
 const WATCH_TIMEOUT_MS = 1000;
 const EXCERPT_TIMEOUT_MS = 5000;
-/** More frequent heartbeats would not fit into the answers that a resting page gets. */
+/** With a shorter heartbeat interval, the events would not fit in the responses at the idle polling rate. */
 const MIN_HEARTBEAT_AT_REST_MS = 100;
 
 export const NO_NODE = 'This tab has no running node.';
 
 /**
- * The lab's run of a member. Besides consensus, its pages spread fault rules, report how their nodes are, and make
- * calls for each other.
+ * Manages one run of a lab member. It also shares fault rules and node reports with the other pages, and forwards calls
+ * between them.
  */
 export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
-  /** What all nodes do, while this page watches them. */
+  /** The state and events of all nodes, while this page watches them. */
   readonly live: LiveFeed;
   /** The node was crashed on purpose. */
   hasCrashed = false;
@@ -79,12 +79,12 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   protected override readonly messages = this.#createMessages();
   #hasVoted = false;
   #isWatching = false;
-  /** Changes when something happens that this page learns without asking. */
+  /** Summarizes the state that this page learns without polling. A change triggers fast polling. */
   #newsKey = '';
   #gossip: FaultGossip | null = null;
   #remotes: RemoteNodes | null = null;
   #onMesh: (mesh: PageMesh | null) => void = () => undefined;
-  /** Resolves once this page looks for others. Null: it does not get so far. */
+  /** Resolves when the mesh opens, or with null if the handle closes first. */
   readonly #opened = new Promise<PageMesh | null>((resolve) => (this.#onMesh = resolve));
   #pairing: Pairing | null = null;
 
@@ -110,7 +110,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return this.#hasVoted && this.status?.role === 'learner';
   }
 
-  /** The members as this page knows them, which may be better than its node does. */
+  /** The members according to the newest known log, which may be newer than this node's. */
   get members(): readonly MemberStatus[] {
     return this.status === null ? [] : observedMembers(this.status, this.live.reports);
   }
@@ -177,7 +177,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return { paths: report?.paths ?? {}, direct: report?.direct };
   }
 
-  /** The member's tab sleeps, as far as this page can know. */
+  /** Whether the member's tab appears to be frozen or discarded. */
   isAsleep(memberId: string): boolean {
     return this.#remotes?.isAsleep(memberId) ?? false;
   }
@@ -210,7 +210,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return this.#remotes?.call(member, method, args, timeoutMs) ?? { kind: 'unsent', reason: NO_NODE };
   }
 
-  /** The voter between this node and a member to which it needs no link. Null: it is linked, or should be. */
+  /** A voter through which this node can reach the member. Null if the two are, or should be, linked directly. */
   between(name: string): RemoteMember | null {
     const { members = [], links = [] } = this.status ?? {};
     const id = members.find((member) => member.name === name)?.id;
@@ -246,7 +246,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return this.#knownPeers.filter(({ isLocal }) => isLocal || this.signaling.state === 'connected');
   }
 
-  /** This page watches all nodes only while somebody looks at it or a lesson runs. */
+  /** The page watches all nodes only while it is visible or a lesson is running. */
   setWatching(isWatching: boolean): void {
     this.#isWatching = isWatching;
     this.live.setWatching(isWatching);
@@ -262,7 +262,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return (this.#pairing ??= new Pairing(this.options.keys, mesh));
   }
 
-  /** Resolves once all other tabs have reported how their nodes are, or have taken too long. */
+  /** Resolves once every other tab has sent a report or timed out. */
   async refreshOthers(): Promise<void> {
     await this.#remotes?.askNow();
   }
@@ -377,7 +377,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     const memberId = this.#knownPeers.find((other) => other.page === page)?.memberId ?? null;
     switch (message.type) {
       case 'rules':
-        // Use the link only once the rules are in force here: nobody may hear a tab across a partition.
+        // Apply the rules before using the link, so that no message crosses a partition.
         void this.#gossip?.receive(page, message.entries, message.token).then(use);
         return;
       case 'rules-ack':
@@ -418,8 +418,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   }
 
   /**
-   * A crashed node leaves its member to the tab that opens next. If both pages spoke for it, others would get
-   * contradictory reports. So this page connects anew, under an id that is no member's.
+   * The next tab to open takes over a crashed node's member. If both pages reported for that member, their reports
+   * would conflict, so this page reconnects with an id that belongs to no member.
    */
   #giveMemberUp(): void {
     this.markStopped(
@@ -465,7 +465,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return this.status?.isFull === true ? this.#others().length - this.#drawn().length : 0;
   }
 
-  /** The diagram only counts other observers, of which there may be hundreds. */
+  /** The other members in the diagram. Observers are only counted, because there may be hundreds. */
   #drawn(): { page: string; memberId: string }[] {
     const { isFull = false, members = [] } = this.status ?? {};
     const others = this.#others();

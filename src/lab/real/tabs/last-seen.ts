@@ -29,7 +29,7 @@ export class LastSeen {
     private readonly clusterId: string,
   ) {}
 
-  /** Empty if the tab has kept nothing readable about this cluster. The disks are then unknown. */
+  /** Returns nothing if there is no valid saved data for this cluster. The members' logs are then shown as unknown. */
   load(): Seen {
     const parsed = v.safeParse(SeenSchema, this.storage.getItem(KEY));
     if (!parsed.success || parsed.output.clusterId !== this.clusterId) return { nodes: [], entries: [] };

@@ -17,18 +17,18 @@ import { stopped, type LiveNode, type LiveNodesView } from '../../model/view.ts'
 import type { KnownContent, LabStatus, WatchedByPages } from '../../node/contract.ts';
 import { activityOf, isIdleEvent, missesHeartbeats } from '../../node/idle.ts';
 
-/** At rest, the page waits at most this long for the other answers of a round, so that it renders once. */
+/** While idle, the page waits up to this long for the remaining responses of a round, so that it renders only once. */
 const GATHER_MS = 300;
 /** A node that has not answered within this time is asked again. */
 const RESPONSE_MS = 1000;
-/** Events that the page takes in a quick round, from all nodes together and from one. It gets a sample of the others. */
+/** The event limits per fast polling round, in total and per node. Beyond them, events are sampled. */
 const MAX_EVENTS = 240;
 const MAX_EVENTS_OF_ONE = 80;
-/** Events of all nodes that stay, for people who look back. */
+/** How many events are retained for rewinding, across all nodes. */
 const MAX_KEPT = 20_000;
-/** How many are dropped at once, because it takes a look at all. */
+/** Events are evicted in batches of this size, because eviction scans the whole list. */
 const SPARE = 1000;
-/** The length of the events in one message to another page, in characters. */
+/** The maximum total length of the events in one message, in characters. */
 const MAX_LINES_LENGTH = 60_000;
 
 type Live = LabMessage & { type: 'live' };
@@ -56,34 +56,34 @@ export interface LiveDeps {
 }
 
 /**
- * Shows what all nodes do while this page watches them. The visible page asks the nodes in turn, because the timers
- * of hidden pages hardly run. While nobody watches, nothing is sent and no node is asked. An idle cluster is asked
- * less often, for the same events.
+ * Collects the state and events of all nodes while this page watches them. The visible page polls the nodes, because
+ * timers are throttled in hidden pages. Nothing is sent while no page is watching. An idle cluster is polled less
+ * often, without losing events.
  */
 export class LiveFeed {
   #nodes = new Map<string, LiveNode>();
-  /** In the page's time. */
+  /** Timestamps are converted to the page's clock. */
   #events: readonly TraceEvent[] = [];
   /**
-   * Events that are not sorted in yet. They come more often than people look, and adding one to thousands costs as
-   * much as adding many.
+   * Events not yet merged into `#events`. They are merged on read, because they arrive more often than they are read,
+   * and merging one costs as much as merging many.
    */
   #newEvents: TraceEvent[] = [];
   #skipped = 0;
-  /** Null: not loaded yet. A page that nobody looks at does not need it. */
+  /** Loaded on demand, because a hidden page does not need it. */
   #parse: typeof parseTrace | null = null;
   /** Null: not loaded yet. */
   #times: NodeTimes | null = null;
   /** Null: not loaded yet. */
   #entries: KnownEntries | null = null;
-  /** Null: not loaded yet. It judges the earlier events once it is. */
+  /** Null until loaded. It then checks the events that arrived earlier. */
   #invariants: TraceInvariants | null = null;
-  /** The events that `#invariants` has not judged yet. */
+  /** The events that `#invariants` has not checked yet. */
   #unjudged: News[] = [];
   #isLoading = false;
   /** The number of the last event taken from each node. */
   readonly #taken = new Map<string, number>();
-  /** When each node was asked that has not answered yet. Asking a slow node again would not make it faster. */
+  /** When each pending poll was sent, so that a slow node is not flooded with requests. */
   readonly #asked = new Map<string, number>();
   readonly #turns = new WatchTurns();
   readonly #pace = new Pace({ ask: (rounds) => this.#ask(rounds), mayRest: () => this.#mayRest() });
@@ -107,7 +107,7 @@ export class LiveFeed {
     return [...this.#nodes.values()];
   }
 
-  /** Keeps what the page has seen for its next run. */
+  /** Saves the latest reports and entries, so that they survive a reload or restart. */
   remember(): void {
     if (this.#entries !== null)
       this.deps.lastSeen?.save({ nodes: this.reports, entries: this.#entries.list });
@@ -152,17 +152,17 @@ export class LiveFeed {
     return this.#pace.state !== 'off';
   }
 
-  /** The cluster is idle, and this page asks seldom. */
+  /** Whether the cluster is idle and is being polled slowly. */
   get isResting(): boolean {
     return this.#pace.state === 'resting';
   }
 
-  /** Something has happened that the nodes' reports will show. */
+  /** Switches to fast polling, because something has changed. */
   wake(): void {
     this.#pace.wake();
   }
 
-  /** Another page watches this tab's node, and has its events up to `after`. */
+  /** Responds to a poll from another page, which already has this node's events up to `after`. */
   async onWatch(
     page: string,
     { after, askedAt, known, rounds, wantsMembers }: Omit<Watch, 'type'>,
@@ -199,7 +199,7 @@ export class LiveFeed {
     this.#take(node, { events, ...watched }, askedAt);
   }
 
-  /** Only these members' pages can be heard. Of the others, the diagram keeps the last report. */
+  /** Marks the nodes that are not in `others` as stopped. Their last report stays until they leave the cluster. */
   keep(others: readonly string[]): void {
     const snapshot = this.deps.snapshot();
     const own = snapshot?.memberId;
@@ -243,7 +243,7 @@ export class LiveFeed {
     }
   }
 
-  /** Nodes that take turns are asked seldom enough already. */
+  /** Larger clusters are polled round-robin, which is already slow enough for each node. */
   #mayRest(): boolean {
     return this.deps.others().length <= AT_ONCE && !this.deps.needsQuickPace();
   }
@@ -292,9 +292,7 @@ export class LiveFeed {
     return true;
   }
 
-  /**
-   * The events that the page takes from one node. More members leave less for each: people could not follow more.
-   */
+  /** The event limit per node. It shrinks as the cluster grows, to keep the total readable. */
   get #limit(): number {
     const members = this.deps.snapshot()?.members.length ?? 1;
     return Math.min(MAX_EVENTS_OF_ONE, Math.ceil(MAX_EVENTS / members));
@@ -314,7 +312,7 @@ export class LiveFeed {
     const node = { ...told, detail: withSeenCommits(told.detail, logs) };
     const id = node.memberId as MemberId;
     const taken = this.#takenOf(id);
-    // A late answer to a question that was repeated, or one that cannot be read yet.
+    // Ignore a late response to a retried poll, or one that arrives before the modules have loaded.
     if (after < taken || this.#times === null) return;
     const events = this.#times.take(id, watched.events, { askedAt, heardAt: node.at, now });
     const isQuiet = isIdle(this.#nodes.get(id), node, watched);
@@ -339,7 +337,10 @@ export class LiveFeed {
   }
 }
 
-/** Whether an answer has no news. A page of an earlier release counts as busy: it would drop events of a longer round. */
+/**
+ * Whether a response shows no activity. A page that runs an earlier release never counts as idle, because it would drop
+ * events at the slower polling rate.
+ */
 function isIdle(before: Report | undefined, node: Report, watched: Omit<WatchedByPages, 'state'>): boolean {
   const { content, skipped, events } = watched;
   if (before === undefined || content === null || skipped > 0 || missesHeartbeats(node.detail)) return false;
@@ -350,7 +351,7 @@ function keyOf({ role, term, leader, detail }: Report): string {
   return JSON.stringify([role, term, leader, activityOf(detail)]);
 }
 
-/** About so many events. Heartbeats and other messages make room first: people look back at elections and changes. */
+/** Keeps up to `count` events. Drops heartbeats and other messages first, because elections and changes matter more. */
 export function newest(events: readonly TraceEvent[], count: number): TraceEvent[] {
   let tooMany = events.length - count;
   const kept = events.filter((event) => {
@@ -370,7 +371,7 @@ function judge(invariants: TraceInvariants, one: News): void {
   else invariants.feed(one);
 }
 
-/** As many events as fit into one message. Those that change a log, a term or a role go first. */
+/** Serializes as many events as fit in one message, preferring those that change a log, term or role. */
 function linesOf(events: readonly TraceEvent[]): { lines: string; untold: number } {
   const all = events.map((event) => ({ line: `${formatEvent(event)}\n`, mayMiss: isFrequent(event) }));
   const lengthOf = (some: typeof all): number => some.reduce((sum, { line }) => sum + line.length, 0);
@@ -384,10 +385,7 @@ function linesOf(events: readonly TraceEvent[]): { lines: string; untold: number
   return { lines: told.map(({ line }) => line).join(''), untold: all.length - told.length };
 }
 
-/**
- * Sorts events by time. Those before `from` are sorted already, and the others almost: only the last few of each
- * node are late.
- */
+/** An insertion sort by time. Events before `from` are sorted, and only a few of the rest are out of order. */
 function inOrder(events: TraceEvent[], from: number): TraceEvent[] {
   for (let at = Math.max(1, from); at < events.length; at += 1) {
     const event = events[at];
@@ -403,7 +401,7 @@ function inOrder(events: TraceEvent[], from: number): TraceEvent[] {
   return events;
 }
 
-/** The same detail with the types of the schema for control messages. */
+/** Copies the detail into the mutable types that the message schema requires. */
 function mutable(detail: LiveNode['detail']): Live['detail'] {
   const { log, progress } = detail;
   return {

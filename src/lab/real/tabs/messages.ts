@@ -12,8 +12,8 @@ import { ROUNDS_AT_REST } from './pace.ts';
 import { SIGHTS } from './visibility.ts';
 
 /**
- * What the lab's pages say to each other, besides what all pages of a cluster do: fault rules, reports about their
- * nodes, and calls of each other's `window.tabraft`. An app's page ignores these messages.
+ * The lab's additional messages between pages: fault rules, node reports and remote calls to `window.tabraft`. An app's
+ * page ignores them.
  */
 
 /** A count, a version or a token. */
@@ -52,10 +52,7 @@ const ROLES = [
 ] as const satisfies readonly LiveRole[];
 
 export const NODE_STATES = ['running', 'paused', 'stopped'] as const;
-/**
- * The calls of `window.tabraft` that one page may ask of another. Those of `node` act on the node that the page
- * runs.
- */
+/** The `window.tabraft` methods that a page may call remotely. `node.*` methods act on the receiver's node. */
 export const CALL_METHODS = [
   'raft.get',
   'raft.transact',
@@ -79,7 +76,7 @@ export type CallMethod = (typeof CALL_METHODS)[number];
 const MAX_ARGUMENTS = 4;
 const MAX_LINKS = 128;
 export const MAX_PROBLEM_LENGTH = 4096;
-/** One page of a trace, in characters. */
+/** The maximum length of a trace page, in characters. */
 const MAX_PAGE_LENGTH = 256 * 1024;
 
 const LinkTrafficSchema = v.object({
@@ -94,7 +91,7 @@ const LinkTrafficSchema = v.object({
   lost: Version,
 }) satisfies v.GenericSchema<LinkTraffic>;
 
-/** Short and plain, because the words stand in a member's row beside what this page says itself. */
+/** Restricted to short, plain text, because it comes from another page and is displayed next to this page's text. */
 const Words = v.pipe(v.string(), v.regex(/^[A-Za-z0-9][A-Za-z0-9 ._+-]{0,23}$/));
 /** What a page says about its device. */
 const DeviceSchema = v.object({ browser: Words, system: Words });
@@ -200,7 +197,7 @@ const DetailSchema = v.object({
 
 const MemberSchema = v.object({ id: Id, name: Name, kind: v.picklist(['voter', 'learner']) });
 
-/** What a page tells of its node. */
+/** The node state that a page reports. */
 export const LiveNodeSchema = {
   role: v.picklist(ROLES),
   term: Version,
@@ -223,38 +220,38 @@ const LabMessageSchema = v.variant('type', [
   v.object({ type: v.literal('start-over'), secret: Secret }),
   /** Asks for a report. */
   v.object({ type: v.literal('ask') }),
-  /** How the sender's node is, and what happened to its messages. */
+  /** The state and traffic counts of the sender's node. */
   v.object({
     type: v.literal('report'),
     state: v.picklist(NODE_STATES),
     traffic: v.pipe(v.array(LinkTrafficSchema), v.maxLength(MAX_LINKS)),
     /** The consistency test or the lesson that the sender runs. */
     test: v.nullable(v.pipe(v.string(), v.maxLength(64))),
-    /** Null: the page does not say. */
+    /** Null if not reported. */
     device: v.optional(v.nullable(DeviceSchema), null),
-    /** Null: the page does not say, because it runs an earlier version. */
+    /** The tab's visibility. Null if the sender runs an earlier release. */
     sight: v.optional(v.nullable(v.picklist(SIGHTS)), null),
-    /** The sender takes a `reload`. Absent: it runs an earlier version. */
+    /** Whether the sender accepts `reload` messages. Absent in earlier releases. */
     canReload: v.optional(v.boolean()),
     /** The paths of the sender's links that are not direct, by member. */
     paths: v.optional(v.record(Id, v.picklist(['turn', 'server', 'local'])), {}),
     /** The members to which the sender has a direct WebRTC link. Null: its browser has no WebRTC. Absent: it runs an earlier version. */
     direct: v.optional(v.nullable(v.array(Id))),
   }),
-  /** The sender wants to see for a while what the receiver's node does. */
+  /** Polls the receiver's node for its state and recent events. */
   v.object({
     type: v.literal('watch'),
     after: Version,
-    /** When the sender asked, by its own clock. The answer returns it. */
+    /** The time of the request on the sender's clock, echoed in the response. */
     askedAt: v.optional(v.nullable(Time), null),
     /** Null: the sender runs an earlier version, which reads no content. */
     known: v.optional(v.nullable(KnownContentSchema), null),
-    /** The sender's own node may not know the members, so the answer names them. */
+    /** Requests the member list, which the sender's own node may not know. */
     wantsMembers: v.optional(v.boolean()),
-    /** The sender takes the events of so many quick rounds at once. */
+    /** How many fast polling rounds this request covers. It scales the event limit. */
     rounds: v.optional(v.pipe(Version, v.minValue(1), v.maxValue(ROUNDS_AT_REST)), 1),
   }),
-  /** What the sender's node does: its state, and some of its newest events as JSON lines. */
+  /** The response to `watch`: the node's state, and some of its newest events as JSON lines. */
   v.object({
     type: v.literal('live'),
     ...LiveNodeSchema,
@@ -269,7 +266,7 @@ const LabMessageSchema = v.variant('type', [
     /** Null: one of the two pages runs an earlier version. */
     content: v.optional(v.nullable(ContentSchema), null),
   }),
-  /** Asks for a call. The answer returns `token`. */
+  /** Requests a call. The response echoes `token`. */
   v.object({
     type: v.literal('call'),
     token: Version,
@@ -288,7 +285,7 @@ export type LabMessage = v.InferOutput<typeof LabMessageSchema>;
 
 const TYPES: readonly unknown[] = LabMessageSchema.options.map(({ entries }) => entries.type.literal);
 
-/** False: only a later release can know the type of this message. */
+/** Whether this release knows the message's type. Later releases may send others. */
 export function isLabMessage(value: object): boolean {
   return 'type' in value && TYPES.includes(value.type);
 }

@@ -4,17 +4,17 @@ import { countOf, runOf, type TraceEvent } from '../../../trace/events/event.ts'
 import { ClockLead } from '../../../trace/merging/clock-offset.ts';
 import type { Offset } from '../../../trace/merging/offsets.ts';
 
-/** Pages of earlier releases do not tell their node's time. But a node with others records something this often. */
+/** The assumed maximum gap between a connected node's events. Used for earlier releases, which report no time. */
 const SILENCE_MS = 1000;
-/** Messages that are still under way may come from before a sleep, but not from before many. */
+/** How many clock offsets are kept per node. An in-flight message may predate one sleep, but not many. */
 const MAX_STRETCHES = 8;
 
-/** One answer of a node to this page. The first two times are by this page's clock. */
+/** The timing of one poll. `askedAt` and `heardAt` are on this page's clock. */
 export interface TimesAnswer {
   /** Null: unknown. */
   readonly askedAt: number | null;
   readonly heardAt: number;
-  /** By the node's clock, when it answered. Null: it did not tell. */
+  /** The node's clock when it responded. Null if not reported. */
   readonly now: number | null;
 }
 
@@ -26,10 +26,7 @@ interface Clock {
   readonly stretches: Offset[];
 }
 
-/**
- * Converts the times of all nodes to this page's time. Each question of the page and its answer tell how far the node's
- * clock is ahead at this moment.
- */
+/** Converts all nodes' timestamps to page time. Each poll's round trip bounds the node's current clock offset. */
 export class NodeTimes {
   readonly #clocks = new Map<MemberId, Clock>();
   readonly #common = new CommonTime();
@@ -47,7 +44,7 @@ export class NodeTimes {
     });
   }
 
-  /** Nothing will come from this node for now. */
+  /** Discards the clock of a disconnected node. */
   forget(node: MemberId): void {
     this.#clocks.delete(node);
   }
@@ -60,7 +57,7 @@ export class NodeTimes {
     const { askedAt, heardAt, now } = response;
     const isKnown = now !== null && askedAt !== null;
     const [earliest, itsTime] = isKnown ? [askedAt, now] : [heardAt - SILENCE_MS, last.time];
-    // The page's clock shows whole milliseconds.
+    // The extra millisecond allows for the resolution of the page's clock.
     const isSame = lead.learn(itsTime - heardAt - 1, itsTime - earliest);
     const before = isSame ? stretches.pop() : undefined;
     const offsetMs = this.#offsetWithin(lead, before?.offsetMs ?? 0);
@@ -71,8 +68,8 @@ export class NodeTimes {
   }
 
   /**
-   * The tabs of one device have nearly the same clock. So the nodes share an offset where they can: then the messages
-   * between them take as long in the picture as by their own clocks.
+   * Tabs on one device have nearly the same clock, so nodes share an offset where possible. The diagram then shows the
+   * message latencies that their own clocks measured.
    */
   #offsetWithin({ least, most }: ClockLead, current: number): number {
     const others = [...this.#clocks.values()].map(({ stretches }) => stretches.at(-1)?.offsetMs ?? 0);

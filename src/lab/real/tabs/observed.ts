@@ -4,7 +4,7 @@ import { stateOf, type LiveNode, type PageView } from '../../model/view.ts';
 
 /** What a page learns from the other nodes while its own one is crashed, paused or cut off. */
 
-/** The members in the newest log that the page knows. `reachable` stays the word of this tab's node. */
+/** The members according to the newest known log. `reachable` still comes from this tab's node. */
 export function observedMembers(
   own: Pick<LabStatus, 'members' | 'detail'>,
   reports: Iterable<LiveNode>,
@@ -20,7 +20,7 @@ export function observedMembers(
   }));
 }
 
-/** Compares two logs as an election does (§5.4.1). A log that ends in its snapshot tells no term. */
+/** Compares two logs as an election does (§5.4.1). A fully compacted log reports no term, so its index decides. */
 function isNewer(one: LogSummary, other: LogSummary): boolean {
   const term = one.terms.at(-1)?.[1];
   const otherTerm = other.terms.at(-1)?.[1];

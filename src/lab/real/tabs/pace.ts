@@ -1,18 +1,18 @@
-/** The time between two rounds of questions while something happens. */
+/** The polling interval while the cluster is active. */
 const QUICK_MS = 150;
-/** A round at rest stands for so many quick ones. */
+/** The idle polling interval, as a multiple of `QUICK_MS`. */
 export const ROUNDS_AT_REST = 5;
-/** The rounds stay quick for this long after news, because more usually follows. */
+/** Polling stays fast for this long after activity, because more usually follows. */
 const LINGER_MS = 2000;
 
 export interface PaceDeps {
-  /** `rounds`: how many quick rounds this one stands for. */
+  /** Polls the nodes. `rounds` is the number of fast intervals that this poll covers. */
   ask(rounds: number): void;
-  /** False: the rounds stay quick even without news. */
+  /** Return false to keep polling fast while the cluster is idle. */
   mayRest(): boolean;
 }
 
-/** Decides when a page asks the nodes: often while something happens, and seldom while the cluster is idle. */
+/** Schedules polling: fast while the cluster is active, and slow while it is idle. */
 export class Pace {
   #state: 'off' | 'quick' | 'resting' = 'off';
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -34,7 +34,7 @@ export class Pace {
     this.#state = 'off';
   }
 
-  /** Something has happened. A resting page asks at once. */
+  /** Signals activity. If polling was slow, polls immediately. */
   wake(): void {
     this.#newsAt = performance.now();
     if (this.#state === 'resting') this.#round();

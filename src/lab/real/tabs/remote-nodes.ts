@@ -9,7 +9,7 @@ import { NO_TRAFFIC } from '../../node/traffic.ts';
 
 /** The time between two requests for reports. */
 const ASK_PERIOD_MS = 1000;
-/** In an idle cluster, only one of so many requests is made. */
+/** While the cluster is idle, reports are requested only once in this many periods. */
 const PERIODS_AT_REST = 5;
 /** How long a caller who needs reports now waits for tabs that may be frozen. */
 const REPORT_TIMEOUT_MS = 1000;
@@ -24,9 +24,9 @@ export interface RemoteNodesDeps {
   connectedPages(): readonly string[];
   pageOf(memberId: string): string | null;
   send(page: string, message: LabMessage): boolean;
-  /** Asks this page's own node for its state, and tells all pages what is new. Gives up after a while. */
+  /** Refreshes the state of this page's node, with a timeout, and reports any change to all pages. */
   refresh(): Promise<unknown>;
-  /** The cluster is idle, and nobody reads the counts of its messages. */
+  /** Whether the cluster is idle and its message counts are not displayed. */
   isResting(): boolean;
   /** The report about this page's own node. */
   report(): RemoteNodeReport;
@@ -36,7 +36,7 @@ export interface RemoteNodesDeps {
   onTestAbandoned(): void;
 }
 
-/** A member, with the name that people use. */
+/** A member's id and display name. */
 export interface RemoteMember {
   readonly id: string;
   readonly name: string;
@@ -61,12 +61,12 @@ interface Calling {
 }
 
 /**
- * The pages report to each other how their nodes are, and make calls for each other, over the control channels. So
- * any tab can pause, crash and restart any node, and use it as a client would, whatever the fault rules are.
+ * Exchanges node reports and remote calls between pages. They use the control channels, which bypass fault rules, so
+ * any tab can always pause, crash, restart or send requests to any node.
  */
 export class RemoteNodes {
   readonly #reports = new Map<string, RemoteNodeReport>();
-  /** How the tabs stood whose pages are gone, by member. */
+  /** The last reported visibility of each disconnected tab, by member id. */
   readonly #lastSights = new Map<string, TabSight | null>();
   readonly #calling = new Map<number, Calling>();
   readonly #awaiting = new Set<RollCall>();
@@ -74,7 +74,7 @@ export class RemoteNodes {
   readonly #reconnecting = new Map<string, RollCall>();
   readonly #turns = new InTurn();
   #asking: ReturnType<typeof setInterval> | null = null;
-  /** The state that all connected pages were last told. */
+  /** The state that was last sent to all connected pages. */
   #told: RemoteNodeReport['state'] | null = null;
   #nextToken = 1;
   #periods = 0;
@@ -87,10 +87,7 @@ export class RemoteNodes {
     for (const { done } of this.#calling.values()) done({ kind: 'ended', reason });
   }
 
-  /**
-   * Whether this page watches the others. Only then does it ask for numbers that merely increase, so an unwatched
-   * cluster stays idle.
-   */
+  /** Counters are polled only while this page is watching, so that an unwatched cluster stays idle. */
   setWatching(isWatching: boolean): void {
     if (isWatching === (this.#asking !== null)) return;
     if (this.#asking !== null) clearInterval(this.#asking);
@@ -98,7 +95,7 @@ export class RemoteNodes {
     if (isWatching) this.#ask(this.deps.connectedPages());
   }
 
-  /** Numbers that merely increase can wait. Pages and this page's node tell news by themselves. */
+  /** Polls for counters, which are not urgent. State changes are pushed without polling. */
   #askSome(): void {
     this.#periods += 1;
     if (this.deps.isResting() && this.#periods % PERIODS_AT_REST !== 0) return;
@@ -132,7 +129,7 @@ export class RemoteNodes {
     for (const page of this.deps.connectedPages()) this.deps.send(page, report);
   }
 
-  /** Sends this node's report to all other pages if its state is new to them. */
+  /** Sends this node's report to all other pages if its state has changed. */
   tellNews(state: RemoteNodeReport['state']): void {
     if (state !== this.#told) this.tell();
   }
@@ -147,7 +144,7 @@ export class RemoteNodes {
     return this.#reports.get(memberId) ?? null;
   }
 
-  /** Its browser has frozen the member's tab, or has discarded it to save memory. Both wake when they are shown. */
+  /** Whether the browser has frozen or discarded the member's tab. It wakes when it becomes visible. */
   isAsleep(memberId: string): boolean {
     const report = this.reportOf(memberId);
     return report === null ? isAsleep(this.#lastSights.get(memberId) ?? null) : report.sight === 'frozen';
@@ -169,7 +166,7 @@ export class RemoteNodes {
       if (call.awaitsCrash && call.page === page) call.done({ kind: 'answered', answer: null });
   }
 
-  /** Another tab asks for a call. The answer also reports a failure. */
+  /** Runs a call for another tab, and sends back the result or the error. */
   async onCall(page: string, { token, method, args }: LabMessage & { type: 'call' }): Promise<void> {
     const told = { type: 'answer', token } as const;
     try {
@@ -201,12 +198,12 @@ export class RemoteNodes {
         reason: 'The connection to that tab was lost. The request may have taken effect.',
       });
     }
-    // Drop the reports of pages that are gone: they are no longer true.
+    // Drop the stale reports of disconnected pages.
     for (const [memberId, { test, state, sight }] of this.#reports) {
       const page = this.deps.pageOf(memberId);
       if (page !== null && connected.includes(page)) continue;
       this.#reports.delete(memberId);
-      // A node that has stopped leaves the others, and its tab is awake.
+      // A stopped node disconnects even though its tab is awake.
       this.#lastSights.set(memberId, state === 'stopped' ? null : sight);
       if (sight !== 'closing')
         this.#reconnecting.set(memberId, new RollCall([memberId], RECONNECT_TIMEOUT_MS));
@@ -221,7 +218,7 @@ export class RemoteNodes {
     const page = this.deps.pageOf(member.id);
     const outcome = await this.call(member, `node.${action}`, [], ACT_TIMEOUT_MS);
     if (outcome.kind === 'answered') return;
-    // A restarted or wiped node comes back over a new connection, so the end of the old one is the answer.
+    // A restarted or wiped node opens a new connection, so losing the old one counts as success.
     const endsConnection = action === 'restart' || action === 'wipe';
     if (outcome.kind !== 'ended' || !endsConnection) throw new Error(outcome.reason);
     void this.#resendIfLost(member, action, page);

@@ -1,7 +1,4 @@
-/**
- * Waits for an answer from each of some pages. It ends with the last answer or after a time, because a frozen tab
- * never answers.
- */
+/** Waits until every listed page has responded. It has a timeout, because a frozen tab never responds. */
 export class RollCall {
   /** Resolves at the end with the pages that have not answered. */
   readonly missing: Promise<readonly string[]>;

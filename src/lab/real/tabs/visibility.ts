@@ -1,12 +1,12 @@
 /**
- * What a page knows of its own tab. `closing`: the page is being left. A browser that discards a hidden tab to save
- * memory tells the page nothing, so others conclude it from the last word: a tab that was not closed but hidden.
+ * A tab's visibility and lifecycle state. `closing` means that the page is unloading. A page gets no event when the
+ * browser discards its tab, so other pages infer that from a last report of `hidden` or `frozen`.
  */
 export const SIGHTS = ['visible', 'hidden', 'frozen', 'closing'] as const;
 export type TabSight = (typeof SIGHTS)[number];
 
 const EVENTS: readonly (readonly [type: string, (before: TabSight) => TabSight])[] = [
-  // A tab that is being closed is hidden after that. This must not be its last word.
+  // A closing tab also becomes hidden, but its last report must remain `closing`.
   ['visibilitychange', (before) => (before === 'closing' ? before : document.visibilityState)],
   ['freeze', () => 'frozen'],
   ['resume', () => document.visibilityState],
@@ -14,12 +14,12 @@ const EVENTS: readonly (readonly [type: string, (before: TabSight) => TabSight])
   ['pageshow', () => document.visibilityState],
 ];
 
-/** Follows the tab. `onChange` is called within the event: the page may not run afterwards. */
+/** Tracks the tab's visibility. `onChange` is called synchronously, because the page may not run after the event. */
 export class PageVisibility {
   now: TabSight = document.visibilityState;
 
   constructor(onChange: () => void) {
-    // They all pass the window, those of the document as well.
+    // A capturing listener on the window also receives the document's events.
     for (const [type, sightAfter] of EVENTS)
       addEventListener(
         type,
@@ -32,7 +32,7 @@ export class PageVisibility {
   }
 }
 
-/** Whether a member's tab sleeps, if that was the last word of a page that is silent now. */
+/** Whether a disconnected tab is asleep, judging by its last reported visibility. */
 export function isAsleep(last: TabSight | null): boolean {
   return last === 'hidden' || last === 'frozen';
 }

@@ -4,19 +4,19 @@ import { parseToFollower, type ToFollower } from './messages.ts';
 import { parseSigned, TeacherVerifier, type Signed } from './signature.ts';
 import { enterRoom, type ClassNetwork } from './room.ts';
 
-/** `full`: the server takes no more pages of this class. */
+/** `full`: the server accepts no more pages for this class. */
 export type Trouble = 'full' | 'unreachable';
 
-/** A page that follows a teacher. It is no member of a cluster, and can change nothing but its own answer. */
+/** A page that follows a teacher. It is not a cluster member, and can change only its own answer. */
 export class Follower {
-  /** What the teacher's page shows. Null: it has not been heard yet. */
+  /** The teacher's current scene. Null until the first one arrives. */
   scene: ClassScene | null = null;
   /** The last answer, and its question. */
   answer: { readonly question: string; readonly option: number } | null = null;
-  /** Why the signaling server does not lead to the class. */
+  /** Why the class cannot be reached through the signaling server. */
   trouble: Trouble | null = null;
   #mesh: Mesh | null = null;
-  /** The page that signs as the teacher. Null: no such page has been heard yet. */
+  /** The teacher's page id. Null until a correctly signed message arrives. */
   #teacher: string | null = null;
   #verifier: TeacherVerifier | null = null;
 

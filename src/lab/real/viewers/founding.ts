@@ -3,14 +3,14 @@ import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
 const KEY = STORAGE_KEYS.labNewCluster.key();
 
 /**
- * Notes that the next page of this tab founds the cluster. The link does not carry this, because a page that opens the
- * link again would found the cluster a second time.
+ * Records that this tab must create the cluster on its next page load. The flag is not in the link, because reopening
+ * the link would then create the cluster again.
  */
 export function foundNext(secret: string): void {
   sessionStorage.setItem(KEY, secret);
 }
 
-/** Whether this page is to found the cluster. True only once. */
+/** Whether this page must create the cluster. Reading the flag clears it. */
 export function takeFounding(secret: string): boolean {
   const isIt = sessionStorage.getItem(KEY) === secret;
   sessionStorage.removeItem(KEY);

@@ -1,9 +1,9 @@
 import { parseFragment, type Fragment } from '../../../cluster/lab.ts';
 
-/** The link of a class has its secret in the fragment, under this name. */
+/** The URL fragment parameter that holds a class's secret. */
 export const CLASS = 'class';
 
-/** Null: the page's address is not that of a class. */
+/** Returns null if the fragment is not a class link. */
 export function classLinkIn(hash: string): Fragment | null {
   const fragment = parseFragment(hash, CLASS);
   return fragment.kind === 'secret' || fragment.kind === 'invalid' ? fragment : null;

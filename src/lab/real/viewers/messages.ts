@@ -71,7 +71,7 @@ const SceneSchema = v.object({
 
 const ToFollowerSchema = v.variant('type', [
   SceneSchema,
-  /** The follower leaves the class, and becomes a member of this group's cluster. `isFirst`: it founds the cluster. */
+  /** Tells a follower to leave the class and join its group's cluster, or to create it if `isFirst` is set. */
   v.object({
     type: v.literal('group'),
     secret: v.pipe(v.string(), v.regex(/^[\w-]{22}$/)),

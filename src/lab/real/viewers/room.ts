@@ -4,7 +4,7 @@ import { createId } from '../../../base/base64url.ts';
 import { createIceServers } from '../../site/ice-servers.ts';
 import { CLASS } from './link.ts';
 
-/** The page ids of teachers begin with this. Only one random id in sixteen million does. */
+/** The prefix of a teacher's page id. A random id has it with a probability of one in sixteen million. */
 const TEACHER = '-tr-';
 
 /** How the pages of a class reach each other. */
@@ -13,10 +13,7 @@ export interface ClassNetwork {
   readonly signalingUrl: string;
 }
 
-/**
- * Connects a page to its class. The teacher is connected to everybody, and all others only to the teacher. None of them
- * is a member of a cluster by this.
- */
+/** Connects a page to its class, without joining a cluster. Followers connect only to the teacher. */
 export async function enterRoom(
   secret: string,
   role: 'teacher' | 'follower',
@@ -24,7 +21,7 @@ export async function enterRoom(
   handlers: Pick<MeshHandlers, 'onChange' | 'onConnected' | 'onMessage'> & Partial<MeshHandlers>,
 ): Promise<Mesh> {
   const id = createId();
-  // If there are no new ones, the former ones stay.
+  // If refreshing the ICE servers fails, the previous ones stay in use.
   const servers = createIceServers(config, () => undefined);
   return new Mesh(
     browserMeshWeb(),

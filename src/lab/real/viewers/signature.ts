@@ -21,9 +21,9 @@ export type Signed = v.InferOutput<typeof SignedSchema>;
 
 /** What the teacher's page has signed. */
 const ContentSchema = v.object({
-  /** Each message has a higher number than those before it, so that nobody can send an old one again. */
+  /** Increases with each message, to prevent replay. */
   number: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),
-  /** The page that it is for. Null: all of the class. */
+  /** The recipient's page id, or null for the whole class. */
   to: v.nullable(v.string()),
   message: v.looseObject({}),
 });
@@ -68,7 +68,7 @@ export function parseSigned(message: object): Signed | null {
   return parsed.success ? parsed.output : null;
 }
 
-/** Takes what the teacher of a class has said to one of its pages, once. */
+/** Verifies the teacher's messages to one page, and rejects replays. */
 export class TeacherVerifier {
   #lastNumber = 0;
 
@@ -79,7 +79,7 @@ export class TeacherVerifier {
 
   /** Null: it does not come from the teacher, is for another page, or is old. */
   async open(signed: Signed): Promise<object | null> {
-    const content = await this.#verified(signed).catch(() => null); // no key, or no JSON
+    const content = await this.#verified(signed).catch(() => null); // invalid key or JSON
     if (content === null || content.number <= this.#lastNumber) return null;
     if (content.to !== null && content.to !== this.page) return null;
     this.#lastNumber = content.number;

@@ -5,7 +5,7 @@ import { classFragment } from './link.ts';
 import { TeacherKey, type Signed } from './signature.ts';
 import { enterRoom, type ClassNetwork } from './room.ts';
 
-/** The picture changes ten times a second. People on phones see enough with this pause (milliseconds). */
+/** The minimum interval between scenes. The view changes ten times a second, which followers' phones do not need. */
 const PAUSE_MS = 300;
 const GROUP_SIZE = 3;
 

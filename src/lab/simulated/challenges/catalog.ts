@@ -5,7 +5,7 @@ import type { ChallengeName, ChallengeCondition } from '../../model/grade.ts';
 export interface Challenge {
   readonly name: ChallengeName;
   readonly setup: Setup;
-  /** A solution meets all of them. */
+  /** A solution must meet all of these conditions. */
   readonly conditions: readonly ChallengeCondition[];
 }
 
@@ -13,7 +13,7 @@ const SAFE = ['noViolation', 'linearizable'] as const;
 /** A disk that is slower than a round trip lets an early acknowledgement reach the client before the write ends. */
 const SLOW_DISK_MS = 300;
 
-/** A change of a setup makes the links of all its solutions void. */
+/** Changing a challenge's setup invalidates all existing links to its solutions. */
 function challenge(
   name: ChallengeName,
   conditions: readonly ChallengeCondition[],
@@ -37,12 +37,12 @@ export const CHALLENGES: readonly Challenge[] = [
   ),
 ];
 
-/** The challenge that the setup claims to be. Its other fields may differ. */
+/** Finds a challenge by the setup's name alone, without comparing the other fields. */
 export function challengeNamedBy(setup: Setup): Challenge | undefined {
   return CHALLENGES.find(({ name }) => setup.kind === 'plain' && name === setup.name);
 }
 
-/** A link may name a challenge and bring an easier cluster. Only the exact setup counts. */
+/** Requires an exact match, because a link could combine a challenge's name with an easier setup. */
 export function challengeOf(setup: Setup): Challenge | undefined {
   const named = challengeNamedBy(setup);
   const given = new Map(Object.entries(setup));
