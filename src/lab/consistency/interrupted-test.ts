@@ -14,7 +14,7 @@ const StoredSchema = v.pipe(v.string(), v.parseJson(), RunSchema);
 
 type Run = v.InferOutput<typeof RunSchema>;
 
-/** Remembers which test was running when the page ended, so that the tab's next page can give it a verdict. */
+/** Saves the running test when the page unloads, so that it can be reported as inconclusive after the reload. */
 export class InterruptedTest {
   constructor(private readonly storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>) {}
 

@@ -5,14 +5,14 @@ import { RULE_PREFIX } from './common/catalog.ts';
 type Halt = Exclude<ClusterCondition['nodes'][number]['state'], 'running'>;
 
 const KINDS = { paused: 'pause', stopped: 'crash', asleep: 'asleep', gone: 'closed' } as const;
-/** The states that a member may show after an action of the test. A node that restarts also connects anew. */
+/** The states that a member may report after each test action. A restarting node also disconnects briefly. */
 const STATES_AFTER: Partial<Record<MemberAction, readonly Halt[]>> = {
   pause: ['paused'],
   resume: ['paused'],
   crash: ['stopped', 'gone'],
   restart: ['stopped', 'gone'],
 };
-/** How long a member may take to come back from a fault of the test. */
+/** How long a member may take to recover from a fault that the test injected. */
 const RETURN_MS = 20_000;
 /** How far the reports of another tab may lag behind. */
 const REPORT_LAG_MS = 2000;
@@ -27,20 +27,20 @@ interface Expected {
   untilMs: number;
 }
 
-/** Tells the faults that a test has not caused from its own. */
+/** Detects obstacles, which are faults that the test did not inject. */
 export class ObstacleFinder {
   #expected: Expected[] = [];
-  /** The voters, and all members whose tabs were open during the run. A learner that left earlier is in nobody's way. */
+  /** The voters, and all members whose tabs were open during the run. A learner that left earlier is no obstacle. */
   readonly #members = new Set<string>();
   #own: ClusterCondition['status'] | null = null;
 
   constructor(private readonly neededTabs: number) {}
 
-  /** Call this before the action. The returned function takes it back, if the action fails. */
+  /** Call this before the action. If the action fails, call the returned function to cancel the expected states. */
   onAction(action: MemberAction, target: string, nowMs: number): () => void {
     const untilMs = action === 'pause' || action === 'crash' ? Infinity : nowMs + RETURN_MS;
     const added = (STATES_AFTER[action] ?? []).flatMap((state) => {
-      // A tab whose node restarts loses sight of all others.
+      // While this tab's own node restarts, all other members appear to be gone.
       const members = state === 'gone' && target === this.#own?.name ? [...this.#members] : [target];
       return members.map((member) => ({ member, state, target, untilMs }));
     });
@@ -69,7 +69,7 @@ export class ObstacleFinder {
     return [...ofRules, ...ofNodes];
   }
 
-  /** The page may show everybody running just after the test has restarted its node. That was not their return. */
+  /** Extends the deadlines while this tab's node restarts. A stale view may have shown all members as recovered. */
   #awaitOwnStart(nowMs: number): void {
     for (const one of this.#expected)
       if (one.target === this.#own?.name) one.untilMs = Math.max(one.untilMs, nowMs + RETURN_MS);
@@ -113,7 +113,7 @@ function clauseOf({ kind, member }: TestObstacle): string {
   return kind === 'replaced' ? 'this tab no longer runs its node' : CLAUSES[kind];
 }
 
-/** The `error` of a report. `symptom`: the error that has ended the run, if the obstacles have not. */
+/** Builds a report's `error`. `symptom` is the error that ended the run, unless an obstacle ended it directly. */
 export function describeObstacles(obstacles: readonly TestObstacle[], symptom?: string): string {
   const clauses = obstacles.map(clauseOf);
   const start =

@@ -12,7 +12,7 @@ import { pageTimeOf } from '../model/page-time.ts';
 import type { TestView } from '../model/view.ts';
 import type { TestListener, TestWorkerApi } from './test-contract.ts';
 
-/** What a tab may do to members: nothing that costs a person's data. */
+/** The actions available to in-page tests. None of them destroys user data. */
 const ACTIONS: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
 const DEFAULT_DURATION_MS = 30_000;
 const MAX_DURATION_MS = 3_600_000;
@@ -31,7 +31,7 @@ export interface TestsDeps {
   /** The lesson that this page plays. */
   runningLesson(): string | null;
   onChange(): void;
-  /** A test has begun or ended. The other tabs should hear of it at once. */
+  /** Called when a test starts or ends, so that the other tabs can be notified immediately. */
   onRunning(): void;
 }
 
@@ -51,7 +51,7 @@ export class Tests {
       this.view = { ...startOf(last.name, last), report: broken(last.name, last, [], RELOADED) };
   }
 
-  /** The test is saved no sooner, because a tab that this one opens gets a copy of its storage. */
+  /** Saves the test only on unload, because tabs opened from this one get a copy of its `sessionStorage`. */
   readonly onPageHide = (): void => {
     if (this.view?.report === null) this.deps.interrupted.save(this.view);
   };
@@ -203,7 +203,7 @@ function checkOptions(options: TestRunOptions, algorithm: 'raft' | 'abd'): TestO
   return { algorithm, seed, durationMs, faults };
 }
 
-/** The report of a test that the page itself could not finish. */
+/** The report for a test that was interrupted or whose worker failed. */
 function broken(name: string, { algorithm, seed }: TestOptions, steps: string[], error: string): TestReport {
   return {
     name,

@@ -10,7 +10,7 @@ export function endOf({ passed, cancelled, inconclusive }: TestReport): TestEnd 
   return inconclusive === true ? 'inconclusive' : 'failed';
 }
 
-/** The one count of a run that people see: the operations in its history, or all if it records none. */
+/** The operation count to display: those in the checked history, or all operations if there is no history. */
 export function countOf({ checked, operations }: TestReport): number {
   return checked ?? operations;
 }

@@ -28,13 +28,13 @@ export interface TestResult {
   /** When the history's clock was at zero, in milliseconds since 1970 by the device's clock. */
   readonly historyBegin: number;
   readonly openWrites: readonly OpenWrite[];
-  /** Null: there was nothing to judge. */
+  /** Null if no history was checked. */
   readonly check: CheckResult | null;
   readonly chart: RunChart | null;
 }
 
 export interface RunnerDeps extends Omit<TestRunDeps, 'random' | 'onFault' | 'onRepaired'> {
-  /** Called when the faults change that the test has not caused. */
+  /** Called when the obstacles (faults that the test did not inject) change. */
   onObstacles?(obstacles: readonly TestObstacle[]): void;
 }
 
@@ -42,7 +42,7 @@ const CHECK_LIMIT_MS = 60_000;
 const LOOK_MS = 200;
 const TRACE_PERIOD_MS = 1000;
 
-/** Runs one test to its end, heals what it broke, and judges what its clients were told. */
+/** Runs one test, heals its faults, and checks its clients' history. */
 export async function runTest(
   { name, voters }: { readonly name: TestName; readonly voters: number },
   options: TestOptions,
@@ -80,7 +80,7 @@ export async function runTest(
   const { obstacles, chart } = port;
   const unread = isCancelled ? [] : await run.readTraces();
   const uncleaned = await failureOf(() => run.cleanUp());
-  // The answers of two clusters make no history.
+  // Responses from different clusters cannot be checked together.
   const isMixed = obstacles.some(({ kind }) => kind === 'replaced');
   const check = isCancelled || isMixed || run.history.length === 0 ? null : judge(run.history);
   if (check !== null) run.step(`history: ${plural(check.operations, 'operation')}, ${check.verdict}`);
@@ -134,8 +134,8 @@ function describeTraces(
 }
 
 /**
- * Ends the run when it is cancelled or blocked, or has violated an invariant. Looks a last time after its end, to find the
- * cause of a sudden error.
+ * Ends the run if it is cancelled, is blocked or violates an invariant. Checks for obstacles once more afterwards, in
+ * case one caused a sudden error.
  */
 async function watch(port: WatchedPort, deps: RunnerDeps, ending: AbortController): Promise<void> {
   let told = '[]';
@@ -180,7 +180,7 @@ function conclude(
   };
 }
 
-/** A checker that has reached its limits has found no broken guarantee. `thrown` may name the wrong response. */
+/** Converts a verdict to an error. Hitting the checker's limit is inconclusive. `thrown` may supply the detail. */
 export function errorOf(
   check: CheckResult | null,
   algorithm: TestOptions['algorithm'],

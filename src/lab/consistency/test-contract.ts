@@ -13,7 +13,7 @@ export interface TestWorkerApi {
     port: ClusterPort,
     listener: TestListener,
   ): Promise<TestResult>;
-  /** Ends the run as soon as it has healed what it broke. */
+  /** Cancels the run, which ends once its faults are healed. */
   cancel(): void;
 }
 

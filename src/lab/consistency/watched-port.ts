@@ -5,13 +5,13 @@ import type { Method } from '../model/endpoint.ts';
 import { ObstacleFinder } from './obstacles.ts';
 import { RULE_PREFIX } from './common/catalog.ts';
 
-/** A test gives up if it gets no answer for this long beside an obstacle. */
+/** A test gives up if it gets no response for this long while an obstacle is present. */
 const STALL_MS = 10_000;
 const DRAWN_METHODS: readonly Method[] = ['raft.get', 'raft.transact', 'abd.get', 'abd.put'];
-/** These faults are over as soon as they have struck. */
+/** Faults that have no duration. */
 const INSTANT_KINDS: readonly string[] = ['restart', 'campaign'];
 
-/** Its end is Infinity while it lasts. */
+/** `toMs` is Infinity while the fault is active. */
 type OpenPeriod = Omit<FaultPeriod, 'toMs'> & { toMs: number };
 
 /** The port of one run. It records the run's requests and faults, and looks for faults that the run has not caused. */
@@ -22,7 +22,10 @@ export class WatchedPort implements ClusterPort {
   /** The test's faults that the page has shown. One that it no longer shows was healed. */
   readonly #shown = new Set<OpenPeriod>();
   readonly #obstacles: (OpenPeriod & TestObstacle)[] = [];
-  /** By member. A tab that closes while the test restarts a node is noticed late, but its obstacle starts here. */
+  /**
+   * When each member was last seen. A closed tab's obstacle starts at that time, because the closure is detected late
+   * if the test is restarting a node.
+   */
   readonly #heardAtMs = new Map<string | null, number>();
   #answeredAtMs = performance.now();
 
@@ -98,7 +101,7 @@ export class WatchedPort implements ClusterPort {
     return found;
   }
 
-  /** An obstacle keeps the test from going on. */
+  /** Whether an obstacle prevents the test from continuing. */
   get isBlocked(): boolean {
     const isStalledSince = (ms: number): boolean =>
       performance.now() - Math.max(ms, this.#answeredAtMs) >= STALL_MS;

@@ -13,7 +13,7 @@ export interface LessonsDeps {
   /** The ids of the fault rules in force. */
   ruleIds(): readonly string[];
   onChange(): void;
-  /** A lesson has begun or ended. The other tabs should hear of it at once. */
+  /** Called when a lesson starts or ends, so that the other tabs can be notified immediately. */
   onRunning(): void;
 }
 

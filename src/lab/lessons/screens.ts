@@ -9,11 +9,11 @@ export interface Screen {
   readonly kind: 'told' | 'seen' | 'over';
   readonly text: string;
   readonly shows?: StageDetails | undefined;
-  /** The cluster when it was said. */
+  /** The cluster state that the sentence describes. */
   readonly picture: Picture | undefined;
 }
 
-/** All that the lesson has said so far. On the last screen the reader acts, or waits. */
+/** All of the lesson's screens so far. The last one is where the reader acts or waits. */
 export function screensOf({ steps, now }: LessonView): Screen[] {
   const screens = steps.flatMap(({ tell, seen, toldIn, seenIn, shows, thenShows }, at): Screen[] => [
     ...sentencesOf(tell).map((text) => ({
@@ -36,11 +36,11 @@ export function screensOf({ steps, now }: LessonView): Screen[] {
   return screens;
 }
 
-/** Where the reader is after a change, who was at screen `at` before. */
+/** The screen to show after the lesson changes, given that the reader was on screen `at`. */
 export function placeAfter(before: LessonView | null, after: LessonView, at: number): number {
   if (before?.name !== after.name || after.steps.length < before.steps.length) return 0;
   const screens = screensOf(after);
-  // The reader has to know why it has ended early.
+  // Jump to the last screen, which explains why the lesson ended early.
   if (after.now.kind === 'over' && after.now.end !== 'done') return Math.max(0, screens.length - 1);
   const hasWaited = before.steps.at(-1)?.seen === null && at >= screensOf(before).length - 1;
   return hasWaited && screens.length > at + 1 ? at + 1 : at;

@@ -44,7 +44,7 @@ const OF_REAL_TABS = {
 
 const reject = (): Promise<never> => Promise.reject(new Error(text.needsRealTabs));
 
-/** A simulated cluster behind the lab's views. It needs no document: `page.ts` gives it frames and shows it. */
+/** The controller for a simulated cluster. It does not use the DOM: the shell supplies frames and renders it. */
 export class SimulatedController implements PageController {
   readonly carriedLink = null;
   readonly pairing = reject;
@@ -61,7 +61,7 @@ export class SimulatedController implements PageController {
   #grader: Grader | null = null;
   #wasSolved = false;
   #seat = 'A';
-  /** Null: something has changed since it was built. */
+  /** The cached view. Null after a change. */
   #view: PageView | null = null;
   readonly #config = configOf();
   #lessons: LessonPlayer;
@@ -69,10 +69,10 @@ export class SimulatedController implements PageController {
   /** The view of the latest position, from before the last rewind. A lesson sees it until the run has caught up. */
   #latestView: PageView | null = null;
   readonly #listeners = new Set<() => void>();
-  /** A lesson looks after each slice of virtual time, and the page less often. */
+  /** Lesson callbacks, which run after each slice of virtual time. The page's `#listeners` run less often. */
   readonly #watchers = new Set<() => void>();
 
-  /** `address` is that of the page, without a fragment. */
+  /** `address` is the page's URL without the fragment. */
   constructor(private readonly address: string) {
     this.player = new Player({
       onRun: (run) => {
@@ -147,7 +147,7 @@ export class SimulatedController implements PageController {
     this.report(this.perform(steer));
   }
 
-  /** Resolves once the run is where the person wants it. */
+  /** Resolves once the command has taken effect. */
   async perform(steer: Steer): Promise<unknown> {
     const { player } = this;
     this.#view = null;
@@ -179,7 +179,7 @@ export class SimulatedController implements PageController {
     }
   }
 
-  /** Shows a failure of the work as a notice. */
+  /** Shows a notice if `work` rejects. */
   report(work: Promise<unknown>): void {
     work.catch((error: unknown) => {
       this.player.notice = { level: 'error', text: messageOf(error) };
@@ -191,7 +191,7 @@ export class SimulatedController implements PageController {
     return this.#grader?.grade(this.player.timeline.script.steps.map(([, act]) => act)) ?? null;
   }
 
-  /** Only a paused run has a link. */
+  /** Pauses when the challenge is solved, because only a paused run has a link to share. */
   #pauseIfSolved(): void {
     const isSolved = this.#grade()?.isSolved === true;
     if (isSolved && !this.#wasSolved) this.player.setPaused(true);
@@ -212,7 +212,7 @@ export class SimulatedController implements PageController {
     lessons.act({ do: 'begin', name });
   }
 
-  /** A lesson cannot follow into another run. It must not heal that run either, so it is cut off from it. */
+  /** Detaches the current lesson before another run starts, so that its cleanup cannot affect the new run. */
   #forgetLesson(): void {
     const former = this.#lessons;
     this.#lessons = this.#createLessons();
@@ -230,7 +230,7 @@ export class SimulatedController implements PageController {
 
   #createLessons(): LessonPlayer {
     const { player } = this;
-    /** Never settles once the lesson is forgotten. */
+    /** The call never settles if the lesson has been detached. */
     const inLesson = <T>(call: () => Promise<T>): Promise<T> =>
       this.#lessons === lessons ? call() : new Promise(() => undefined);
     const view = (): PageView => (player.timeline.isInPast ? this.#latestView : null) ?? this.view;
@@ -334,13 +334,16 @@ export class SimulatedController implements PageController {
   }
 }
 
-/** A run with a rule off says so under every view, unless there is news. */
+/** The notice that a safety rule is disabled. It appears in every view, unless there is another notice. */
 function noticeOfSetup(setup: Setup): SimulatedView['notice'] {
   const off = whatIsOff(setup);
   return off === null ? null : { level: 'info', text: off };
 }
 
-/** The defaults, because a link must run the same on every server. Keys and values are short, because it holds them. */
+/**
+ * Uses the default configuration, because a link must replay identically on every server. Keys and values must be
+ * short, because they are stored in the link.
+ */
 function configOf(): PageConfig {
   const parsed = parseConfig({});
   const page = parsed.ok ? applyUrlOverrides(parsed.config, new URLSearchParams()) : parsed;

@@ -2,7 +2,7 @@ import { linkOf, scriptIn } from '../../sim/steered/link.ts';
 import type { SimulatedController } from './controller.ts';
 import * as text from './texts/player.ts';
 
-/** What a reload keeps of a run. Scripts are links, so that a later release checks them as it checks any link. */
+/** The state of a run that survives a reload. Scripts are stored as links, so a later release validates them too. */
 export interface KeptRun {
   readonly present: string;
   /** The run up to its latest position. Its hash is not known. */

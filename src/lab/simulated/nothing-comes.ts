@@ -2,7 +2,7 @@ import type { Milestone } from '../../sim/steered/steered-run.ts';
 import type { World } from '../../sim/world/world.ts';
 import * as text from './texts/player.ts';
 
-/** Says that the milestone does not come soon, and what would bring it about in this state. */
+/** Explains why the milestone will not be reached soon, and what the user can do to reach it. */
 export function whyNothingComes(until: Milestone, world: World): string {
   const [leader] = world
     .members()

@@ -12,11 +12,11 @@ import * as text from './texts/player.ts';
 
 export const FIRST_SETUP = { kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null } as const;
 
-/** Lessons look at the cluster this often, in virtual time, however fast it runs. */
+/** How often lessons inspect the cluster, in virtual time, regardless of the playback speed. */
 const SLICE_MS = 50;
 /** How far a jump looks ahead. */
 const JUMP_MS = 30_000;
-/** A long replay lets the page draw after this much real time. */
+/** A long replay yields after this much real time, so that the page can render. */
 const YIELD_MS = 40;
 
 export interface PlayerHooks {
@@ -32,8 +32,8 @@ export interface PlayerHooks {
 }
 
 /**
- * Moves a simulated cluster through time for a person. It does one thing at a time, in the order of the calls. A lesson
- * cannot be rewound, so the past is read-only during a lesson: each act first returns to the latest position.
+ * Plays, pauses and rewinds a simulated cluster. Calls run one at a time, in order. A lesson cannot be rewound, so the
+ * past is read-only during one: each action first returns to the latest position.
  */
 export class Player {
   timeline: SteeredTimeline;
@@ -43,12 +43,12 @@ export class Player {
   notice: SimulatedView['notice'] = null;
   #queue: Promise<unknown> = Promise.resolve();
   #queued = 0;
-  /** Virtual time that is due, and less than a millisecond. */
+  /** The fraction of a virtual millisecond that carries over to the next frame. */
   #dueMs = 0;
   #yieldsAt = 0;
-  /** Where the person last wanted to go. A slider asks faster than a rewind can follow. */
+  /** The latest seek target. Seeks are coalesced, because a slider moves faster than the run can rewind. */
   #wantedMs: number | null = null;
-  /** Counts the person's wishes about time. A newer one ends a jump that goes in slices. */
+  /** Counts play, pause and jump commands, so that a newer one can cancel a jump in progress. */
   #wishes = 0;
   readonly #pending = new Set<Done>();
   readonly #timers = new Set<{ readonly atMs: number; readonly callback: () => void }>();
@@ -70,14 +70,14 @@ export class Player {
     return this.timeline.end[1];
   }
 
-  /** A timer on `endMs` that is no event of the run. */
+  /** Sets a timer relative to `endMs`, without adding an event to the run. */
   after(delayMs: number, callback: () => void): () => void {
     const timer = { atMs: this.endMs + delayMs, callback };
     this.#timers.add(timer);
     return () => void this.#timers.delete(timer);
   }
 
-  /** Real time has passed. A player that is still busy skips it. */
+  /** Advances the run by one animation frame. The frame is skipped if the player is still busy. */
   async onFrame(realMs: number): Promise<void> {
     if (this.isPaused || this.#queued > 0) return;
     this.#dueMs += realMs * this.speed;
@@ -96,7 +96,7 @@ export class Player {
     this.hooks.onChange();
   }
 
-  /** Stays where it is if the milestone does not come soon. */
+  /** Jumps to the next milestone, or stays in place if there is none within `JUMP_MS`. */
   next(until: Milestone): Promise<void> {
     if (this.#isInLesson) return this.#nextInLesson(until);
     return this.#jump(async () => {
@@ -108,7 +108,7 @@ export class Player {
     });
   }
 
-  /** Goes in slices, so that the lesson acts between them. A lesson must not see a future that is taken back. */
+  /** Advances in slices, so that the lesson can act between them. It must never see events that are then undone. */
   async #nextInLesson(until: Milestone): Promise<void> {
     const paused = this.#jump(() => this.ms + JUMP_MS);
     const wish = this.#wishes;
@@ -149,7 +149,7 @@ export class Player {
     return this.#jump(() => void (this.timeline = this.#create(setup))).then(() => this.setPaused(false));
   }
 
-  /** Lets the run go on as fast as it can, until the condition holds. */
+  /** Fast-forwards until the condition holds. */
   skipUntil(holds: () => boolean): Promise<void> {
     return this.#inTurn(async () => {
       const endMs = this.ms + JUMP_MS;
@@ -158,7 +158,7 @@ export class Player {
     });
   }
 
-  /** `whole`: the same run up to a later position, if it was rewound. Resolves with whether the link was followed. */
+  /** Opens a link, and resolves with whether it was valid. If the run was rewound, `whole` is its full script. */
   open(link: string, whole: Script | null = null): Promise<boolean> {
     return this.#jump(async () => {
       const script = scriptIn(link);
@@ -175,7 +175,7 @@ export class Player {
     });
   }
 
-  /** Resolves once the act is done. A call of a client resolves with its answer, which takes virtual time. */
+  /** Resolves once the action is complete. A client call resolves with its response, which takes virtual time. */
   async act(act: Act): Promise<OperationResponse | null> {
     const { answer } = await this.#inTurn(async () => {
       if (this.#isInLesson) await this.#toEnd();

@@ -29,14 +29,14 @@ const MAX_EVENTS = 12_000;
 const MAX_NOTICES = 200;
 const SHOWN_CALLS = 12;
 const MOMENT_MS = 250;
-/** Moments are the largest part of a busy run's memory. A rewind reaches the older ones. */
+/** How long moments are retained, since they dominate a busy run's memory. Rewinding recreates older ones. */
 const KEPT_MS = 5 * 60_000;
 /** A dropped or held message is drawn this long. */
 const STOPPED_MS = 120;
-/** The ids of the rules that stand for the partitions of a seed begin with this. */
+/** The id prefix of the rules that represent a seed's network partitions. */
 export const SEED_RULE = 'seed:';
 
-/** Describes one simulated world in the terms of the lab's views. It only reads. */
+/** A read-only adapter from a simulated world to the lab's view model. */
 export class WorldView {
   readonly moments = new Moments(KEPT_MS / MOMENT_MS);
   notices: Notice[] = [];
@@ -62,7 +62,7 @@ export class WorldView {
     this.notices = [...this.notices.slice(1 - MAX_NOTICES), added];
   }
 
-  /** Takes what has happened since the last call. */
+  /** Processes the events since the last call. */
   catchUp(): void {
     const { run } = this;
     if (run.isMuted()) return;
@@ -85,7 +85,7 @@ export class WorldView {
 
   picture(): Picture & { readonly status: { readonly members: MemberStatus[] } } {
     const { live, ...state } = this.#state();
-    // A paused run gets faults too.
+    // Faults can also be injected while the run is paused.
     for (const notice of this.#faults.take(state)) this.#notify(notice);
     const marks = this.#marks();
     const events = this.#allEvents();
@@ -112,7 +112,7 @@ export class WorldView {
     const { number: epoch = 0, replicas = [], ready = [] } = node?.machine.epochs.epoch ?? {};
     const leader = isUp ? (raft?.leader ?? null) : (this.#leader()?.id ?? null);
     return {
-      // Another run has other data at the same index.
+      // Each run needs its own id, because runs have different data at the same index.
       clusterId: `simulated ${this.#id}`,
       memberId: node?.id ?? '',
       name,
@@ -133,7 +133,7 @@ export class WorldView {
 
   readonly #id = Math.random();
 
-  /** The person's rules, and one for each node that a partition of the seed cuts off from others. */
+  /** The user's rules, plus one for each node that is affected by the seed's partitions. */
   rules(): FaultRule[] {
     const { world, actor } = this.run;
     const ids = world.members().map(({ id }) => id);
@@ -168,7 +168,7 @@ export class WorldView {
     );
   }
 
-  /** The next one to arrive comes first. */
+  /** The messages in flight, in order of arrival. */
   messages(): MessageView[] {
     const { network, scheduler } = this.run.world;
     return [...network.flights.values()]
@@ -339,7 +339,7 @@ function holdsAllApplied(stored: Raft, { log, appliedIndex }: Raft): boolean {
   return term !== null && term === log.termAt(appliedIndex);
 }
 
-/** A crash leaves only what the disk holds. What was committed stays so, although the disk may not say it yet. */
+/** Rebuilds a crashed node's state from its disk. Durable entries that were committed still show as committed. */
 function raftAfterCrash({ raft: former, disk }: SimNode): Raft {
   const { hardState, snapshot, entries } = disk.image;
   const raft = createRaft(former.options, { hardState, snapshot, entries: [...entries] });

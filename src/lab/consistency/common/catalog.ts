@@ -2,19 +2,19 @@ import type { Algorithm } from '../../model/endpoint.ts';
 
 export interface TestDescription {
   readonly name: string;
-  /** Tells people what the test shows. */
+  /** A description of the test for the user. */
   readonly about: string;
   readonly algorithms: readonly Algorithm[];
   /** How many voters it needs. */
   readonly voters: number;
 }
 
-/** Tells the fault rules of a test from those of a person. */
+/** Distinguishes a test's fault rules from the user's. */
 export const RULE_PREFIX = 'test:';
 
 const RAFT_SCENARIO = { algorithms: ['raft'], voters: 3 } as const;
 
-/** Each stages the ordering of messages that one safety rule exists for. They need traces. */
+/** Each scenario forces the message order that one safety rule guards against. Scenarios require tracing. */
 export const SCENARIOS = [
   {
     name: 'competing-candidates',
@@ -53,7 +53,7 @@ export const SCENARIOS = [
   },
 ] as const;
 
-/** In a good order to run them. `runs.ts` has their code, so that a page need not load it. */
+/** Listed in the recommended order. Their code is in `runs.ts`, so that the page need not load it. */
 export const TESTS = [
   {
     name: 'read-after-write',
@@ -97,7 +97,7 @@ export const TESTS = [
 
 export type TestName = (typeof TESTS)[number]['name'];
 
-/** Returns a text if there is no such test for this algorithm. */
+/** Returns an error message if there is no such test for this algorithm. */
 export function findTest(name: string, algorithm: string): (TestDescription & { name: TestName }) | string {
   const test = TESTS.find((candidate) => candidate.name === name);
   if (test === undefined)

@@ -8,13 +8,13 @@ import { digestOf, type OpenWrite, type Try } from '../../model/open-write.ts';
 import { Recorder, type RecordedRequest } from '../../../check/history/recorder.ts';
 import { sleep } from './time.ts';
 
-/** How long a client waits, and how often it tries. */
+/** A client's timeouts and retry policy. */
 export interface Patience {
   /** The timeout of one attempt at one member. */
   readonly attemptMs: number;
   /** The timeout of the whole operation. The client still waits for an attempt in progress. */
   readonly totalMs: number;
-  /** The first pause between attempts, and the longest one. The pause doubles. */
+  /** The initial and maximum delays for exponential backoff. */
   readonly backoffMs: readonly [number, number];
 }
 
@@ -26,26 +26,23 @@ export interface TestClientParts {
   readonly algorithm: Algorithm;
   readonly cluster: ClusterUnderTest;
   readonly random: Random;
-  /**
-   * The members that the client may ask. It chooses one for each attempt, and avoids those that could not help
-   * recently.
-   */
+  /** The members that the client may use. It picks one per attempt, and avoids those that failed recently. */
   members(): readonly string[];
   /** Where the client records its operations. Null: nowhere. */
   readonly history: HistoryEvent[] | null;
-  /** Gets the recorded writes that ended without an answer. */
+  /** Collects the recorded writes whose outcome is unknown. */
   readonly openWrites?: OpenWrite[];
   readonly signal: AbortSignal;
   readonly patience?: Partial<Patience>;
 }
 
-/** How long the client avoids a member that could not help, if there are others. */
+/** How long the client avoids a member after a failed attempt, if others are available. */
 const AVOIDED_MS = 1000;
-/** With these codes, another attempt would bring the same answer. */
+/** Errors that a retry cannot fix. */
 const FINAL_CODES: readonly string[] = ['assertion', 'invalid', 'too-large', 'session-expired', 'unreadable'];
 const NOBODY: Failure = { outcome: 'failed', code: 'unreachable', reason: 'No member is available.' };
 
-/** What the client has done for a write until now. */
+/** The attempts made so far for one write. */
 interface Attempts {
   readonly tries: Try[];
   digest: (() => number) | null;
@@ -58,7 +55,7 @@ type Attempt<R> = (endpoint: Endpoint, timeoutMs: number) => Promise<R | Failure
  * safe. Its outcomes mean the same as those of `window.tabraft` (docs/lab-api.md).
  */
 export class TestClient {
-  /** All operations that have ended, and those that succeeded. */
+  /** Counts all finished operations. `completed` counts the successful ones. */
   ended = 0;
   completed = 0;
   #patience: Patience;
@@ -84,7 +81,7 @@ export class TestClient {
 
   async get(key: string, consistency: Consistency = 'linearizable'): Promise<ReadResult> {
     const { algorithm } = this.parts;
-    // A local read may be stale, so it says nothing about the register.
+    // A local read may be stale, so it is excluded from the history.
     const recorder = consistency === 'local' ? null : this.#recorder;
     const asked: RecordedRequest = { f: 'get', key, value: null };
     recorder?.record('invoke', asked);
@@ -117,7 +114,7 @@ export class TestClient {
     );
   }
 
-  /** Records the write, and what was done for it if nobody answers. */
+  /** Records the write in the history. If its outcome is unknown, also records its attempts. */
   async #write(
     asked: RecordedRequest,
     run: (attempts: Attempts) => Promise<WriteResult>,
@@ -159,7 +156,7 @@ export class TestClient {
       attempts?.tries,
     );
     session.end(place);
-    // The session is gone with the record of what was applied. The next write opens another one.
+    // The session and its deduplication state have expired. The next write opens a new one.
     if (result.outcome === 'unknown' && result.code === 'session-expired') this.#session = null;
     return result;
   }
@@ -182,7 +179,7 @@ export class TestClient {
     return this.#try<WriteResult>(false, ({ abd }, timeoutMs) => abd.put(key, value, { timeoutMs }), tries);
   }
 
-  /** `isRepeatable`: an attempt that may have happened may be repeated. `tries` gets all attempts. */
+  /** `isRepeatable` allows a retry after an unknown outcome. Every attempt is appended to `tries`. */
   async #try<R extends { outcome: string }>(
     isRepeatable: boolean,
     ask: Attempt<R>,
@@ -208,7 +205,7 @@ export class TestClient {
         signal.aborted ||
         performance.now() + pauseMs >= deadline;
       if (isOver) {
-        // In one place of one session, the state machine gives the same answer to every attempt.
+        // An assertion failure is definitive, because the session returns the same result for every attempt.
         const isDoubtful = isUncertain && failure.outcome === 'failed' && failure.code !== 'assertion';
         if (!isDoubtful) return failure;
         return {
@@ -237,7 +234,7 @@ export class TestClient {
 
   #ended<T extends { outcome: string; code?: string }>(result: T): T {
     this.ended += 1;
-    // A comparison that failed was made all the same.
+    // A compare-and-swap whose comparison failed still counts as completed.
     if (result.outcome === 'ok' || result.code === 'assertion') this.completed += 1;
     return result;
   }

@@ -31,7 +31,7 @@ export class PropertyViolated extends TestFailure {
   }
 }
 
-/** The cluster has not recovered in time. That breaks a guarantee only if no other fault was on. */
+/** The cluster did not recover in time. This fails the test only if there were no external faults. */
 export class Overdue extends Error {}
 
 /** The test could not do its job. */
@@ -43,7 +43,7 @@ export class Cancelled extends Error {}
 export interface TestOptions {
   readonly algorithm: Algorithm;
   readonly seed: number;
-  /** For the nemesis: how long it strikes. */
+  /** How long the nemesis injects faults. */
   readonly durationMs: number;
   /** For the nemesis: the kinds of faults. Empty: all that are possible here. */
   readonly faults: readonly string[];
@@ -75,19 +75,19 @@ export interface TestRunDeps {
 
 const SETTLE_TIMEOUT_MS = 120_000;
 const POLL_MS = 100;
-/** The time for each of the keys that the test deletes at its end. */
+/** The timeout for deleting each key during cleanup. */
 const CLEAN_UP_MS = 10_000;
 
-/** What a test works with while it runs. */
+/** The state and helpers of a running test. */
 export class TestRun {
   readonly cluster: ClusterUnderTest;
   readonly history: HistoryEvent[] = [];
   /** The writes in the history that ended without an answer. */
   readonly openWrites: OpenWrite[] = [];
   readonly figures: TestFigure[] = [];
-  /** How often each kind of fault struck. */
+  /** How often each kind of fault was injected. */
   readonly faults: Record<string, number> = {};
-  /** `repair` ends them, or the end of the run. */
+  /** The active faults, which last until `repair` is called or the run ends. */
   readonly faultsInForce = new FaultsInForce();
   /** The names of the members whose tabs are open. */
   members: readonly string[] = [];
@@ -131,7 +131,7 @@ export class TestRun {
     return this.#clients.reduce((sum, { completed }) => sum + completed, 0);
   }
 
-  /** Merges events that were recorded apart, by their time. The clients must have stopped. */
+  /** Merges separately recorded events into the history, by time. The clients must have stopped. */
   addHistory(events: readonly HistoryEvent[]): void {
     const { history, openWrites } = this;
     const merged = [...history, ...events].sort((one, other) => one.time - other.time);
@@ -184,25 +184,25 @@ export class TestRun {
     return choice;
   }
 
-  /** For what an answer says. No fault excuses a wrong answer. */
+  /** Asserts that a response is correct. A wrong response fails the test, whatever faults are active. */
   expect(holds: boolean, claim: string): asserts holds {
     if (!holds) throw new TestFailure(claim);
     this.checkCancelled();
   }
 
-  /** For what the cluster must achieve within a generous time after the test's faults. */
+  /** Asserts that the cluster recovered from the test's faults within a generous deadline. */
   expectInTime(holds: boolean, claim: string): asserts holds {
     this.checkCancelled();
     if (!holds) throw new Overdue(claim);
   }
 
-  /** Without this, the test says nothing about the cluster. */
+  /** Asserts a precondition. If it does not hold, the test is inconclusive. */
   need(holds: boolean, claim: string): asserts holds {
     this.checkCancelled();
     if (!holds) throw new Inconclusive(claim);
   }
 
-  /** Runs a check whose failure may only be a symptom. The checker's verdict is reported before it. */
+  /** Runs a secondary check. Its failure may only be a symptom, so the checker's verdict takes precedence. */
   async checkBeside(check: () => Promise<void> | undefined): Promise<void> {
     try {
       await check();
@@ -227,7 +227,7 @@ export class TestRun {
     await sleep(delayMs, this.signal);
   }
 
-  /** Waits until every voter is reachable, a leader is known, and the registers are where the voters are. */
+  /** Waits until every voter is reachable, a leader is known, and the registers have been transferred to the voters. */
   async settle(voters: number): Promise<void> {
     const deadline = performance.now() + SETTLE_TIMEOUT_MS;
     for (;;) {
@@ -309,7 +309,7 @@ export class TestRun {
     this.#atEnd.push(undo);
   }
 
-  /** Tells the picture of the run that a fault has struck. It lasts until `repair`. */
+  /** Adds a fault to the run's chart, where it lasts until `repair`. */
   onFault(kind: string, member: string): void {
     this.deps.onFault?.(kind, member);
   }
@@ -320,7 +320,7 @@ export class TestRun {
     this.deps.onRepaired?.();
   }
 
-  /** Cuts a member off during `work`. If somebody heals it earlier, the work has shown nothing. */
+  /** Isolates a member during `work`. The test is inconclusive if the user heals it early. */
   async whileIsolated(member: string, work: () => Promise<void>): Promise<void> {
     const ids = await this.setRules(this.preset('isolate', member));
     this.faultsInForce.add(() => this.clearRules(ids));
@@ -340,7 +340,7 @@ export class TestRun {
     );
   }
 
-  /** The rules of a preset, with ids of this run. */
+  /** The rules of a preset for this run's members. */
   preset(name: string, ...names: string[]): FaultRule[] {
     const rules = presetRules(name, { names, members: this.members });
     if (typeof rules === 'string') throw new Inconclusive(rules);
@@ -351,7 +351,7 @@ export class TestRun {
   async setRules(rules: readonly FaultRule[]): Promise<string[]> {
     const own = rules.map((rule) => ({ ...rule, id: `${RULE_PREFIX}${rule.id}` }));
     const ids = own.map(({ id }) => id);
-    // Remember them before they are in force, so that rules that were set only in part are cleared too.
+    // Record the ids first, so that cleanup clears the rules even if setting them fails halfway.
     this.#rules = [...new Set([...this.#rules, ...ids])];
     await this.deps.port.setRules(own);
     return ids;
@@ -368,7 +368,7 @@ export class TestRun {
       await this.clearRules();
       await this.repair();
     } finally {
-      // A member whose tab has closed cannot be repaired, but the keys must still go.
+      // Delete the keys even if the repair fails, for example because a member's tab has closed.
       for (const undo of this.#atEnd) await undo();
       await this.#deleteKeys();
     }
@@ -382,7 +382,7 @@ export class TestRun {
       random: this.random,
       members: () => this.members,
       history: null,
-      // The run may be cancelled, but not its cleaning up.
+      // Cleanup must finish even if the run was cancelled.
       signal: new AbortController().signal,
       patience: { totalMs: CLEAN_UP_MS },
     });

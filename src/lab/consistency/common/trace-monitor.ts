@@ -68,7 +68,7 @@ export class TraceMonitor {
       if (page !== null) this.#cursors.set(member, page.newest ?? 0);
       return page !== null;
     }
-    // A busy node may record faster than it is read, so stop at the event that is the newest now.
+    // A busy node may record faster than it is read, so stop at the event that was newest when reading began.
     let end = Infinity;
     for (let after = this.#cursors.get(member) ?? 0; after < end;) {
       const page = await this.options.page(member, after);
@@ -89,7 +89,7 @@ export class TraceMonitor {
 
   #checkAll(streams: ReadonlyMap<MemberId, readonly TraceEvent[]>): void {
     const iterators = new Map([...streams].map(([node, events]) => [node, events.values()]));
-    // A wrong order between nodes can only hide a violation.
+    // Misordering events across nodes can hide a violation, but cannot cause a false one.
     const merged = mergeByCausality(iterators, {
       timeOf: ({ time }) => time,
       onContradiction: () => undefined,

@@ -1,4 +1,4 @@
-/** A value as the messages of the tests show it. */
+/** Formats a value for test messages. */
 
 export function shown(value: string | null): string {
   return value === null ? 'nothing' : `"${value}"`;

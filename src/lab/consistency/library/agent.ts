@@ -1,7 +1,7 @@
 import type { ClusterError, Lock, Shared, Transaction, WatchBatch } from '../../../cluster/index.ts';
 import type { ReadResult } from '../../model/api.ts';
 
-/** A test that has stopped calling leaves no lock and no watch behind. */
+/** Unused locks and watches expire, so that an abandoned test does not leak them. */
 const LOCK_IDLE_MS = 8000;
 const WATCH_IDLE_MS = 120_000;
 /** The size of a message between pages is limited. */
@@ -13,7 +13,7 @@ class Subscription {
   lock: Lock | null = null;
   /** Resolves when the request or the watch is over. */
   done: Promise<unknown> = Promise.resolve();
-  /** The batches that the test has not confirmed, and the number of those before them. */
+  /** The batches that the test has not acknowledged yet. `confirmed` counts the earlier ones. */
   batches: WatchBatch<string>[] = [];
   confirmed = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -61,7 +61,7 @@ function callsOf(cluster: Shared) {
           })
           .catch(() => resolve(null)); // after the grant, the lock's signal shows the loss
       }),
-    /** Whether the holder would still work. */
+    /** Whether the holder still believes that it has the lock. */
     holds: (_timeoutMs: number, id: string) => {
       const request = subscriptions.get(id);
       request?.endIn(LOCK_IDLE_MS);
@@ -85,7 +85,7 @@ function callsOf(cluster: Shared) {
       watch.done = read().catch(() => watch.end()); // the test starts another one
       return true;
     },
-    /** The batches after the first `received`, so a lost answer loses none. Null: this page has no such watch. */
+    /** Returns the batches after the first `received`, so retrying is safe. Null if the watch does not exist. */
     take: (_timeoutMs: number, id: string, received: number) => {
       const watch = subscriptions.get(id);
       if (watch === undefined) return null;
@@ -96,7 +96,7 @@ function callsOf(cluster: Shared) {
   };
 }
 
-/** Importing the class would split the page's first script into several, which are larger together. */
+/** Avoids `instanceof`, because importing the class would split the entry bundle and increase its total size. */
 const isClusterError = (error: unknown): error is ClusterError =>
   error instanceof Error && error.name === 'ClusterError';
 
@@ -107,7 +107,7 @@ export type Agent = (
   options: { timeoutMs: number },
 ) => Promise<ReadResult>;
 
-/** Makes the library's public calls in this tab, for a test that runs elsewhere. The value of an answer is JSON. */
+/** Makes library calls in this tab on behalf of a test. Results are encoded as JSON. */
 export function createAgent(cluster: Shared): Agent {
   const calls = new Map(Object.entries(callsOf(cluster)));
   return async (name, args, { timeoutMs }) => {

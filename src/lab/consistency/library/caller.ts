@@ -15,7 +15,7 @@ const TIMEOUT_MS = 2000;
 /** One client of the library. It calls the agents of tabs, and never retries: the library does that. */
 export class Caller {
   readonly recorder: Recorder;
-  /** A lock may be lost before its grant arrives, so its end belongs to a second process. */
+  /** Records releases as a separate process, because a lock may be lost before its grant arrives. */
   readonly releases: Recorder;
   #names = 0;
 
@@ -28,7 +28,7 @@ export class Caller {
     this.releases = new Recorder(`${name} releases`, history, () => performance.now());
   }
 
-  /** No other call of this run gets the same string. */
+  /** Returns a string that is unique within this run. */
   uniqueName(): string {
     this.#names += 1;
     return `${this.name}, ${this.#names}`;
@@ -47,7 +47,7 @@ export class Caller {
     };
   }
 
-  /** Records a call and its outcome. `describe` gives what the history needs of an answer. */
+  /** Records a call and its outcome. `describe` extracts the fields that the history needs from the response. */
   async recorded<V>(
     asked: RecordedRequest,
     call: () => Promise<LibraryAnswer<V>>,

@@ -12,8 +12,9 @@ export interface Holding {
 }
 
 /**
- * Requests a lock, writes under it, and keeps it for a while. The history has the lock as held until the last call that
- * found its signal not aborted. So the checker finds two tabs that believe in one lock. Returns whether it was granted.
+ * Requests a lock, writes under it, and holds it for a while. The history records the lock as held until the last probe
+ * that found its signal not aborted, so the checker can detect two tabs that both believe they hold it. Returns whether
+ * the lock was granted.
  */
 export async function holdLock(caller: Caller, holding: Holding): Promise<boolean> {
   const { member, name, mode } = holding;
@@ -25,7 +26,7 @@ export async function holdLock(caller: Caller, holding: Holding): Promise<boolea
   recorder.record('invoke', request);
   const response = await caller.call(member, 'acquire', id, name, mode);
   const token = response.outcome === 'ok' ? response.value : null;
-  // A grant that nobody has seen only makes others wait.
+  // A grant that the client never saw can be recorded as a failure, because it only delays other clients.
   recorder.record(token === null ? 'fail' : 'ok', request, { value: token });
   if (token === null) return false;
 
@@ -40,7 +41,7 @@ export async function holdLock(caller: Caller, holding: Holding): Promise<boolea
     return true;
   };
   while (!holding.isDone(performance.now() - grantedAt) && (await isHeld('holds'))) await run.nap(PROBE_MS);
-  // An unknown write may still find the lock in the cluster, so the release gets no end then.
+  // A write with an unknown outcome may still be applied under the lock, so the release is then left open-ended.
   const isReleased = (await isHeld('end')) && written.outcome !== 'unknown';
   const ending = { f: isReleased ? 'release' : 'lose', key: name, value: token } as const;
   releases.record('invoke', ending, {}, heldAt);

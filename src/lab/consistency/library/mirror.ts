@@ -3,7 +3,7 @@ import { TestFailure } from '../common/test-run.ts';
 import { balanceOf, describeChanges, TOTAL, type Bank } from './bank.ts';
 import type { Caller } from './caller.ts';
 
-/** The accounts as one reader sees them through a watch. If its page is gone, it resumes in another one. */
+/** A copy of the accounts, maintained through a watch. If the watch's page closes, it resumes in another one. */
 export class TestMirror {
   readonly batches: WatchBatch<string>[] = [];
   readonly #values = new Map<string, string>();
@@ -18,7 +18,7 @@ export class TestMirror {
     return describeChanges([...this.#values].map(([key, value]) => ({ key, value })));
   }
 
-  /** Takes what has arrived since the last call. A new watch starts at `preferred` if that is still a member. */
+  /** Fetches new batches. If there is no watch, starts one at `preferred`, provided that it is still a member. */
   async update(preferred: string): Promise<void> {
     const { caller, bank } = this;
     const { run } = caller;
@@ -35,7 +35,7 @@ export class TestMirror {
     const { revision = 0 } = this.batches.at(-1) ?? {};
     const scope = { prefix: bank.prefix, ...(revision > 0 && { from: revision + 1 }) };
     this.#watch = { member, id: bank.prefix + caller.uniqueName(), received: 0 };
-    // Whatever becomes of this call, the next one shows whether the watch exists.
+    // The result does not matter, because the next call shows whether the watch exists.
     await caller.call(member, 'watch', this.#watch.id, scope);
   }
 
@@ -43,7 +43,7 @@ export class TestMirror {
     if (this.#watch !== null) await this.caller.call(this.#watch.member, 'end', this.#watch.id);
   }
 
-  /** Compares the batches with the answers that the writers got. A `state` stands for all changes before it. */
+  /** Compares the batches with the writers' results. A `state` batch covers all earlier changes. */
   checkAgainstWriters(): void {
     const { applied, rejected } = this.bank;
     for (const { changes } of this.batches)

@@ -14,7 +14,7 @@ const THINK_MS = 250;
 const WATCH_POLL_MS = 600;
 /** Most holders keep a lock briefly. The others keep it through a fault or two. */
 const HOLD_MS = { short: [0, 400], long: [3000, 12_000] } as const;
-/** The lease of a killed tab and an election fit into this several times. */
+/** Several times as long as a killed tab's lease plus an election. */
 const RECOVERY_MS = 60_000;
 
 /** Clients that make the calls of an app: single keys, transactions, watches and locks. */
@@ -65,7 +65,7 @@ export class LibraryWorkload {
         await this.#eventually(`the lock ${name} is not granted`, () =>
           holdLock(caller, { member: run.pick(run.members), name, mode: 'exclusive', isDone: () => true }),
         );
-      // A watch that has missed the last change shows that at the next one.
+      // Make one more change, which reveals whether a watch missed the previous one.
       await this.#eventually('no transaction is applied', async () => {
         await this.#bank.transfer(caller);
         return this.#bank.applied.size > transfers;
@@ -85,7 +85,7 @@ export class LibraryWorkload {
     run.step(
       `library calls: ${plural(transfers, 'transaction')}, ${plural(grants, 'lock')}, ${plural(batches, 'watch batch', 'watch batches')}`,
     );
-    // Chosen faults may leave the cluster no time at all.
+    // A custom selection of faults may prevent all progress.
     if (run.options.faults.length === 0)
       this.run.need(transfers > 0 && grants > 0, 'no transaction or no lock succeeded during the faults');
   }

@@ -6,7 +6,7 @@ export async function competingCandidates(stage: Scenario, { leader, rival, othe
   const winner = run.pick(others);
   const voters = [leader, ...others.filter((voter) => voter !== winner)];
   await stage.fault('drop', 'all', { to: rival });
-  // With the winner's first entry, the voters would reject the rival for its log alone (§5.4.1).
+  // If the voters had the winner's first entry, they would reject the rival because of its log alone (§5.4.1).
   await stage.fault('drop', ['appendRequest']);
   const term = await stage.elect(winner, voters);
   // The winner may have needed more than one term.

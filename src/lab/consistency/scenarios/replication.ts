@@ -19,8 +19,8 @@ export async function conflictingTails(stage: Scenario, { leader, rival }: Roles
 }
 
 /**
- * §5.4.2, Figure 8 (a) to (d): an entry of an earlier term reaches a majority, and is overwritten all the same. The
- * leader plays S1, and the rival S5.
+ * §5.4.2, Figure 8 (a) to (d): an entry from an earlier term reaches a majority, but is still overwritten. The leader
+ * plays S1, and the rival S5.
  */
 export async function figure8(stage: Scenario, roles: Roles): Promise<void> {
   const { run, log } = stage;

@@ -55,7 +55,7 @@ export class Scenario {
     const unread = await run.readTraces();
     this.need(unread.length === 0, `it needs the trace of ${unread.join(', ')}`);
     run.onTraceEvent((event) => log.add(event));
-    // Sessions and retries take log entries. So the clients connect now, and wait long before they retry.
+    // Opening sessions and retrying both add log entries, so the clients connect now and use a long timeout.
     for (const member of run.members)
       this.#clients.set(
         member,
@@ -128,7 +128,7 @@ export class Scenario {
     };
   }
 
-  /** A paused leader's timers stand still, so it does not step down however long the next steps take. */
+  /** Pausing stops a leader's timers, so it does not step down however long the next steps take. */
   async pause(member: string): Promise<Heal> {
     this.run.checkCancelled();
     const resume = (): Promise<void> => this.run.act('resume', member);

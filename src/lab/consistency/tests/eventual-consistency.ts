@@ -4,7 +4,7 @@ import { reasonOf } from '../common/words.ts';
 const WRITES = 10;
 const BOUND_MS = 30_000;
 
-/** A node that missed changes has them in its own copy after a while, without any request. */
+/** Checks that a node that missed writes eventually catches up on its own. */
 export async function eventualConsistency(run: TestRun): Promise<void> {
   const isolated = run.pick(run.voters);
   const expected = new Map(
@@ -27,10 +27,7 @@ export async function eventualConsistency(run: TestRun): Promise<void> {
   run.step(`healed: all nodes converged after ${Math.round(performance.now() - healedAt)} ms`);
 }
 
-/**
- * Polls local reads of Raft's state. A replica of registers has no copy to read alone, so there it polls normal
- * reads.
- */
+/** Polls with local reads for Raft. ABD has no local reads, so it uses quorum reads. */
 async function pollUntilAgreed(
   run: TestRun,
   member: string,

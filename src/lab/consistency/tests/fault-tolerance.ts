@@ -1,7 +1,7 @@
 import type { TestRun } from '../common/test-run.ts';
 import { reasonOf, shown } from '../common/words.ts';
 
-/** Cuts off one node. The others continue, and it reads the newest state as soon as it is back. */
+/** Isolates each voter in turn. The others must continue, and it must read the latest value once it reconnects. */
 export async function faultTolerance(run: TestRun): Promise<void> {
   for (const [round, isolated] of run.voters.entries()) {
     await isolateOne(run, isolated);

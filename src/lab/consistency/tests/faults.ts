@@ -3,8 +3,8 @@ import { Inconclusive, type TestRun } from '../common/test-run.ts';
 import { reasonOf } from '../common/words.ts';
 
 /**
- * A voter loses its storage for good. Its tab comes back as another member, and the lost member is removed. Other
- * members must be there meanwhile, because a second loss would be one too many.
+ * A voter permanently loses its storage. Its tab rejoins as a new member, and the old member is removed. No other fault
+ * may overlap with this one, because the cluster could not tolerate a second loss.
  */
 const wipe: NemesisKind<TestRun> = {
   name: 'wipe',

@@ -13,12 +13,15 @@ type FaultKind = (typeof FAULT_KINDS)[number];
 const CLIENTS = 10;
 const KEYS = 5;
 const THINK_MS = 25;
-/** Every kind must strike. These limit the time since a kind last struck for the first time, so a slow machine can finish. */
+/**
+ * The run continues until every fault kind has been injected. These constants limit the wait for the next new kind,
+ * rather than the total time, so that a slow machine can finish.
+ */
 const MAX_OVERTIME = 4;
 const MIN_LIMIT_PER_KIND_MS = 10_000;
-/** Over the whole run. A cluster that recovers now and then reaches this easily. */
+/** The required average over the whole run. A cluster that recovers between faults reaches it easily. */
 const MIN_COMPLETED_PER_SECOND = 100 / 3;
-/** The limit if the caller chose the faults: they may leave the cluster hardly any time. */
+/** The lower rate for a custom selection of faults, which may prevent almost all progress. */
 const MIN_UNDER_CHOSEN_FAULTS = 1;
 const RETURN_TIMEOUT_VOTERS = 3;
 const EFFECTS = ['dropped', 'delayed', 'held', 'duplicated', 'reordered'] as const;
@@ -33,7 +36,7 @@ const EFFECT_OF: Readonly<Record<FaultRule['kind'], Effect>> = {
 /** A client gives up on a silent tab after this time. Its write is then unknown. */
 const PATIENCE = { attemptMs: 1000, totalMs: 6000 };
 
-/** Runs clients while faults strike. With Raft, some use the library's calls. The checker judges their answers. */
+/** Runs clients while injecting faults, and records their history. With Raft, some clients use the library's API. */
 export async function nemesis(run: TestRun): Promise<void> {
   const kinds = kindsOf(run);
   const workload = new Workload(run);
@@ -101,7 +104,7 @@ async function strikeAll(
   });
 }
 
-/** Which faults have struck, and what the proxies have counted. */
+/** Tracks the injected faults, and their effects as counted by the proxies. */
 class FaultsSeen {
   newKindAtMs = performance.now();
   readonly #counts = new Map<string, number>();
@@ -115,14 +118,14 @@ class FaultsSeen {
     this.run.faults[kind] = this.#counts.get(kind) ?? 0;
   }
 
-  /** The kinds that have not struck, or whose effects no proxy has counted. */
+  /** The kinds that have not been injected, or whose effects no proxy has counted. */
   missing(kinds: readonly FaultKind[]): FaultKind[] {
     return kinds.filter(
       ({ name }) => !this.#counts.has(name) || effectsOf(name).some((effect) => !this.#effects.has(effect)),
     );
   }
 
-  /** Counters start again with each node, so the run reads them after every fault. */
+  /** Counters reset when a node restarts, so they are read after every fault. */
   async lookAtLinks(): Promise<void> {
     for (const link of await this.run.links())
       for (const effect of EFFECTS) if (link[effect] > 0) this.#effects.add(effect);
@@ -199,10 +202,7 @@ class Workload {
   }
 }
 
-/**
- * What the proxies must have counted if a fault has struck. A rule that holds all messages hides the effects of
- * others.
- */
+/** The effects that the proxies must count for this fault. A rule that holds all messages masks other effects. */
 export function effectsOf(fault: string): Effect[] {
   if (fault === 'hold') return ['held'];
   const preset = PRESETS.find(({ name }) => name === fault);

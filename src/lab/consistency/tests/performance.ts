@@ -2,12 +2,12 @@ import type { TestRun } from '../common/test-run.ts';
 
 const COUNT = 100;
 const IN_FLIGHT = 64;
-/** With many in flight, so many times more operations run: otherwise the measurement would be over too soon. */
+/** Multiplies the operation count for concurrent measurements, which would otherwise finish too quickly. */
 const ROUNDS = 3;
 
 type Ask = (member: string, number: number) => Promise<boolean>;
 
-/** Measures operations at random nodes, beside calls that do nothing. */
+/** Measures operations at random nodes, with no-op calls as a baseline. */
 export async function performanceFigures(run: TestRun): Promise<void> {
   const clients = new Map(
     run.members.map((member) => [

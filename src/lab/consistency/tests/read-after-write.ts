@@ -1,7 +1,7 @@
 import type { TestRun } from '../common/test-run.ts';
 import { reasonOf, shown } from '../common/words.ts';
 
-/** Every node reads at once what one node has acknowledged. */
+/** Checks that an acknowledged write is immediately readable at every node. */
 export async function readAfterWrite(run: TestRun): Promise<void> {
   for (const [position, writer] of run.members.entries()) {
     const key = run.key(`at-${writer}`);

@@ -5,12 +5,12 @@ import { reasonOf } from '../common/words.ts';
 const ALONE = 20;
 const RACERS = 5;
 const EACH = 8;
-/** For one racer, because others win in between. */
+/** The attempt limit for each racing client, which often loses to the others. */
 const MAX_TRIES = 2000;
 
 /**
- * Each transaction appends the next Fibonacci number and asserts how many there were. Two clients that append the
- * same one cannot both succeed.
+ * Each transaction asserts the sequence's length and appends the next Fibonacci number, so two clients cannot both
+ * append at the same position.
  */
 export async function stateMachine(run: TestRun): Promise<void> {
   const alone = new Sequence(run, 'alone');
@@ -54,7 +54,7 @@ class Sequence {
     return this.run.key(`${this.name}-${place}`);
   }
 
-  /** Appends the next number if there are `count` of them. False: there are not, and nothing changed. */
+  /** Appends the next number if the sequence has length `count`. Otherwise changes nothing and returns false. */
   async append(client: TestClient, count: number): Promise<boolean> {
     const result = await client.transact([
       { op: 'ASSERT', key: this.#version, val: count === 0 ? null : String(count) },
@@ -69,7 +69,7 @@ class Sequence {
     return false;
   }
 
-  /** Appends `wanted` numbers in competition with others. Returns the places that it won. */
+  /** Appends `wanted` numbers while competing with other clients. Returns their positions. */
   async race(racer: string, wanted: number): Promise<number[]> {
     const client = this.run.client(racer, { isRecorded: false });
     const places: number[] = [];

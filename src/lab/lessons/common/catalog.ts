@@ -3,9 +3,9 @@ import * as text from '../texts/lessons/catalog.ts';
 export interface LessonDescription {
   readonly name: string;
   readonly title: string;
-  /** Tells people what the lesson shows. */
+  /** A description of the lesson for the user. */
   readonly about: string;
-  /** Where to read on. */
+  /** A reference for further reading. */
   readonly source: string;
   readonly steps: number;
   /** How long it takes to read and to watch. */
@@ -17,7 +17,7 @@ export interface LessonDescription {
 /** Each lesson is for this many voters. */
 export const LESSON_VOTERS = 3;
 
-/** In a good order to read them. `scripts/` has their code, so that a page need not load it. */
+/** Listed in the recommended order. Their code is in `scripts/`, so that the page need not load it. */
 export const LESSONS = [
   {
     name: 'one-value',

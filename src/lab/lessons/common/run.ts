@@ -13,7 +13,7 @@ import * as text from '../texts/lessons/run.ts';
 /** The reader has left the lesson. */
 class Left extends Error {}
 
-/** What the stage shows besides the usual picture. The words of a lesson do not decide that, because they may be translated. */
+/** Extra details for the stage. They are declared explicitly, because a lesson's text may be translated. */
 interface WithDetails<T> {
   /** The details that the step talks about before it is played. */
   readonly shows?: StageDetails;
@@ -27,7 +27,7 @@ export interface LessonStep<T> extends WithDetails<T> {
   readonly tell: string;
   /** The label of the button that starts the step. */
   readonly button: string;
-  /** Does what the step is about, and waits until it is seen. */
+  /** Performs the step, and waits until its result is observed. */
   readonly play: () => Promise<T>;
   /** Describes what was seen, with the real values. */
   readonly seen: (found: T) => string;
@@ -35,19 +35,19 @@ export interface LessonStep<T> extends WithDetails<T> {
 
 export interface Option {
   readonly label: string;
-  /** Why this option is wrong. Absent: it should be right. If it is not, the reader is told what happened. */
+  /** Why this option is wrong. Absent for the expected answer; if that proves wrong, the actual result is shown. */
   readonly no?: string;
   /** The details that `no` talks about. */
   readonly shows?: StageDetails;
 }
 
-/** A question that the reader answers first, and the cluster after that. */
+/** A question that asks the reader for a prediction, which is then tested on the cluster. */
 export interface LessonQuestion<T> extends WithDetails<T> {
   readonly ask: string;
   readonly options: readonly Option[];
-  /** Lets the cluster answer. Called once, after the reader's first answer. */
+  /** Runs the experiment. Called once, after the reader's first answer. */
   readonly play: () => Promise<T>;
-  /** Tells from what was seen which option is right. */
+  /** Determines the correct option from the observed result. */
   readonly judge: (found: T) => { readonly right: number; readonly seen: string };
 }
 
@@ -100,7 +100,7 @@ export class LessonRun {
       await script(this);
     })();
     try {
-      // A step that hangs must not keep the reader here.
+      // The reader must be able to leave even if a step hangs.
       await Promise.race([playing, aborted(signal)]);
       return { end: 'done', text: text.thatWasIt };
     } catch (error) {
@@ -128,7 +128,7 @@ export class LessonRun {
     let wrong: WrongAnswer | null = null;
     for (;;) {
       const option = await this.#reader('answer', { kind: 'asking', options: labels, wrong });
-      // No answer is possible until the next moment comes.
+      // Disable the options while the experiment runs.
       this.#moment({ kind: 'busy', text: text.clusterAnswers });
       played ??= await this.#timed(play);
       const { right, seen } = judge(played.found);
@@ -154,7 +154,7 @@ export class LessonRun {
     if (this.#awaited?.kind === 'answer') this.#awaited.done(option);
   }
 
-  /** Ends the lesson as soon as what it broke is healed. */
+  /** Ends the lesson once its faults are healed. */
   leave(): void {
     this.#end.abort(new Left());
   }

@@ -22,13 +22,13 @@ export interface SceneMember {
   readonly votedFor: string | null;
   readonly leader: string | null;
   readonly log: LogSummary;
-  /** What a leader knows of the others. Empty for other nodes. */
+  /** A leader's record of the others' replication progress. Empty for other nodes. */
   readonly progress: readonly ProgressView[];
   /** When the report came, in milliseconds since the epoch. */
   readonly at: number;
 }
 
-/** What a lesson sees. It is nothing but what the page shows. */
+/** The cluster state available to a lesson, derived entirely from the page's view. */
 export interface Scene {
   readonly now: number;
   /** The status of this tab's node. */
@@ -85,12 +85,12 @@ export function holders({ actors }: Scene, index: number, term: number): string[
     .map(({ name }) => name);
 }
 
-/** An older report says nothing about the present. */
+/** Older reports are considered stale. */
 const FRESH_MS = 2000;
 
 /**
- * What is missing before a lesson can begin. Null: all voters report, follow one leader, and have the same log, all
- * of it committed.
+ * Describes why a lesson cannot start yet. Returns null once all voters are reporting, follow one leader, and have the
+ * same fully committed log.
  */
 export function disorderIn({ now, status, actors }: Scene): string | null {
   const missing = unsettled(status, LESSON_VOTERS);

@@ -19,7 +19,7 @@ import * as text from '../texts/lessons/stage.ts';
 /** The expected event did not happen, or was not seen. */
 export class NotSeen extends Error {}
 
-/** The voters, as they stand when a lesson begins. */
+/** The voters' roles at the start of a lesson. */
 export interface Cast {
   /** The member of this tab. */
   readonly self: string;
@@ -36,7 +36,7 @@ export interface StageDeps {
   /** Shows a call in the diagram. Absent: the cluster records all calls itself. */
   readonly follow?: FollowCall;
   view(): PageView;
-  /** Calls back after every change of the view. Returns a function that ends this. */
+  /** Calls `listener` after every change to the view. Returns an unsubscribe function. */
   subscribe(listener: () => void): () => void;
   transferLeadership(name: string): Promise<WriteResult>;
   /** The limits of `config.json`. */
@@ -47,14 +47,14 @@ export interface StageDeps {
   };
   /** After this time, a learner takes the place of an unreachable voter. Null: never. */
   readonly replaceVoterMs: number | null;
-  /** Nobody else needs this cluster, so the lesson waits for its reader without a limit. */
+  /** Removes the lesson's time limit, because the cluster is not shared with other users. */
   readonly isPatient?: true;
 }
 
 interface StageHooks {
   /** Aborted with the reason if the lesson ends early. */
   readonly signal: AbortSignal;
-  /** The lesson waits for this now. */
+  /** Reports what the lesson is waiting for. */
   onAwait(what: string): void;
   onEnd(reason: Error): void;
 }
@@ -74,13 +74,11 @@ const CALL_MS = 10_000;
 /** After this time the reader is assumed to be gone, and the lesson repairs the cluster. */
 const PATIENCE_MS = 600_000;
 
-/**
- * Does the lesson's work on the cluster, and watches it. At the end, also an early one, it repairs what it broke.
- */
+/** Acts on and observes the cluster for a lesson. It heals the lesson's faults at the end, even after an early exit. */
 export class LessonStage {
   #cast: Cast | null = null;
   #rules: readonly string[] = [];
-  /** Those of the rules that have been in force. */
+  /** The ids in `#rules` that the view has shown as active. */
   readonly #rulesSeen = new Set<string>();
   readonly #undo = new Map<string, () => Promise<void>>();
   readonly #keys = { raft: new Set<string>(), abd: new Set<string>() };
@@ -117,9 +115,9 @@ export class LessonStage {
     return this.#cast;
   }
 
-  // ── Seeing ────────────────────────────────────────────────────────────────────────────────────
+  // ── Observing ─────────────────────────────────────────────────────────────────────────────────
 
-  /** Waits until `look` finds something. Rejects after the limit, with what it saw instead. */
+  /** Waits until `look` returns a non-null value. On timeout, rejects with a description of the current state. */
   async until<T>(what: string, look: (scene: Scene) => T | null, limitMs = SEE_MS): Promise<T> {
     this.hooks.onAwait(what);
     return this.#until(what, look, limitMs, this.hooks.signal);
@@ -154,7 +152,7 @@ export class LessonStage {
     });
   }
 
-  /** Waits until the cluster is in order, and assigns the roles. */
+  /** Waits until the cluster is healthy, and assigns the roles. */
   async gather(): Promise<void> {
     try {
       await this.until(text.inOrder, isInOrder);
@@ -176,7 +174,7 @@ export class LessonStage {
     this.#cast = { self: status.name, leader: name, term, followers: [one, other] };
   }
 
-  /** Hands the lead to another member before the lesson proper begins. */
+  /** Transfers leadership to another member before the first step. */
   async handOver(name: string): Promise<void> {
     if (this.cast.leader === name) return;
     this.hooks.onAwait(text.toTakeOver(name));
@@ -191,7 +189,7 @@ export class LessonStage {
     this.hooks.signal.throwIfAborted();
   }
 
-  // ── Breaking, and making good ─────────────────────────────────────────────────────────────────
+  // ── Injecting and healing faults ──────────────────────────────────────────────────────────────
 
   /** Drops all messages from and to this member. */
   async isolate(name: string): Promise<void> {
@@ -212,7 +210,7 @@ export class LessonStage {
   async #setRules(rules: readonly FaultRule[]): Promise<void> {
     this.#begin();
     const own = rules.map((rule) => ({ ...rule, id: `${LESSON_RULE_PREFIX}${rule.id}` }));
-    // Remember them before they are in force, so that rules that were set only in part are cleared too.
+    // Record the ids first, so that cleanup clears the rules even if setting them fails halfway.
     this.#rules = [...this.#rules, ...own.map(({ id }) => id)];
     await this.deps.port.setRules(own);
   }
@@ -256,7 +254,7 @@ export class LessonStage {
     await this.deps.port.act(action, name);
   }
 
-  /** Something is about to be broken. From now on the lesson has a time limit. */
+  /** Called before injecting a fault. The first call starts the lesson's time limit. */
   #begin(): void {
     this.hooks.signal.throwIfAborted();
     if (this.#unwatch !== null) return;
@@ -269,7 +267,7 @@ export class LessonStage {
     this.#unwatch = this.#watchFaults();
   }
 
-  /** Ends the lesson if somebody else ends one of its faults, because it shows nothing without them. */
+  /** Ends the lesson if a user heals one of its faults, because the lesson depends on them. */
   #watchFaults(): () => void {
     const down = new Set<string>();
     return this.deps.subscribe(() => {
@@ -285,10 +283,7 @@ export class LessonStage {
     });
   }
 
-  /**
-   * Repairs everything at once, because a page that is being closed has no time. Resolves with what it could not
-   * repair.
-   */
+  /** Heals all faults concurrently, because a closing page cannot wait. Resolves with any error messages. */
   async heal(): Promise<string[]> {
     this.#patience?.();
     this.#unwatch?.();
@@ -341,7 +336,7 @@ export class LessonStage {
     return this.#write(at, key, [value], timeoutMs);
   }
 
-  /** Writes, and waits until so many members have the entry on disk. By default, a majority. */
+  /** Writes, and waits until the entry is committed and stored on `disks` members (a majority by default). */
   async store(at: string, key: string, value: string, disks = 2): Promise<LessonWrite> {
     const { index, term } = expectOk(await this.put(at, key, value), text.theWrite);
     const what = disks === LESSON_VOTERS ? text.allToHave : text.majorityToHave;
@@ -368,9 +363,9 @@ export class LessonStage {
   }
 
   /**
-   * Makes a leader write an entry that reaches only its own log. `appends` loses the entries among the three from
-   * now on. Everything else of this leader is lost only once it has written, so that it still leads then, however
-   * slow the machine is.
+   * Makes a leader write an entry that reaches only its own log. The `appends` rule drops entries between the three
+   * voters from now on. The leader is isolated only after the write, so that it cannot step down first on a slow
+   * machine.
    */
   async writeAlone(
     leader: string,

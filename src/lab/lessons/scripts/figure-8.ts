@@ -31,8 +31,8 @@ interface Plot {
 }
 
 /**
- * §5.4.2, with three servers instead of five. Real messages play the steps of the figure. Fault rules lose or hold
- * them by type, and one entry is so large that the next one cannot travel with it.
+ * §5.4.2, with three servers instead of five. Fault rules drop or hold real messages by type to reproduce the figure.
+ * One entry is so large that the next one must be sent in a separate message.
  */
 export async function figure8(run: LessonRun): Promise<void> {
   const { stage } = run;
@@ -70,7 +70,7 @@ async function writeAlone(run: LessonRun): Promise<{ index: number; term: number
     tell: text.cutOff(s1, term),
     button: text.cutOffAndWrite(s1),
     play: async () => {
-      // Appends stay lost. So the first entry of the next leader reaches nobody.
+      // Appends are still dropped afterwards, so the next leader's first entry is not replicated either.
       const result = await stage.writeAlone(s1, 'x', [...padding(stage), '1'], ALONE_MS);
       if (result.outcome !== 'unknown') throw new NotSeen(text.wasAnswered(result.outcome, s1));
       return stage.until(text.entryAlone(s1), (scene) => {
@@ -84,7 +84,7 @@ async function writeAlone(run: LessonRun): Promise<{ index: number; term: number
   });
 }
 
-/** Values that the same entry overwrites. They make it larger than one append message, so that it travels alone. */
+/** Filler values that the same entry overwrites. They push it over the append size limit, so that it is sent alone. */
 function padding({ limits }: LessonStage): string[] {
   const { appendBytes, valueBytes, transactionInstructions } = limits;
   const count = Math.floor(appendBytes / valueBytes) + 1;
@@ -93,7 +93,7 @@ function padding({ limits }: LessonStage): string[] {
   return Array.from({ length: count }, () => value);
 }
 
-/** Random letters, which stay as large when they are compressed. They are repeated too far apart to be recognised. */
+/** Random letters that resist compression. Their repetitions are too far apart for the compressor to find. */
 function noise(length: number): string {
   const letters = toBase64Url(crypto.getRandomValues(new Uint8Array(48 * 1024)));
   return letters.repeat(Math.ceil(length / letters.length)).slice(0, length);
@@ -140,8 +140,8 @@ async function comeBack(run: LessonRun, { s1, s2, s5, index, term, otherTerm }: 
         const actor = actorIn(scene, s1);
         return actor?.role === 'leader' && actor.term > otherTerm ? actor : null;
       });
-      // The leader first offers its newest entry. The answer that S2 lacks the entry before it is let through, and
-      // no other.
+      // The leader first sends its newest entry, which S2 rejects because it lacks the previous one. Deliver only that
+      // response.
       await stage.until(text.answerOf(s2), (scene) =>
         heldBetween(scene, s2, s1) > heldBefore ? true : null,
       );

@@ -12,7 +12,7 @@ interface Election {
 export async function leaderDies(run: LessonRun): Promise<void> {
   const { stage } = run;
   const { self, followers, leader: first } = stage.cast;
-  // A page whose own node is dead could watch, but not write.
+  // Do not crash this tab's own node, because the lesson needs it for writing.
   if (first === self) await stage.handOver(followers[0]);
   const { leader: victim } = stage.cast;
   const handed = first === self ? text.handedOver(self) : '';

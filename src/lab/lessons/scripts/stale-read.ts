@@ -19,7 +19,7 @@ interface Reads {
 export async function staleRead(run: LessonRun): Promise<void> {
   const { stage } = run;
   const { self, leader, followers } = stage.cast;
-  // If possible, this is this tab's own member, because the reader sees its copy under Data.
+  // Prefer this tab's own member, because the reader can see its replica in the Data section.
   const behind = self === leader ? followers[0] : self;
   await run.step({
     tell: text.ownCopies,

@@ -71,7 +71,7 @@ function leaderAfter({ actors }: Scene, before: number): Leader | null {
   return leader === undefined ? null : { name: leader.name, term: leader.term };
 }
 
-/** Pauses the old leader after another one was seen to lead. If it still leads then, both led at the same time. */
+/** Pauses the old leader after a new one is elected. If it is still a leader, there were two at the same time. */
 async function standStill({ stage }: LessonRun, old: Leader): Promise<void> {
   await stage.pause(old.name);
   const { now } = stage.scene;

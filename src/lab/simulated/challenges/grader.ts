@@ -8,12 +8,12 @@ import type { SteeredRun } from '../../../sim/steered/steered-run.ts';
 import type { ChallengeCondition, Grade } from '../../model/grade.ts';
 import type { Challenge } from './catalog.ts';
 
-/** How often the checker may look at its clock. A real clock would make the grade depend on the machine. */
+/** Limits the checker by counting its clock reads. A real time limit would make the grade depend on the machine. */
 const CHECKER_BUDGET = 100;
 
 /**
- * Grades one run of a challenge. It looks after every event, so the grade does not depend on the pace. It must exist
- * before the run's first event.
+ * Grades one run of a challenge. It inspects the cluster after every event, so the grade does not depend on the
+ * playback speed. Create it before the run's first event.
  */
 export class Grader {
   /** The conditions that have held at some moment. */
@@ -29,7 +29,7 @@ export class Grader {
     run.onStep = () => this.#look();
   }
 
-  /** `acts`: those up to the present. */
+  /** `acts` lists the user's actions up to the current position. */
   grade(acts: readonly Act[]): Grade {
     const { calls, violation } = this.run;
     if (this.#ofHistory?.events !== calls.events)
@@ -57,7 +57,7 @@ export class Grader {
           this.#seen.add('leaderLacksWrite');
       if (this.#terms.has(raft.term)) continue;
       this.#terms.add(raft.term);
-      // The new leader has already appended to the log with which it won.
+      // Exclude the entries that the leader has appended since its election.
       let length = log.lastIndex;
       while (log.termAt(length) === raft.term) length -= 1;
       if (nodes.some((node) => node.id !== id && lengthOf(node) > length)) this.#seen.add('shorterLogWins');
@@ -98,12 +98,12 @@ export class Grader {
   }
 }
 
-/** A local read promises nothing. */
+/** Excludes local reads, which may be stale, and ABD calls. */
 function isLinearizableCall({ kind, algorithm }: SteeredCall): boolean {
   return kind !== 'local-read' && algorithm === 'raft';
 }
 
-/** The history has one key for each call. It would misrepresent a transaction, and the checker would see false harm. */
+/** The history records one key per call, so a transaction could make the checker report a false violation. */
 function isRecordedInFull(act: Act): boolean {
   if (act[0] === 'write') return act[2].length === 1 && act[2][0]?.op === 'SET';
   return act[0] !== 'read' || act[2].length === 1;

@@ -1,4 +1,4 @@
-/** By mutant: the rule, what could happen without it, and where the paper has it. `also`: what else the switch changes. */
+/** For each mutant: the rule, the risk without it, and its source in the paper. `also` describes side effects. */
 export const rules = {
   'vote-before-durable': {
     rule: 'A vote is persisted before it is sent',

@@ -29,7 +29,7 @@ export function toLead(name: string): string {
   return `${name} to become leader`;
 }
 
-/** `isReplaced`: a learner waits for the place of a voter. */
+/** `isReplaced`: a learner was about to replace the unreachable voter. */
 export function tooLong(limitMs: number, isReplaced: boolean): string {
   const why = isReplaced ? ', because a learner was about to replace the unreachable voter' : '';
   return `The lesson stopped after ${Math.round(limitMs / 1000)} s${why}. Start it again.`;

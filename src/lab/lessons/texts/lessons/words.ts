@@ -1,6 +1,6 @@
 import type { ReadResult, WriteResult } from '../../../model/api.ts';
 
-/** A duration as people say it. */
+/** Formats a duration in seconds or milliseconds. */
 export function duration(ms: number): string {
   if (ms >= 1000) return `${(ms / 1000).toFixed(1)} s`;
   return `${Math.max(1, Math.round(ms))} ms`;
@@ -30,7 +30,7 @@ export function toFollow(name: string): string {
   return `${name} to become a follower`;
 }
 
-/** The sentences of a text, as a lesson shows them: one after the other. */
+/** Splits a text into the sentences that a lesson shows one at a time. */
 export function sentencesOf(text: string): string[] {
   const sentences: string[] = [];
   let short = '';

@@ -78,7 +78,7 @@ export function toHear(s1: string, s2: string): string {
   return `${s1} to learn that ${s2} has the entry`;
 }
 
-/** `leads`: the term of S1 now. `term`: that of the entry. */
+/** `leads` is S1's current term, and `term` is the entry's term. */
 export function partC(s1: string, leads: number, s2: string, index: number, term: number): string {
   return (
     `${s1} is the leader in term ${leads}. It knows that ${s2} now has entry ${index} from term ${term}. ` +
@@ -108,7 +108,7 @@ export function committed(s1: string, commitIndex: number): string {
   return `${s1} has committed everything up to entry ${commitIndex}.`;
 }
 
-/** `otherTerm`: that of the last entry of S5. */
+/** `otherTerm` is the term of S5's last entry. */
 export function partD(
   {
     s1,
@@ -128,7 +128,7 @@ export function partD(
   );
 }
 
-/** `index`, `term`: of the newest entry of S1. */
+/** `index` and `term` identify S1's newest entry. */
 export function ownTerm(s1: string, s2: string, index: number, term: number): string {
   return (
     `This is why a leader counts replicas only for entries from its current term. ${s1} has one: entry ` +
@@ -151,7 +151,7 @@ export function partE(s1: string, s2: string, commitIndex: number): string {
   );
 }
 
-/** `otherTerm`: that of the entry of S5. `now`: that of the leader. */
+/** `otherTerm` is the term of S5's entry, and `now` is the leader's term. */
 export function cannotLead(s5: string, index: number, otherTerm: number, now: number): string {
   return (
     `${s5} still has its own entry ${index}, from term ${otherTerm}. It can no longer be elected, ` +

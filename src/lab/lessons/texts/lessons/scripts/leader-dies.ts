@@ -7,7 +7,7 @@ export function whatHappens(victim: string, handed: string): string {
   );
 }
 
-/** Goes before the sentence about the leader's signs of life. */
+/** Inserted into `whatHappens`, before the sentence about heartbeats. */
 export function handedOver(self: string): string {
   return `${self} has just transferred leadership so that this tab can keep watching. `;
 }

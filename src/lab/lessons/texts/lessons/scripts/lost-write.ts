@@ -66,7 +66,7 @@ export function reads(first: string, second: string): string {
   return `The client reads ${first} for x and ${second} for y.`;
 }
 
-/** `old`: the leader that was cut off. `replacement`: the term of the entry in the place of its own. */
+/** `old` is the isolated leader, and `replacement` is the term of the entry that overwrote its own. */
 export function replaced(
   leader: string,
   term: number,

@@ -1,6 +1,6 @@
 import { listed } from '../words.ts';
 
-/** The leader comes first. */
+/** `tabs` lists the leader first. */
 export function threeCopies(leader: string, tabs: readonly string[]): string {
   return (
     `Three tabs, ${listed(tabs)}, share an ordered list of writes. This list is called the replicated ` +

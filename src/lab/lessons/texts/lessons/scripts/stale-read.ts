@@ -34,7 +34,7 @@ export function butNotHeard(behind: string, index: number): string {
   return `Local reads use only the local replica. ${behind} had not received entry ${index}, so its value was still blue.`;
 }
 
-/** What a read said, and how long it took. */
+/** A read's formatted result and its duration. */
 interface Answer {
   readonly said: string;
   readonly ms: number;

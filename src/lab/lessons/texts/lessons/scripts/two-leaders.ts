@@ -58,7 +58,7 @@ export function writeAt(name: string): string {
 
 export const bothEntries = 'both leaders to append their entries';
 
-/** `logs`: how many have the entry of the old leader. `outcome`: what its client was told. */
+/** `logs` counts the logs that contain the old leader's entry. `outcome` is the result of that write. */
 export function youngCounts(
   holders: readonly string[],
   young: string,
@@ -74,7 +74,7 @@ export function whatBecomes(name: string, index: number): string {
   return `Now reconnect ${name}. What will happen to its entry ${index}, which no other tab has?`;
 }
 
-/** `lost`: the entry of the old leader. `now`: the term of the one in its place. */
+/** `lost` is the old leader's entry, and `now` is the term of the entry that replaced it. */
 export function replaced(
   name: string,
   { term, leader, now }: { readonly term: number; readonly leader: string | null; readonly now: number },
