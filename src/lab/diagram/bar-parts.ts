@@ -5,7 +5,7 @@ const SIGNS = {
   play: svg`<path d="M4 2.2 13.6 8 4 13.8z" />`,
 };
 
-/** The button that stops or starts the time of the stage. */
+/** The stage's play or pause button. */
 export function timeButton(
   sign: keyof typeof SIGNS,
   name: string,
@@ -17,7 +17,7 @@ export function timeButton(
   </button>`;
 }
 
-/** The look of the bars below the stage, for real tabs and for a simulated cluster. */
+/** Styles shared by the playback bar (real tabs) and the time bar (simulated cluster). */
 export const barStyles = css`
   .bar {
     display: grid;

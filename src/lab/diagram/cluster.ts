@@ -12,17 +12,17 @@ import * as text from './texts/cluster.ts';
 
 const DETAILS_KEY = STORAGE_KEYS.labDetails.key();
 
-/** The stage of the page, with the bar that controls its time, and the switch for its details. */
+/** The page's cluster diagram (the stage), with its playback controls and Details toggle. */
 @customElement('tabraft-cluster')
 export class ClusterPanel extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
-  /** The sentence of a lesson that the reader looks at. */
+  /** The lesson sentence that is currently shown. */
   @property({ attribute: false }) said: Said | null = null;
   readonly #memory = new TabMemory(this, 'cluster', () => ({ isOpen: this.isOpen }));
-  /** The list of members is unfolded. */
+  /** Whether the member list is expanded. */
   @state() private isOpen: boolean = this.#memory.before.isOpen ?? false;
   @state() showsDetails = wereDetailsShown();
 
@@ -141,7 +141,7 @@ export class ClusterPanel extends LitElement {
     try {
       localStorage.setItem(DETAILS_KEY, String(this.showsDetails));
     } catch {
-      // The browser stores nothing for this page, so the choice lasts until a reload.
+      // Storage is unavailable, so the setting lasts only until a reload.
     }
   };
 }

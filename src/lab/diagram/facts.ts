@@ -6,7 +6,7 @@ import { formatCount } from '../model/texts/format.ts';
 import './log-strip.ts';
 import * as text from './texts/facts.ts';
 
-/** How far this tab's node is. */
+/** Shows the term, leader and log indexes of this tab's node. */
 @customElement('tabraft-facts')
 export class Facts extends LitElement {
   @property({ attribute: false }) status: Status | null = null;

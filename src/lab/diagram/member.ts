@@ -12,7 +12,7 @@ import * as actions from '../model/texts/actions.ts';
 import * as text from './texts/member.ts';
 import { roles } from '../common/texts/roles.ts';
 
-/** A badge has room for this many letters. A longer name stands in full beside it. */
+/** How many letters fit in a badge. A longer name is shown in full next to it. */
 const BADGE_LETTERS = 2;
 
 /** One member: its role, how it is reached, and what can be done to it. */
@@ -107,7 +107,7 @@ export class MemberCard extends LitElement {
     `;
   }
 
-  /** Says nothing about another browser: it may be on another device, or another window on this one. */
+  /** Members in other browsers get no label, because they may be on this device or on another one. */
   #placeText(): unknown {
     const place = this.isSelf ? text.thisTab : this.device?.isThisBrowser === true ? text.thisBrowser : null;
     return place === null ? nothing : html`<span class="small soft">${place}</span>`;
@@ -124,9 +124,7 @@ export class MemberCard extends LitElement {
     return html`<span class="mark">${icon(kind === 'voter' ? 'follower' : 'learner')}${word}</span>`;
   }
 
-  /**
-   * The leader has a disabled "Make leader" button too, so that an election does not move the other buttons under a finger.
-   */
+  /** The leader keeps a disabled "Make leader" button, so that an election does not shift the other buttons. */
   #actions({ name, kind }: MemberStatus): unknown {
     return html`<div class="row actions">
       ${
@@ -168,7 +166,7 @@ export class MemberCard extends LitElement {
   }
 }
 
-/** Whether the node does nothing, though its tab may be linked. */
+/** Whether the node is paused or stopped. Its tab may still be connected. */
 export function isIdle(state: ShownNodeState): state is 'paused' | 'stopped' {
   return state === 'paused' || state === 'stopped';
 }
@@ -192,7 +190,7 @@ function linkText(peer: PeerStatus | null): unknown {
     }`;
 }
 
-/** The frames of a circuit always pass through the page. */
+/** Describes the path and channel. The channel is omitted for the relay, whose frames always pass through the page. */
 function wayOf(channel: NonNullable<PeerStatus['channel']>, path: PeerStatus['path']): string {
   if (path === null || path === 'local') return text.channels[channel];
   return path === 'server' ? text.paths.server : `${text.paths[path]}, ${text.channels[channel]}`;

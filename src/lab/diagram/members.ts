@@ -11,7 +11,7 @@ import './member.ts';
 import './node-actions.ts';
 import * as text from './texts/members.ts';
 
-/** The members, how this tab reaches them, and what can be done to them and to this tab's node. */
+/** The member list, with each member's connection and actions, and the controls for this tab's node. */
 @customElement('tabraft-members')
 export class Members extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;

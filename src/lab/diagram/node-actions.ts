@@ -7,7 +7,7 @@ import { icon } from '../common/look/icons.ts';
 import * as actions from '../model/texts/actions.ts';
 import * as text from './texts/node-actions.ts';
 
-/** What can be done to this tab's own node. */
+/** The controls for this tab's node. */
 @customElement('tabraft-node-actions')
 export class NodeActions extends LitElement {
   @property({ attribute: false }) memberName: string | null = null;

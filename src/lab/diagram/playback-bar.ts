@@ -19,11 +19,11 @@ const EVER: TimelineSpan = { from: Number.NEGATIVE_INFINITY, to: Number.POSITIVE
 @customElement('tabraft-playback-bar')
 export class PlaybackBar extends LitElement {
   @property({ attribute: false }) playback: Playback | null = null;
-  /** In the order of time. */
+  /** Sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   /** The earliest moment that can be shown. Null: there is none yet. */
   @property({ attribute: false }) first: number | null = null;
-  /** Offers stepping and speeds too. */
+  /** Whether to show the step and speed controls. */
   @property({ attribute: false }) showsDetails = false;
 
   #election: TimelineSpan | null = null;
@@ -58,7 +58,7 @@ export class PlaybackBar extends LitElement {
     this.#renew(this.playback?.mode === 'playing');
   }
 
-  /** Updates the shown time only while it changes. It does not change while the view is live or paused. */
+  /** Starts or stops the timer that refreshes the displayed time, which changes only during playback. */
   #renew(isNeeded: boolean): void {
     if (isNeeded === (this.#timer !== null)) return;
     if (this.#timer !== null) clearInterval(this.#timer);
@@ -130,7 +130,7 @@ export class PlaybackBar extends LitElement {
     </div>`;
   }
 
-  /** The pressed button goes, so the focus moves to the slider. */
+  /** The Live button disappears when pressed, so focus moves to the slider. */
   readonly #goLive = (): void => {
     this.renderRoot.querySelector('input')?.focus();
     this.playback?.live();

@@ -5,13 +5,13 @@ import type { LiveNodesView } from '../../model/view.ts';
 import type { Figure } from '../layout/figures.ts';
 import { boxAt, type Box } from './columns.ts';
 
-/** What the stage claims about data, before it becomes words. `summary.ts` has who runs, leads and can write. */
+/** Whether the page has a current view of a member's disk, an outdated one, or none. */
 
 export type Knowledge = 'seen' | 'last-seen' | 'unknown';
 
 export interface CopyClaim {
   readonly knowledge: Knowledge;
-  /** Undefined: the page knows no value, and does not know that there is none. */
+  /** Undefined if the page knows neither the value nor that the key is absent. */
   readonly copy: Copy | undefined;
   /** False: the value is in the member's log, and the page has not seen its entry committed. */
   readonly isConfirmed: boolean;
@@ -24,24 +24,24 @@ export interface WriteClaim {
   readonly commit: 'committed' | 'pending' | 'unknown';
   /** The names of the members whose disks have the entry. */
   readonly stored: readonly string[];
-  /** The names of the members whose disks may have it or not. All other disks lack it. */
+  /** The members whose disks may or may not have the entry. Members in neither list do not have it. */
   readonly unseen: readonly string[];
 }
 
 type Source = Pick<LiveNodesView, 'isObserved' | 'entries'>;
 
-/** How the page knows a member's disk. A simulator also sees the disks of stopped nodes. */
+/** How current the page's view of a member's disk is. In a simulation, even stopped nodes' disks are visible. */
 export function knowledgeOf({ live }: Figure, { isObserved }: Source): Knowledge {
   if (live === null) return 'unknown';
   return isObserved === true && live.role === 'stopped' ? 'last-seen' : 'seen';
 }
 
-/** False: the member may have known this entry as committed, unseen by the page or before a restart. */
+/** Returns false if the member may have committed this entry without the page seeing it, or before a restart. */
 export function isCommitKnown(figure: Figure, source: Source, index: number): boolean {
   return knowledgeOf(figure, source) === 'seen' && (figure.live?.detail.restored?.entries ?? 0) < index;
 }
 
-/** The member's value of the last key written. Until it has applied what it has read from its disk, the disk counts. */
+/** The member's value for the last key written. After a restart, this includes stored but unapplied entries. */
 export function copyClaimOf(figure: Figure, source: Source): CopyClaim {
   const knowledge = knowledgeOf(figure, source);
   const detail = figure.live?.detail;
@@ -57,7 +57,7 @@ export function copyClaimOf(figure: Figure, source: Source): CopyClaim {
   };
 }
 
-/** How far the newest write in these members' logs has got. Null: the page knows none. */
+/** The replication status of the newest write in these members' logs, or null if the page knows of no write. */
 export function writeClaimOf(
   figures: readonly Figure[],
   source: Source,
@@ -95,7 +95,7 @@ function claimAbout(
     else if (source.isObserved && knowledgeOf(figure, source) !== 'seen') unseen.push(figure.name);
   }
   const remembers = (figure: Figure): boolean => isCommitKnown(figure, source, index);
-  // The leader that has written the entry would know of its commit.
+  // If the entry were committed, the leader that appended it would know.
   const hasAuthor = figures.some(({ live }) => live?.role === 'leader' && live.term === term);
   const otherwise = !source.isObserved || hasAuthor || figures.every(remembers) ? 'pending' : 'unknown';
   return { index, term, label: label.text, commit: isCommitted ? 'committed' : otherwise, stored, unseen };

@@ -3,19 +3,19 @@ import type { ScriptKind } from '../../../base/script-keys.ts';
 import { cellAt, type Cell } from '../../model/cells.ts';
 import type { LogSummary } from '../../node/contract.ts';
 
-/** Widths in em: of a character of a label, of a digit of an index, and of what a cell has besides. */
+/** The width of one label character. All widths in this file are in em. */
 const CHARACTER = 0.54;
-/** What a cell takes besides, to say its term. */
+/** The extra width of a cell that also shows its term. */
 const TERM = 2.9;
 const DIGIT = 0.47;
 const PADDING = 1.3;
 const LEAST_WIDTH = { entry: 3.9, fold: 3.3, script: 7 };
-/** A long label takes this share of the room, or this width in em if that is more. */
+/** A label's maximum width: `share` of the available width, but no less than `least`. */
 const WIDEST = { share: 0.45, least: 8.4 };
-/** The page knows the content of no more entries at the end of a log. */
+/** Limits the backward scan, because the page does not know the contents of older entries. */
 const MAX_SCANNED = 256;
 
-/** An entry of one log, or the place where the log has none. */
+/** One cell of a log: an entry, or an empty slot. */
 export interface Box extends Cell {
   readonly label: EntryLabel;
 }
@@ -28,20 +28,20 @@ interface Span {
   readonly width: number;
 }
 
-/** The same index of all logs, or a run of indexes that is folded into one narrow cell. */
+/** One index across all logs, or a range of indexes collapsed into one narrow cell (a fold). */
 export type LogColumn =
   | (Span & { readonly kind: 'entry'; /** One for each log. */ readonly boxes: readonly Box[] })
   | (Span & Folded & { readonly kind: 'fold' });
 
-/** What a fold holds. If neither field says so, it has older entries for which there is no room. */
+/** The contents of a fold. If neither field applies, it holds older entries that do not fit. */
 interface Folded {
-  /** It has only the cluster's own entries. */
+  /** Whether the fold holds only internal entries. */
   readonly isOwn: boolean;
-  /** It has only entries of these scripts, and the cluster's own. */
+  /** If not empty, the fold holds only these scripts' entries and internal entries. */
   readonly scripts: readonly ScriptKind[];
 }
 
-/** One index of all logs, or the run of a script. */
+/** One index across all logs, or a range of entries written by one script. */
 interface Stretch {
   readonly from: number;
   readonly to: number;
@@ -60,8 +60,9 @@ export interface Folding {
 type Logs = readonly (LogSummary | null)[];
 
 /**
- * The columns that cover all indexes and fit into `room`, oldest first. The wanted indexes get their columns first, and
- * then the newest entries that are shown. An index at which two logs conflict is shown, unless it is within a script's run.
+ * Returns columns that cover all indexes and fit the width `room`, oldest first. Wanted indexes get a column first,
+ * followed by the newest entries that pass `isShown`. An index where two logs conflict also gets a column, unless it
+ * lies within a script's range.
  */
 export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: number): LogColumn[] {
   const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
@@ -104,7 +105,7 @@ export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: 
   return layOut(taken);
 }
 
-/** The end of the logs, the newest first. */
+/** Splits the tail of the logs into stretches, newest first. */
 function stretchesOf(last: number, boxesAt: (index: number) => Box[], folding: Folding): Stretch[] {
   const stretches: Stretch[] = [];
   let to = last;
@@ -194,7 +195,10 @@ export function bandsOf(columns: readonly LogColumn[], logs: Logs): Band[] {
   return bands;
 }
 
-/** Null: the column's entries are of several terms, or of unknown ones. Terms never decrease along a log. */
+/**
+ * The term of all entries in the column, or null if their terms differ or are unknown. Checking both ends is enough,
+ * because terms never decrease along a log.
+ */
 export function termOf({ from, to }: Span, logs: Logs): number | null {
   const ends = logs.flatMap((log) =>
     log === null || log.last < from ? [] : [cellAt(log, from).term, cellAt(log, Math.min(to, log.last)).term],

@@ -9,21 +9,21 @@ import type { Flight } from '../../playback/flights.ts';
 type Received = TraceEvent & { kind: 'receive' };
 type Answer = TraceEvent & { kind: 'send' | 'refused' };
 
-/** The responses to each request. A node tells a leader of an older term so by a `heartbeatResponse`. */
+/** The possible responses to each request. A node rejects a stale leader with a `heartbeatResponse`. */
 const RESPONSES: Readonly<Partial<Record<MessageType, readonly MessageType[]>>> = {
   preVoteRequest: ['preVoteResponse'],
   voteRequest: ['voteResponse'],
   appendRequest: ['appendResponse', 'heartbeatResponse'],
   heartbeat: ['heartbeatResponse'],
 };
-/** The request of a response is looked for among so many. */
+/** How many recent requests to search for the one that a response answers. */
 const MAX_OPEN_REQUESTS = 20;
 
-/** What the receiver of a request has decided, and why. The decision is the one that it has really sent. */
+/** The receiver's decision on a request, and the reason. The decision is read from the actual response. */
 export type Decision =
   | { readonly kind: 'refused'; readonly reason: string }
   | { readonly kind: 'older-term'; readonly term: number }
-  /** `isByRules`: the state of the voter explains it. A node whose rule is switched off grants other votes too. */
+  /** `isByRules`: the voter's state justifies the vote, which it may not if a Raft rule is disabled. */
   | { readonly kind: 'granted'; readonly isByRules: boolean }
   | { readonly kind: 'voted'; readonly votedFor: string }
   | { readonly kind: 'newer-log'; readonly lastIndex: number; readonly lastTerm: number }
@@ -36,16 +36,16 @@ export interface Exchange {
   readonly decision: Decision | null;
 }
 
-/** What the events tell about one message. */
+/** What the trace records about one message. */
 export interface MessageFate {
-  /** Null: no event has them. */
+  /** The message's fields, or null if no event recorded them. */
   readonly facts: MessageFacts | null;
   readonly hasArrived: boolean;
-  /** The exchange of which it is the request or the response. Null: there is none, or the events lack it. */
+  /** The exchange that the message belongs to, or null if the trace contains none. */
   readonly exchange: Exchange | null;
 }
 
-/** `moments`: null if the states of the past are not known. A decision then has no reason. */
+/** Looks up a message in the trace. If `moments` is null, past states are unknown and cannot explain the decision. */
 export function fateOf(
   { from, to, type, sent }: Flight,
   events: readonly TraceEvent[],
@@ -89,7 +89,7 @@ function requestsFrom(peer: string, own: readonly TraceEvent[]): Received[] {
   return own.filter((event): event is Received => event.kind === 'receive' && event.from === peer);
 }
 
-/** Several events share one instant, so only their numbers tell which came before the request. */
+/** The receiver's state just before a request. Events can share a timestamp, so this compares sequence numbers. */
 function stateBefore(
   { node, seq, time }: Received,
   own: readonly TraceEvent[],
@@ -107,7 +107,10 @@ function isSameAnswer(one: TraceEvent | undefined, other: TraceEvent | undefined
   return one.message === other.message && JSON.stringify(one.facts) === JSON.stringify(other.facts);
 }
 
-/** Answers wait for the disk, so those to earlier requests may still leave. Each must fit the request and the state. */
+/**
+ * Finds the response to a request. Responses wait for disk writes, so the next one sent may answer an earlier request.
+ * A match must therefore be consistent with both the request and the receiver's state.
+ */
 function answerTo(
   request: Received,
   own: readonly TraceEvent[],
@@ -115,7 +118,7 @@ function answerTo(
 ): Answer | undefined {
   const later = until(own.slice(own.indexOf(request) + 1), ({ kind }) => kind === 'start');
   const { from, message } = request;
-  // A node decides at once. It records a vote or a refusal before the next request of this kind comes.
+  // A node decides synchronously, so it records a vote or refusal before the next request of this type.
   const atOnce = until(
     later,
     (event) => event.kind === 'receive' && event.from === from && event.message === message,
@@ -188,7 +191,7 @@ function decisionOf(
   return objection ?? { kind: isPreVote && before !== null ? 'has-leader' : 'denied' };
 }
 
-/** Why Figure 2 denies a vote. `candidate` is null in a pre-vote, which needs no vote to be free. */
+/** The reason to deny a vote under Figure 2, if any. `candidate` is null for a pre-vote, which ignores `votedFor`. */
 function objectionOf(
   { term, detail }: LiveNode,
   facts: MessageFacts,

@@ -11,11 +11,11 @@ export interface Extension {
 interface Scene {
   readonly figures: readonly Figure[];
   readonly newestCall: ClientCall | undefined;
-  /** The leader reaches no majority, and its timers are running. */
+  /** Whether the leader cannot reach a majority while its timers are running. */
   readonly isStranded: boolean;
 }
 
-/** The most surprising extension that the stage shows now. Null: it shows none. */
+/** The most surprising extension currently visible on the stage, or null if there is none. */
 export function extensionIn({ figures, newestCall, isStranded }: Scene): Extension | null {
   const running = figures.filter(({ state }) => state === 'running');
   const [leader] = leadersAmong(running);
@@ -47,8 +47,9 @@ export function extensionIn({ figures, newestCall, isStranded }: Scene): Extensi
 }
 
 /**
- * In the paper too, a follower may know of older terms' commits before a new leader does. And real tabs report in turn,
- * so an older report of the leader proves nothing.
+ * Whether a follower has committed an entry before its leader. Only the leader's own term counts, because even in the
+ * paper a follower can know of older commits before a new leader does. The leader's report must be at least as recent
+ * as the follower's, because real tabs report at different times.
  */
 function commitsBefore({ at, detail: { log } }: LiveNode, leader: LiveNode): boolean {
   const isAhead = log.commitIndex > leader.detail.log.commitIndex;

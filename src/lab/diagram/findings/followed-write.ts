@@ -3,24 +3,24 @@ import type { Moment } from '../../playback/moments.ts';
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import type { ClientCall, LiveNode } from '../../model/view.ts';
 
-/** How long a message of the write is drawn. */
+/** The duration of one message's animation. */
 const HOP_MS = 600;
-/** An entry rests this long in a log before its next step is shown. */
+/** The pause between an entry appearing in a log and its next step. */
 const REST_MS = 200;
-/** A write that has not reached everybody by then is left to the usual view. */
+/** The animation ends after this time, even if the write has not reached every member. */
 const MAX_MS = 7000;
 
-/** A new entry that a client has asked for. Members are given by their ids. */
+/** A new entry written by a client. Members are identified by id. */
 export interface DrawnWrite {
   readonly index: number;
   readonly term: number;
   readonly label: string;
   readonly leader: string;
-  /** Null: another page has asked for it. */
+  /** Null if another page made the call. */
   readonly call: { readonly askedAt: number; readonly member: string } | null;
 }
 
-/** One message of the write. An end that is null is the client. */
+/** One message of the write. Null in `from` or `to` means the client. */
 export interface Leg {
   readonly from: string | null;
   readonly to: string | null;
@@ -43,7 +43,7 @@ export class FollowedWrite {
   /** When each step is shown. A step that has not happened yet is absent. */
   readonly #steps = new Map<string, number>();
   readonly #legs = new Map<string, Leg>();
-  /** The newest report of each member that had not applied the entry yet. */
+  /** Each member's last report from before it applied the entry. */
   readonly #earlier = new Map<string, LiveNode>();
   #isComplete = false;
 
@@ -61,7 +61,7 @@ export class FollowedWrite {
     return now > this.startedAt + MAX_MS || (this.#isComplete && now >= lastAt);
   }
 
-  /** The messages in flight, with the part of the way that each has gone. */
+  /** The messages in flight, each with its progress from 0 to 1. */
   legsAt(now: number): (Leg & { readonly progress: number })[] {
     const legs = [...this.#legs.values()].map((leg) => ({ ...leg, progress: (now - leg.leavesAt) / HOP_MS }));
     return legs.filter(({ progress }) => progress >= 0 && progress < 1);
@@ -84,7 +84,7 @@ export class FollowedWrite {
     };
   }
 
-  /** Gives a time to each step that has happened, and whose causes have one. */
+  /** Schedules each step that has happened and whose causes are already scheduled. */
   #plan({ moment, calls }: Shown, events: readonly TraceEvent[], now: number): void {
     const { index, leader, call } = this.write;
     const step = (
@@ -127,7 +127,7 @@ export class FollowedWrite {
       return kind === 'voter' && storedAt !== null ? storedAt : [];
     });
 
-    // The leader and so many other voters are a majority.
+    // The number of other voters that the leader needs for a majority.
     const others = Math.floor(moment.members.filter(({ kind }) => kind === 'voter').length / 2);
     const majorityAt =
       others === 0 ? rested(appendAt) : (votesAt.sort((one, other) => one - other)[others - 1] ?? null);
@@ -178,11 +178,11 @@ export class FollowedWrite {
     return false;
   }
 
-  /** The report of a member that has the entry, as it was before the entry was committed there. */
+  /** Rewinds a member's report to before the member committed the entry. */
   #heldBack(node: LiveNode, { members }: Moment, isShown: (step: string) => boolean): LiveNode {
     const { index } = this.write;
     const { log, progress } = node.detail;
-    // The value and the indexes must be those of one report.
+    // The value and the indexes must come from the same report.
     const earlier = this.#earlier.get(node.memberId)?.detail;
     const last = isShown(`append ${node.memberId}`) ? index : index - 1;
     const isStored = (name: string): boolean =>

@@ -7,17 +7,17 @@ import type { DrawnLink } from '../layout/links.ts';
 import { faultOf, passes, type LinkFault } from './link-faults.ts';
 
 interface BrokenLink extends Pick<DrawnLink, 'ends'> {
-  /** `mixed`: its two directions differ. */
+  /** `mixed` if the two directions have different faults. */
   readonly fault: LinkFault['kind'] | 'mixed';
 }
 
-/** What is broken, by the names of the members. */
+/** The current faults. Members are identified by name. */
 export interface Damage {
   readonly crashed: readonly string[];
   readonly paused: readonly string[];
-  /** Their tabs are closed, asleep or out of reach. */
+  /** Members whose tabs are closed, asleep or unreachable. */
   readonly silent: readonly string[];
-  /** They run, and each of their links to another running member is cut. */
+  /** Running members whose links to all other running members are cut. */
   readonly cutOff: readonly string[];
   /** The broken links between all other members. */
   readonly links: readonly BrokenLink[];
@@ -27,19 +27,19 @@ export type Lead =
   /** The leader of the highest term comes first. */
   | { readonly kind: 'leaders'; readonly names: readonly string[] }
   | { readonly kind: 'candidates'; readonly names: readonly string[] }
-  /** `stranded`: it is the only leader, and no majority takes its entries. */
+  /** `stranded`: the only leader cannot replicate to a majority. */
   | { readonly kind: 'alone' | 'stranded'; readonly name: string }
   | { readonly kind: 'nobody' | 'not-needed' };
 
-/** What follows for the data. */
+/** Whether the cluster can accept writes, and whether its replicas agree. */
 export type Outlook =
-  /** The cluster has one voter, and `seats` are wanted. */
+  /** The cluster has one voter, and its target is `seats`. */
   | { readonly kind: 'few-tabs'; readonly seats: number; readonly members: number }
   | { readonly kind: 'agree'; readonly members: number }
   | { readonly kind: 'catching-up' | 'differ' | 'writable' }
-  /** `able` voters take part in a write, and these are a majority. */
+  /** `able` voters, a majority, can take part in a write. */
   | { readonly kind: 'majority'; readonly able: number; readonly voters: number }
-  /** No leader reaches a majority, but a majority reaches each other. */
+  /** No leader can reach a majority, but a majority is connected and can elect one. */
   | { readonly kind: 'electable' }
   | { readonly kind: 'no-majority'; readonly needed: number; readonly voters: number };
 
@@ -49,14 +49,14 @@ export interface Summary {
   readonly outlook: Outlook;
   /** The running members without a vote. */
   readonly learners: readonly string[];
-  /** Null: the page hears enough voters to know whether anybody leads or writes. */
+  /** Null if enough voters are reachable for the page to know whether there is a leader or writes can succeed. */
   readonly awaited: SilentMajority | null;
 }
 
-/** A majority of the voters is silent. They may work on, out of this page's sight. */
+/** A majority of voters that this page cannot reach. They may still be working among themselves. */
 export interface SilentMajority {
   readonly names: readonly string[];
-  /** How many of them the other voters need. */
+  /** How many of them must return for the reachable voters to form a majority. */
   readonly needed: number;
 }
 
@@ -68,7 +68,7 @@ interface Cluster {
   readonly seats: number;
 }
 
-/** The messages that a write or an election needs, there and back. */
+/** The request and response types of each exchange. */
 const EXCHANGES = {
   raft: ['appendRequest', 'appendResponse'],
   abd: ['registerStore', 'registerStoreResponse'],
@@ -76,7 +76,7 @@ const EXCHANGES = {
   election: ['voteRequest', 'voteResponse'],
 } as const;
 
-/** The facts of the stage's sentence. They follow from the members' own reports, and from the fault rules. */
+/** Derives the facts for the stage's summary sentence from the members' reports and the fault rules. */
 export function summaryOf(cluster: Cluster): Summary {
   const running = cluster.figures.filter(({ state }) => state === 'running');
   const outlook = outlookOf(cluster, running);
@@ -146,7 +146,7 @@ function outlookOf({ figures, rules, algorithm, seats }: Cluster, running: reado
       passes(rules, one.name, name, request) && passes(rules, name, one.name, response);
     return awake.filter((other) => other === one || answers(other));
   };
-  // A member of a later term rejects the leader.
+  // A member in a later term rejects the leader.
   const followersOf = (leader: Figure, exchange: 'raft' | 'heartbeat'): Figure[] =>
     reachedBy(leader, exchange).filter(({ live }) => (live?.term ?? 0) <= (leader.live?.term ?? Infinity));
   const groups =
@@ -155,7 +155,7 @@ function outlookOf({ figures, rules, algorithm, seats }: Cluster, running: reado
       : leadersAmong(running).map((one) => followersOf(one, 'raft'));
   const able = Math.max(0, ...groups.map(({ length }) => length));
   if (able < needed) {
-    // Followers that get heartbeats begin no election, even if they get no entries.
+    // Followers that receive heartbeats do not start an election, even if they receive no entries.
     const isHeard = leadersAmong(running).some((one) => followersOf(one, 'heartbeat').length >= needed);
     const canElect =
       algorithm === 'raft' && !isHeard && awake.some((one) => reachedBy(one, 'election').length >= needed);
@@ -179,6 +179,6 @@ function agreementOf(figures: readonly Figure[]): Outlook {
 }
 
 function progressOf({ detail: { log } }: LiveNode): string {
-  // A log that ends in a snapshot does not tell its last term. It has only committed entries then.
+  // The last term is unknown if the log ends in a snapshot, but all of that log's entries are committed.
   return String([log.last, log.appliedIndex, log.appliedIndex < log.last && cellAt(log, log.last).term]);
 }

@@ -8,7 +8,7 @@ export type LinkTransport =
   /** Both ends may have WebRTC, but it has not connected them. */
   | { readonly kind: 'local' | 'server'; readonly ends: DrawnLink['ends'] };
 
-/** Whether all links use WebRTC, or else why the first other one does not. Null: no link has a known path. */
+/** Reports that all links use WebRTC, or explains the first link that does not. Null if no link's path is known. */
 export function transportOf(links: readonly DrawnLink[], states: PageView['nodes']): LinkTransport | null {
   for (const { path, ends } of links) {
     if (path !== 'local' && path !== 'server') continue;

@@ -15,9 +15,9 @@ export interface Figure extends Pick<MemberStatus, 'id' | 'name' | 'kind'> {
   readonly place: Place;
   readonly state: ShownNodeState;
   readonly role: Role;
-  /** Its last report. Of a member that is away, this is what its disk held then. Null: it has never reported. */
+  /** The last report, or null if there is none. If the member is away, its role, timer and progress are cleared. */
   readonly live: LiveNode | null;
-  /** It is involved in a violated invariant. */
+  /** Whether the member is involved in an invariant violation. */
   readonly isMarked: boolean;
 }
 
@@ -32,7 +32,7 @@ export function figuresOf(
     const report = nodes.find(({ memberId }) => memberId === id) ?? null;
     const live = report !== null && isAway(state) ? stopped(report) : report;
     const assumed = name === leader ? 'leader' : kind === 'voter' ? 'follower' : 'learner';
-    // A member that is back has not reported yet, and its last report is from before.
+    // A member that has just returned may not have reported its new role yet.
     const reported = live === null || live.role === 'stopped' ? assumed : live.role;
     const role = isAway(state) ? 'stopped' : reported;
     const isMarked = marks?.members.includes(name) === true;
@@ -40,7 +40,7 @@ export function figuresOf(
   });
 }
 
-/** The members that act as leaders, that of the highest term first. A deposed leader may not know that it is deposed. */
+/** The members that act as leaders, highest term first. A deposed leader may not know that it is deposed. */
 export function leadersAmong(figures: readonly Figure[]): Figure[] {
   const leaders = figures.filter(({ role }) => role === 'leader');
   return leaders.sort((one, other) => (other.live?.term ?? 0) - (one.live?.term ?? 0));

@@ -2,16 +2,16 @@ import { between, type Point, type Size } from './places.ts';
 
 export type Area = Point & Size;
 
-/** Where a tag may stand on its link, from 0 at one end to 1 at the other. The best comes first. */
+/** Candidate positions for a tag along its link, from 0 to 1, in order of preference. */
 const SHARES = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.12, 0.88];
-/** A tag that has no room on its link stands so far beside the link's middle, in em. The nearest comes first. */
+/** Offsets from the link's midpoint for a tag that does not fit on the link, in em, nearest first. */
 const SHIFTS = [0, -2.2, 2.2, -4.4, 4.4, -6.6, 6.6]
   .flatMap((x, _, all) => all.map((y) => ({ x, y })))
   .sort((one, other) => Math.hypot(one.x, one.y) - Math.hypot(other.x, other.y));
-/** Between a card and the button that mends it, in em. */
+/** The gap between a card and its recovery button, in em. */
 const CARD_GAP = 0.3;
 
-/** The points at which the tag of the link from `a` to `b` may stand. */
+/** Candidate positions for the tag of the link from `a` to `b`. */
 export function alongLink(a: Point, b: Point): Point[] {
   const middle = between(a, b, 0.5);
   return [
@@ -20,7 +20,7 @@ export function alongLink(a: Point, b: Point): Point[] {
   ];
 }
 
-/** The points at which a button may stand beside a card. The sides that face the middle of the room come first. */
+/** Candidate positions for a button next to a card. Sides that face the centre of the stage come first. */
 export function aroundCard(card: Area, button: Size, room: Size): Point[] {
   const dx = ((card.width + button.width) / 2 + CARD_GAP) * (card.x > room.width / 2 ? -1 : 1);
   const dy = ((card.height + button.height) / 2 + CARD_GAP) * (card.y > room.height / 2 + 1 ? -1 : 1);
@@ -33,7 +33,7 @@ export function aroundCard(card: Area, button: Size, room: Size): Point[] {
   ];
 }
 
-/** The first of the points at which a tag is within the room and covers nothing, or else the one where it covers least. */
+/** Picks the first point where the tag is in bounds and overlaps nothing, or else the one with the least overlap. */
 export function freeSpot(points: readonly Point[], tag: Size, taken: readonly Area[], room: Size): Area {
   const whole = { ...room, x: room.width / 2, y: room.height / 2 };
   let best = { area: { ...whole, ...tag }, covered: Infinity };
@@ -42,7 +42,7 @@ export function freeSpot(points: readonly Point[], tag: Size, taken: readonly Ar
     const outside = tag.width * tag.height - overlapOf(area, whole);
     const covered = taken.reduce((sum, other) => sum + overlapOf(area, other), outside);
     if (covered < best.covered) best = { area, covered };
-    // A free spot may have a rounding error.
+    // Allow for rounding errors.
     if (covered < 1e-6) break;
   }
   return best.area;

@@ -8,7 +8,7 @@ import { edgeOf, type Point } from './places.ts';
 /** A line between two members. */
 export interface DrawnLink {
   readonly ends: readonly [string, string];
-  /** Where it leaves the cards of its two members. */
+  /** `a` and `b` are the endpoints, on the edges of the two members' cards. */
   readonly a: Point;
   readonly b: Point;
   readonly state: 'open' | 'cut' | 'disturbed' | 'absent';
@@ -16,12 +16,12 @@ export interface DrawnLink {
   readonly path: IndirectPath | 'direct' | null;
 }
 
-/** So many members have all their links drawn. */
+/** The largest cluster in which all links are drawn. */
 const MAX_FULLY_LINKED = 6;
 
 /**
- * All links between voters. In a larger cluster, a learner has only the link to the leader, from which it gets its
- * entries, and those to other voters that rules disturb.
+ * The links to draw. Links between voters are always included. In a large cluster, a learner shows only its link to the
+ * leader, which sends it entries, and any faulty links to other voters.
  */
 export function drawnLinks({ states, rules, leader }: Moment, figures: readonly Figure[]): DrawnLink[] {
   const reports = new Map(states.map((node) => [node.name, node]));

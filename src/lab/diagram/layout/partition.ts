@@ -1,9 +1,9 @@
 import type { DrawnLink } from './links.ts';
 import { between, type Point } from './places.ts';
 
-/** Fewer cut links have room for a tag each. */
+/** The minimum number of cut links that is drawn as a partition. With fewer, each link gets its own tag. */
 const LEAST_LINKS = 3;
-/** The line reaches beyond the outer links by this share of its length. */
+/** The dividing line extends past the outer links by this fraction of its length. */
 const OVERHANG = 0.1;
 
 /** Two groups of members, with only cut links between them. */
@@ -11,11 +11,11 @@ export interface Partition {
   readonly smaller: readonly string[];
   readonly larger: readonly string[];
   readonly links: readonly DrawnLink[];
-  /** It crosses all these links. Null: the groups alternate around the ring, so no straight line parts them. */
+  /** A line that crosses all these links. Null if the groups alternate around the ring, so that there is none. */
   readonly line: readonly [Point, Point] | null;
 }
 
-/** `names`: in the order of the ring. Members that are away belong to no group. Null: there is no partition. */
+/** Finds a partition, if any. `names` must be in ring order. Members that are away belong to neither group. */
 export function partitionOf(names: readonly string[], all: readonly DrawnLink[]): Partition | null {
   const present = all.filter(({ state }) => state !== 'absent');
   const ring = names.filter((name) => present.some(({ ends }) => ends.includes(name)));

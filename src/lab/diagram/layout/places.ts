@@ -17,7 +17,7 @@ export interface Size {
  * - `full` and `snug`: the letter, the role, the term and the value.
  * - `compact`: the letter and the role.
  * - `letter`: the letter.
- * - `dot`: the letter, as large as a crowd has room for.
+ * - `dot`: the letter, scaled down to fit a large cluster.
  */
 export type CardKind = 'full' | 'snug' | 'compact' | 'letter' | 'dot';
 
@@ -33,28 +33,28 @@ const CARDS = [
   { card: 'compact', width: 8.2, height: 2.4 },
 ] as const;
 const LETTER = { card: 'letter', width: 2.3, height: 2.3 } as const;
-/** Two cards leave this much room for the link between them, side by side or one above the other. */
+/** The minimum horizontal or vertical gap between two cards, which leaves space for their link. */
 const LINK_ROOM = { width: 3.6, height: 2 };
-/** The ring is at most so many times wider than it is high, unless its cards need more room. */
+/** The ring's maximum ratio of width to height, unless its cards need more space. */
 const MAX_STRETCH = 2.15;
-/** A low ring is still so many cards wide. Otherwise its links are too short for their tags. */
+/** The minimum width of a flat ring, in card widths. In a narrower ring, links are too short for their tags. */
 const MIN_CARDS_ACROSS = 3.4;
-/** So many members have room on one circle. */
+/** The maximum number of members in a single ring. */
 const MAX_ON_CIRCLE = 9;
-/** In a crowd, the voters leave this much room to the others, who stand along the edge. */
+/** In a large cluster, the gap between the voters and the non-voters along the edge. */
 const CROWD_GAP = 1.2;
 const MAX_DOT = 1.9;
 
 type Members = readonly Pick<MemberStatus, 'kind'>[];
 
-/** Whether the members without a vote are drawn small, around the voters. */
+/** Whether the cluster is so large that non-voters are drawn as dots around the voters. */
 export function isCrowd(members: Members): boolean {
   return members.length > MAX_ON_CIRCLE && members.some(({ kind }) => kind !== 'voter');
 }
 
 /**
- * Where each member stands: the first at the top, and the others clockwise. The cards are the largest that fit.
- * `seats`: the least number of places. Those after the members' are empty.
+ * Positions the members clockwise from the top, using the largest cards that fit. `seats` is the minimum number of
+ * places. Empty places come last.
  */
 export function placesOf(members: Members, seats: number, room: Size): readonly Place[] {
   const centre = { x: room.width / 2, y: room.height / 2 };
@@ -101,7 +101,7 @@ function circle(count: number): Point[] {
   });
 }
 
-/** Points at equal distances along the edge of a rectangle, clockwise from its top left. They reach from -1 to 1. */
+/** Evenly spaced points on a rectangle's edge, clockwise from the top left. Coordinates range from -1 to 1. */
 function alongEdge(count: number, { width, height }: Size): Point[] {
   const half = width + height;
   return Array.from({ length: count }, (_, at) => {
@@ -137,7 +137,7 @@ export function isLarge({ card }: Place): boolean {
   return card === 'full' || card === 'snug';
 }
 
-/** The point at which the straight way from a card to `target` leaves that card. */
+/** The point where a line from the card's centre to `target` crosses the card's edge. */
 export function edgeOf(card: Point & Size, target: Point): Point {
   const share = Math.min(
     card.width / 2 / Math.abs(target.x - card.x),
@@ -146,7 +146,7 @@ export function edgeOf(card: Point & Size, target: Point): Point {
   return between(card, target, Math.min(1, share));
 }
 
-/** `share`: from 0 at `from` to 1 at `to`. */
+/** Interpolates linearly between `from` (`share` = 0) and `to` (`share` = 1). */
 export function between(from: Point, to: Point, share: number): Point {
   return { x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share };
 }

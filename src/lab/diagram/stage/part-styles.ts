@@ -10,7 +10,7 @@ import { rowStyles } from './rows/rows-styles.ts';
 import { topStyles } from './top/top-styles.ts';
 import { tokenStyles } from './traffic/tokens-styles.ts';
 
-/** The stage adds these to its own styles, in this order. They take no room that it has not reserved. */
+/** The stage appends these to its own styles, in this order. They use only space that it has already reserved. */
 export const styles = [
   topStyles,
   clientStyles,

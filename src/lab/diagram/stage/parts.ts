@@ -44,7 +44,7 @@ export class Parts {
     const past = isLive || moments === null ? null : momentAt(moments, playback.at, view.live.events);
     const moment = past ?? momentOf(picture, timeOf(view));
     const calls = callsUntil(picture.live.calls ?? [], isLive ? Infinity : playback.at);
-    // A simulated cluster is slow by itself, and a lesson replays its own steps.
+    // Slow motion is only for real tabs: a simulation is already slow, and a lesson replays its own steps.
     const isTooFast = playback?.present === null && isLive && host.sentence === '' && !isCalm();
     if (!isTooFast) this.#slowMotion.stop();
     const shown = isTooFast ? this.#slowMotion.show({ moment, calls }, view.live) : { moment, calls };

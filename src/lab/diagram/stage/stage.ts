@@ -24,31 +24,31 @@ import * as text from '../texts/ring/ring.ts';
 @customElement('tabraft-stage')
 export class Stage extends LitElement {
   @property({ attribute: false }) view: Picture | null = null;
-  /** Nobody can act on what is drawn. */
+  /** Whether the stage is read-only. */
   @property({ attribute: false }) isFixed = false;
   /** Shows every entry, the commit, match and next indexes, each heartbeat, and the legend. */
   @property({ attribute: false }) showsDetails = false;
-  /** The position of the page's switch. Null: the stage has no switch, and follows the client's calls. */
+  /** The value of the algorithm switch. If null, the stage has no switch and follows the client's calls. */
   @property({ attribute: false }) algorithm: Algorithm | null = null;
   /** The id of this tab's member. Null: the members are not this browser's tabs. */
   @property({ attribute: false }) self: string | null = null;
-  /** How many members the cluster wants. Missing ones are empty places that open a tab. */
+  /** The target number of members. Each missing member is drawn as a button that opens a tab. */
   @property({ attribute: false }) seats = 0;
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
-  /** The messages in flight, where no playback tells them. */
+  /** The messages in flight. Used only when there is no `playback`. */
   @property({ attribute: false }) flights: readonly Flight[] = [];
-  /** Stands in place of the stage's own sentence. The attribute `told` leaves the sentence out. */
+  /** Replaces the stage's summary sentence. The `told` attribute hides the sentence altogether. */
   @property({ attribute: false }) headline: string | null = null;
-  /** A sentence of a story or a lesson. The stage marks what it names. */
+  /** The current story or lesson sentence. The stage highlights what it mentions. */
   @property({ attribute: false }) sentence = '';
   /** The details that the story or the lesson talks about. */
   @property({ attribute: false }) shows: StageDetails | undefined;
-  /** The cluster when the sentence was said. The stage shows it in place of a present that differs. */
+  /** The cluster at the time of `sentence`. The stage shows this if the cluster has changed since. */
   @property({ attribute: false }) saidIn: Picture | null = null;
   /** Null: not loaded yet. */
   @state() private parts: Parts | null = null;
-  /** The room of the members. A hidden page is never measured. */
+  /** The space available for the cards, in em. A hidden page is never measured, so it keeps this default. */
   @state() room: Size = { width: 56, height: 26 };
 
   #unsubscribe: (() => void) | null = null;
@@ -87,7 +87,7 @@ export class Stage extends LitElement {
     const { view, parts, room } = this;
     const sight = view === null ? undefined : parts?.look(view);
     const { places, figures, links } = sight ?? this.#bareSight();
-    // A moment with fewer members takes the room of the present, so that the slider below stays where it is.
+    // Reserve space for the current members even if a past moment has fewer, so that the slider does not move.
     const present = placesOf(view?.status.members ?? [], this.seats, room);
     const rows = Math.max(...[places, present].map((all) => all.filter(({ card }) => card !== 'dot').length));
     const isCrowded = present.some(({ card }) => card === 'dot');
@@ -115,7 +115,7 @@ export class Stage extends LitElement {
     </div>`;
   }
 
-  /** The members of the present, which is all that the first paint shows. */
+  /** The current members and their links, which are all that the first paint shows. */
   #bareSight(): Pick<Sight, 'places' | 'figures' | 'links'> {
     const { view } = this;
     const places = placesOf(view?.status.members ?? [], this.seats, this.room);
@@ -151,7 +151,7 @@ export class Stage extends LitElement {
   }
 
   async #load(): Promise<void> {
-    // The page loads them too, and tells the person if that fails.
+    // The page also loads this module, and reports any failure to the user.
     const loaded = await import('./parts.ts').catch(() => null);
     if (loaded === null) return;
     adoptStyles(this.renderRoot as ShadowRoot, [...Stage.elementStyles, ...loaded.styles]);
@@ -165,7 +165,7 @@ function lineOf({ state: look, a, b }: Line): unknown {
   return svg`<line class=${look} x1=${a.x} y1=${a.y} x2=${b.x} y2=${b.y}></line>`;
 }
 
-/** The links that the members of the empty places will have. */
+/** Placeholder links to the empty places. */
 function emptyLinks(places: readonly Place[], taken: number): Line[] {
   return places.flatMap((one, at) =>
     places

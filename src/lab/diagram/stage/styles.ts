@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** The styles of the first paint. They also reserve the room of the other parts, so that nothing moves when those come. */
+/** Styles for the first paint. They reserve space for the lazily loaded parts, to prevent layout shifts. */
 export const styles = css`
   :host {
     display: grid;

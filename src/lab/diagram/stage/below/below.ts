@@ -6,7 +6,7 @@ import type { Sight } from '../common/sight.ts';
 import * as text from '../../texts/ring/below.ts';
 import { flights } from '../../texts/ring/ring.ts';
 
-/** The panel of a message, and the details below the logs: the legend and the tools. */
+/** The area below the logs: the legend, the tools and the message panel. */
 export function below(sight: Sight): unknown {
   const { host } = sight;
   return html`${host.showsDetails ? html`<div class="tools">${legend(sight)}${messagesButton(sight)}</div>` : nothing}
@@ -42,7 +42,7 @@ function legend({ algorithm }: Sight): unknown {
   </div>`;
 }
 
-/** People can act only on the present, so the panel shows that even during playback. */
+/** Actions apply to the present, so the panel gets the current view even during playback. */
 function panel({ choice, host }: Sight): unknown {
   if (choice.chosen?.kind !== 'message') return nothing;
   return html`<tabraft-message-panel

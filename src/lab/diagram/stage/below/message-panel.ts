@@ -12,14 +12,14 @@ import { isSameMessage, type Flight } from '../../../playback/flights.ts';
 import { fateOf, type MessageFate } from '../../findings/exchange.ts';
 import * as text from '../../texts/ring/message-panel.ts';
 
-/** After a message has arrived, its receiver gets this long to answer, in milliseconds. */
+/** How far Deliver advances the simulation past a message's arrival, so that the receiver can respond. */
 const ANSWER_MS = 25;
 const DELAY: Partial<FaultRule> = { delayMs: [1000, 1000] };
 
-/** One message: its fields, why it was accepted or rejected, and what a person can do to it. */
+/** Shows a message's fields, why it was accepted or rejected, and buttons to deliver, drop or delay it. */
 @customElement('tabraft-message-panel')
 export class MessagePanel extends LitElement {
-  /** Null: none was in flight when the panel was opened. */
+  /** Null if no message was in flight when the panel opened. */
   @property({ attribute: false }) message: Flight | null = null;
   /** All messages that are in flight at the shown moment. */
   @property({ attribute: false }) flights: readonly Flight[] = [];
@@ -89,10 +89,10 @@ export class MessagePanel extends LitElement {
       <p class="fate">${fateText(view, message, fate)}</p>`;
   }
 
-  /** A real message has arrived before it is drawn, so a fault rule hits the next ones of its kind. */
+  /** The action buttons. A real message arrives before it is drawn, so faults apply to later messages of its type. */
   #deeds(view: Picture, message: Flight): unknown {
     const ask = (action: Action): void => {
-      // The panel stays with this message, although it may leave the network now.
+      // Keep this message selected, even if the action removes it from the network.
       this.dispatchEvent(new CustomEvent('choose', { detail: message }));
       this.dispatchEvent(new ActionEvent(action));
     };
@@ -134,7 +134,7 @@ function nameIn({ status }: Picture): (id: string) => string {
   return (id) => status.members.find((member) => member.id === id)?.name ?? id;
 }
 
-/** The message in the simulated network. Undefined: it is not there. */
+/** Finds the message in the simulated network, if it is still in flight. */
 function flyingAs(
   view: Picture,
   { from, to, sent }: Flight,

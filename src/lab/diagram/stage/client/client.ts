@@ -11,18 +11,18 @@ import { asksFor, slowMotion } from '../../texts/stage/messages.ts';
 
 const PERSON = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M8 1.8a2.8 2.8 0 1 1 0 5.6 2.8 2.8 0 0 1 0-5.6zM2.6 14.2c0-3 2.2-4.6 5.4-4.6s5.4 1.6 5.4 4.6" /></svg>`;
 const SHOWN_CALLS = 4;
-/** The characters of a write's label: the least, and for each em that the rest of the line leaves. */
+/** A write label's length limit: `perEm` characters per em of width beyond `besideEm`, but at least `least`. */
 const LABEL = { least: 12, perEm: 2, besideEm: 22 };
 const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' };
 
-/** The client, with what it has asked and what it was told. */
+/** The client's recent requests and their results. */
 export function client({ calls, named, picture, isSlowed, host }: Sight): unknown {
   const setup = picture.simulated?.setup;
   const areOthers =
     setup !== undefined && (setup.kind === 'seed' || (setup.kind === 'free' && setup.load !== 'none'));
   const room = Math.max(LABEL.least, Math.floor(LABEL.perEm * (host.room.width - LABEL.besideEm)));
   const usesBoth = picture.live.nodes.some(({ detail }) => (detail.registers?.held.length ?? 0) > 0);
-  // The newest call comes first, so that the oldest ones leave a line that is full.
+  // Newest first, so that the oldest calls are the ones that overflow a full line.
   const lines = calls
     .slice(-SHOWN_CALLS)
     .reverse()
@@ -45,7 +45,7 @@ export function client({ calls, named, picture, isSlowed, host }: Sight): unknow
   </div>`;
 }
 
-/** `usesBoth`: ABD holds values too, so a read says that it has asked Raft. */
+/** `usesBoth`: ABD also holds values, so Raft reads are labelled as such. */
 function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
   const { kind, key, value, answer } = call;
   const what = kind === 'write' ? fitLabel(writeLabel(key, value), room) : shortKey(key);
@@ -65,7 +65,7 @@ function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
   </li>`;
 }
 
-/** The call that the client has just made travels to its member, once. */
+/** Animates the client's latest request travelling to its member, once per request. */
 export function request({ calls, figures, host }: Sight): unknown {
   const call = calls.at(-1);
   const place = figures.find(({ name }) => name === call?.at)?.place;

@@ -9,12 +9,12 @@ import { preVote, roles } from '../../../common/texts/roles.ts';
 import * as text from '../../texts/ring/node.ts';
 import { thisTab } from '../../texts/member.ts';
 
-/** What a card says below its role. It comes with the parts that load later. */
+/** The content below a card's role, supplied by the lazily loaded parts. */
 export interface CardFacts {
   readonly body: unknown;
   /** What a screen reader says after the member's name and role. */
   readonly spoken: string;
-  /** The sentence of a story or a lesson names the member. */
+  /** Whether the current story or lesson sentence mentions the member. */
   readonly isNamed: boolean;
 }
 
@@ -24,7 +24,7 @@ interface CardLook {
   readonly isSelf: boolean;
   readonly isChosen: boolean;
   readonly facts: CardFacts | undefined;
-  /** Null: nobody can act on it. */
+  /** Null if the card is not interactive. */
   readonly onChoose: (() => void) | null;
 }
 
@@ -62,9 +62,9 @@ export function boxOf(place: Place): string {
   return `${positionOf(place)}; --width: ${place.width}; --height: ${place.height}`;
 }
 
-/** Null: the member does what most members do. */
+/** Returns null for ordinary roles, such as follower, which have no icon. */
 function iconFor({ role, state, live }: Figure, isAbd: boolean): IconName | null {
-  // A paused leader still takes itself for the leader.
+  // A paused leader still considers itself the leader.
   if (state === 'paused') return role === 'leader' && !isAbd ? role : 'paused';
   if (isAbd || (role !== 'leader' && role !== 'candidate')) return null;
   return isInPreVote(live) ? 'unknown' : role;
@@ -78,7 +78,7 @@ export function wordFor({ role, state, live }: Figure, isAbd: boolean): string {
   return isInPreVote(live) ? preVote : roles[role];
 }
 
-/** The one word that a card has room for. */
+/** A short status label that fits on a card. */
 export function shortWordFor(figure: Figure, isAbd: boolean): string {
   if (figure.state === 'stopped') return text.crashed;
   return figure.state === 'paused' ? text.isPaused : wordFor(figure, isAbd);

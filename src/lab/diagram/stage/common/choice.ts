@@ -7,37 +7,37 @@ import type { Flight } from '../../../playback/flights.ts';
 import { isCrowd } from '../../layout/places.ts';
 import type { StageHost } from './host.ts';
 
-/** So many members have room for a handle on each link. The voters within a crowd have less room. */
+/** The largest number of members for which every link gets a handle. Voters in a crowd have less space. */
 const ALL_HANDLES = { ring: 5, crowd: 4 };
 
-/** What has an open menu or panel. `message` is null if none was in flight when the panel was opened. */
+/** The object whose menu or panel is open. `message` is null if none was in flight when the panel opened. */
 export type Chosen =
   | { readonly kind: 'member'; readonly name: string }
   | { readonly kind: 'link'; readonly ends: readonly [string, string] }
   | { readonly kind: 'message'; readonly message: Flight | null };
 
-/** The `data-name` of the button that opens it. No member can have the name of the messages' button. */
+/** The `data-name` of the button that opens the menu or panel. ' messages' cannot collide with a member's name. */
 export function openerOf(chosen: Chosen): string {
   if (chosen.kind === 'message') return ' messages';
   return chosen.kind === 'member' ? chosen.name : String(chosen.ends);
 }
 
-/** What a person has chosen on the stage. */
+/** The user's current selection on the stage. */
 export class Choice implements ReactiveController {
   chosen: Chosen | null = null;
-  /** The open menu shows its further actions. */
+  /** Whether the open menu's More section is expanded. */
   showsMore = false;
-  /** The member whose links have handles. Null: all have. */
+  /** The member whose links have handles, or null if all links have them. */
   hub: string | null = null;
-  /** A crowd has a row for each member. */
+  /** Whether a large cluster shows a row for every member. */
   showsAllRows = false;
   #lastHub: string | null = null;
-  /** A choice within a lesson holds while the same algorithm is in use. */
+  /** The algorithm that the user selected during a lesson. It is reset when the algorithm in use changes. */
   #algorithm: { readonly shown: Algorithm; readonly inUse: Algorithm } | null = null;
   #inUse: Algorithm = 'raft';
-  /** The person has left this picture for the present. */
+  /** The lesson picture that the user dismissed to see the present. */
   #left: Picture | null = null;
-  /** Lets the stage move again. Null: the panel of messages has not stopped it. */
+  /** Resumes playback. Null unless the message panel paused it. */
   #resume: (() => void) | null = null;
 
   constructor(
@@ -70,14 +70,14 @@ export class Choice implements ReactiveController {
     return this.chosen !== null && openerOf(this.chosen) === openerOf(thing);
   }
 
-  /** Opens the menu of a member or a link. A second choice of the same thing closes it. */
+  /** Toggles the menu of a member or link. */
   choose(chosen: Chosen): void {
-    // The handle of a chosen link must stay, even if another member begins to lead.
+    // Keep the selected link's handle visible, even if the leader changes.
     this.#lastHub = chosen.kind === 'member' ? chosen.name : this.hub;
     this.#open(this.isChosen(chosen) ? null : chosen);
   }
 
-  /** Stops the stage, and shows this message. Without one, it shows the first that is in flight. */
+  /** Pauses the stage and shows the given message, by default the first one in flight. */
   chooseMessage(flight?: Flight): void {
     this.#stop();
     this.showPresent();
@@ -89,11 +89,11 @@ export class Choice implements ReactiveController {
     );
   }
 
-  /** Carries out the actions of a button at this member or link. That button may disappear, so the focus moves to its object. */
+  /** Runs a button's actions. The button may disappear, so focus moves to the member or link that it acts on. */
   act(on: Chosen, actions: readonly Action[]): void {
     this.#open(null);
     this.#focus(on);
-    // People act on the present, so they must see it.
+    // Actions apply to the present, so switch to the live view.
     this.showPresent();
     this.host.playback?.live();
     for (const action of actions) this.host.dispatchEvent(new ActionEvent(action));
@@ -112,12 +112,12 @@ export class Choice implements ReactiveController {
 
   readonly onKey = (event: KeyboardEvent): void => {
     if (event.key !== 'Escape' || this.chosen === null) return;
-    // A dialog around the stage stays open.
+    // Prevent Escape from also closing an enclosing dialog.
     event.preventDefault();
     this.close();
   };
 
-  /** A press beside a menu closes it. */
+  /** Closes the menu when the user presses outside it. */
   readonly #onPointer = (event: PointerEvent): void => {
     if (this.chosen === null || this.chosen.kind === 'message') return;
     const isWithin = (target: EventTarget): boolean =>
@@ -141,7 +141,7 @@ export class Choice implements ReactiveController {
     this.host.requestUpdate();
   }
 
-  /** The picture of the sentence, if the cluster has changed since. A person who acts on the cluster sees the present. */
+  /** The cluster as of the lesson's sentence. Null if it has not changed, or the user has switched to the present. */
   heldPicture(): Picture | null {
     const { view, saidIn } = this.host;
     if (view === null || saidIn === null || saidIn === this.#left) return null;
@@ -169,7 +169,7 @@ export class Choice implements ReactiveController {
       if (opener.dataset['name'] === openerOf(chosen)) opener.focus({ preventScroll: true });
   }
 
-  /** A simulated cluster stops altogether, so that its messages can still be dropped. */
+  /** Pauses playback. A live simulation is itself paused, so that its messages can still be dropped. */
   #stop(): void {
     const { host } = this;
     const { playback } = host;
@@ -186,7 +186,10 @@ export class Choice implements ReactiveController {
   }
 }
 
-/** What a sentence can say about a cluster. Followers learn of a commit a moment later, which changes no sentence. */
+/**
+ * A fingerprint of the state that a lesson sentence can describe. It omits the followers' commit indexes, which lag
+ * briefly and affect no sentence.
+ */
 function essenceOf({ nodes, rules, live }: Picture): string {
   const reports = live.nodes.map(({ role, term, detail: { votedFor, log } }) => [
     role,

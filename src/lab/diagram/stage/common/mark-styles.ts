@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** Red marks belong to a violation. Yellow ones are what a sentence names. */
+/** Red highlights show a violation. Yellow ones show what the current sentence mentions. */
 export const markStyles = css`
   .stage {
     --glow: light-dark(#ffd95e, #8a6d00);

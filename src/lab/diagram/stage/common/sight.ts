@@ -24,24 +24,24 @@ interface Given {
   readonly choice: Choice;
   readonly picture: Picture;
   readonly moment: Moment;
-  /** As they were at the shown time. */
+  /** The client's calls as of the displayed time. */
   readonly calls: readonly ClientCall[];
   /** The stage shows the moment of a lesson's sentence, and the cluster has changed since. */
   readonly isHeld: boolean;
-  /** The stage shows any other moment than the present. */
+  /** Whether the stage shows a past moment. */
   readonly isPast: boolean;
   /** The stage shows a write of real tabs in slow motion. */
   readonly isSlowed: boolean;
 }
 
-/** What the parts of the stage draw. */
+/** The view model that all parts of the stage render. */
 export interface Sight extends Given {
-  /** One for each member, and then the empty ones. */
+  /** One place per member, followed by the empty places. */
   readonly places: readonly Place[];
   readonly figures: readonly Figure[];
   readonly links: readonly DrawnLink[];
   readonly algorithm: Algorithm;
-  /** What the current sentence of a story or a lesson names. */
+  /** What the current story or lesson sentence mentions. */
   readonly named: Named;
   /** The details that are switched on. */
   readonly shows: Required<StageDetails>;

@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** A term has the same tint as in the grid of all logs. The border of an entry says what its fill says. */
+/** Each term has the same tint as in the log grid. An entry's border conveys the same state as its fill. */
 export const tintStyles = css`
   .box,
   .band,

@@ -22,14 +22,14 @@ import * as text from '../../texts/stage/menu.ts';
 
 const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M5.6 5.6 14 12.6M5.6 10.4 14 3.4M3.9 2a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2zM3.9 9.8a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2z" /></svg>`;
 
-/** The size of a tag, in em: its height, and the width of a character, of its padding and of the button that heals. */
+/** A tag's dimensions in em. `character`, `padding` and `heal` (the Heal button) are widths. */
 const TAG = { height: 2.1, line: 1.1, character: 0.5, padding: 1.4, heal: 3.1 };
-/** A large ring has room for the words of so many broken links. */
+/** If more links than this are broken, only the hub's links are labelled. */
 const MAX_WORDS = 10;
-/** With more links, only a footnote says that they use WebRTC. */
+/** If there are more links than this, a footnote replaces their "WebRTC" captions. */
 const MAX_DIRECT_CAPTIONS = 3;
 
-/** What a person can do to both directions of a link. The links of the section Faults use the same ids for `drop`. */
+/** The faults in a link's menu, applied in both directions. The Faults section uses the same rule ids for `drop`. */
 const FAULTS = {
   cut: { kind: 'drop' },
   slow: { kind: 'delay', delayMs: [300, 600] },
@@ -41,7 +41,7 @@ const FAULTS = {
 
 type Ends = DrawnLink['ends'];
 
-/** A tag on each link. It says the link's fault in words, and opens the link's menu. */
+/** Renders a tag on each link, which describes the link's fault and opens its menu. */
 export function handles(sight: Sight): unknown {
   const { figures, links, choice, host } = sight;
   const names = figures.flatMap(({ name, place }) => (place.card === 'dot' ? [] : name));
@@ -55,15 +55,15 @@ export function handles(sight: Sight): unknown {
   const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(sight).values()];
   const wall = partition === null || host.showsDetails ? null : wallOf(sight, partition, taken);
   if (wall !== null) taken.push(wall.area);
-  // Words need more room than scissors, so they choose first.
+  // Text labels need more space than scissors icons, so place them first.
   const tags = [...(broken.length > MAX_WORDS ? broken.filter(isAtHub) : broken), ...working].map((link) => {
-    // The links of a partition are too many for a button each. Their menus heal them.
+    // A partition has too many links to give each a Heal button. Their menus still offer it.
     const tag = isParted(link) ? { ...tagOf(sight, link), isMendable: false } : tagOf(sight, link);
     const area = freeSpot(alongLink(link.a, link.b), sizeOf(tag), taken, host.room);
     taken.push(area);
     return { ...tag, area };
   });
-  // The order of the Tab key stays the same.
+  // Keep the tab order stable.
   tags.sort((one, other) => links.indexOf(one.link) - links.indexOf(other.link));
   const drawn = repeat(
     tags,
@@ -73,7 +73,7 @@ export function handles(sight: Sight): unknown {
   return [wall?.drawn, drawn];
 }
 
-/** One line and one tag stand for all links of a partition. */
+/** Draws a partition as one dividing line with one tag, instead of tagging each link. */
 function wallOf(sight: Sight, partition: Partition, taken: readonly Area[]): { area: Area; drawn: unknown } {
   const { smaller, larger, links, line } = partition;
   const { room, view } = sight.host;
@@ -101,10 +101,10 @@ function wallOf(sight: Sight, partition: Partition, taken: readonly Area[]): { a
 
 interface Tag {
   readonly link: DrawnLink;
-  /** Empty: the link works. */
+  /** Describes the fault. Empty if the link is healthy. */
   readonly words: string;
   readonly heal: Offer | null;
-  /** The button that heals stands beside the words, and not only in the menu. */
+  /** Whether the Heal button appears next to the label as well as in the menu. */
   readonly isMendable: boolean;
 }
 
@@ -160,7 +160,7 @@ function linkMenu(sight: Sight, ends: Ends, at: Area, heal: Offer | null): unkno
   const [one, other] = ends;
   const offer = (label: string, fault: Omit<FaultRule, 'id'>): Offer => ({
     label,
-    // A rule of the same link takes the place of the one before.
+    // The ids depend only on the link, so a new rule replaces the previous one.
     actions: [
       { kind: 'set-rule', rule: { id: `link:${one}>${other}`, from: one, to: other, ...fault } },
       { kind: 'set-rule', rule: { id: `link:${other}>${one}`, from: other, to: one, ...fault } },
@@ -184,7 +184,7 @@ function linkMenu(sight: Sight, ends: Ends, at: Area, heal: Offer | null): unkno
   });
 }
 
-/** Clears each rule that disturbs these links. Null: there is none, apart from those that a lesson clears itself. */
+/** A button that clears the rules on these links, except those that a lesson clears itself. Null if there are none. */
 function healOffer(view: Picture, ...links: readonly Ends[]): Offer | null {
   const rules = new Set(links.flatMap((ends) => rulesOn(view.rules, ends)));
   const own = [...rules].filter((rule) => !(isOfLesson(rule) && isHeldByLesson(view)));
@@ -196,7 +196,7 @@ function rulesOn(rules: readonly FaultRule[], [one, other]: Ends): FaultRule[] {
   return [...linkState(rules, one, other).rules, ...linkState(rules, other, one).rules];
 }
 
-/** The button that ends an isolation stands at the member. */
+/** Whether either end is isolated. In that case the Heal button appears next to the member, not on the link. */
 function isOfIsolation(rules: readonly FaultRule[], ends: Ends): boolean {
   return ends.some((name) => isolationRules(rules, name).length > 0);
 }

@@ -14,10 +14,10 @@ import { actOn } from '../../texts/ring/member-panel.ts';
 import { openTab } from '../../texts/ring/ring.ts';
 import * as text from '../../texts/stage/menu.ts';
 
-/** The button that mends a member: its height, the width of a character and of its padding, in em. */
+/** The recovery button's height, character width and padding, in em. */
 const REMEDY = { height: 2.1, character: 0.58, padding: 1.8 };
 
-/** The open menu of a member, or else the button that mends it. People act on the present, so both follow that. */
+/** A member's open menu, or else its recovery button. Both reflect the present, because actions apply to it. */
 export function atMember(sight: Sight, figure: Figure): unknown {
   const { view, isFixed } = sight.host;
   if (view === null || isFixed) return nothing;
@@ -33,7 +33,7 @@ export function atMember(sight: Sight, figure: Figure): unknown {
   </div>`;
 }
 
-/** Where the buttons that mend members stand, by the members' names. They cover no card, and not each other. */
+/** The positions of the recovery buttons by member name, chosen to avoid the cards and each other. */
 export function remedyAreas(sight: Sight): Map<string, Area> {
   const { figures, host } = sight;
   const areas = new Map<string, Area>();
@@ -81,7 +81,7 @@ function offersOf(view: Picture, { name, kind }: Figure): { first: Offer[]; more
   };
 }
 
-/** Null: the member works, or only its own tab or a lesson can mend it. */
+/** The member's recovery button. Null if it is healthy, or if only its own tab or a lesson can recover it. */
 function remedyOf({ host, picture, isPast }: Sight, { name, state, place }: Figure): Offer | null {
   if (host.isFixed || isPast || place.card === 'dot') return null;
   if (isHeldByLesson(picture) || host.sentence !== '') return null;

@@ -7,32 +7,32 @@ import type { Area } from '../../layout/free-spot.ts';
 import type { Sight } from '../common/sight.ts';
 import * as text from '../../texts/stage/menu.ts';
 
-/** A button at a member or a link. */
+/** A button that acts on a member or link. */
 export interface Offer {
   readonly label: string;
-  /** What a screen reader says, if the label does not name its object. */
+  /** The screen reader text, if the label does not name the target. */
   readonly spoken?: string;
   readonly actions: readonly Action[];
   readonly isDisabled?: boolean;
-  /** It destroys data or a membership. */
+  /** Whether the action destroys data or removes a member. */
   readonly isDangerous?: boolean;
 }
 
 export interface Menu {
   readonly about: Chosen;
   readonly name: string;
-  /** Its object. */
+  /** The area of the card or tag that the menu is anchored to. */
   readonly at: Area;
   readonly first: readonly Offer[];
   readonly more: readonly Offer[];
 }
 
-/** Between a menu and its object, in em. */
+/** The gap between a menu and its anchor, in em. */
 const DISTANCE = 0.5;
-/** With less room to its right, a row in a wide font would start far from its object. The menu then has two rows. */
+/** With less space to its right, the menu uses two rows. In a wide font, one row would start far from the anchor. */
 const LEAST_ROOM = 12.5;
 
-/** Three choices and *More*, on that side of their object which faces the middle of the ring. */
+/** Renders three actions and *More*, on the side of the anchor that faces the centre of the ring. */
 export function menuOf(sight: Sight, { about, name, at, first, more }: Menu): unknown {
   const { choice, host } = sight;
   const isAbove = at.y > host.room.height / 2 + 1;

@@ -15,7 +15,7 @@ import { vote } from '../../texts/ring/node.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import * as text from '../../texts/stage/card.ts';
 
-/** Heartbeats keep an election timer below this percentage. Such a timer is not drawn, so that a healthy cluster is still. */
+/** Heartbeats keep election timers below this percentage. Hiding those timers keeps a healthy cluster's view still. */
 const QUIET_TIMER = 25;
 /** How many characters a key and its value share on a card. */
 const CHARACTERS = { full: 14, snug: 12 };
@@ -43,7 +43,7 @@ export function factsOf(sight: Sight, figure: Figure): CardFacts {
   };
 }
 
-/** Where the value on a card comes from. Null: from the running node, as usual. */
+/** A note on where a card's value comes from. Null in the usual case, where it comes from the running node. */
 function sourceOf(
   { live, state }: Figure,
   { knowledge, isConfirmed }: CopyClaim,
@@ -57,7 +57,7 @@ function sourceOf(
   return { said: isAbd ? text.registersRead(registers) : text.entriesRead(entries), tone: 'good' };
 }
 
-/** The term, with the tally of a candidate, or with the member's vote if votes are a topic. */
+/** The term, with a candidate's vote count, or with the member's vote if votes are shown. */
 export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNode): unknown {
   const { picture, named, shows, figures } = sight;
   if (detail.votedFor !== null && term === picture.live.marks?.term)
@@ -78,7 +78,7 @@ function valueOf(sight: Sight, { live, place }: Figure, { copy, knowledge }: Cop
   if (copy.value === null) return html`<span class="value none">${text.lacks(key)}</span>`;
   const keyRoom = keyRoomBeside(copy.value, place.card === 'full' ? CHARACTERS.full : CHARACTERS.snug);
   const shownKey = endOf(key, keyRoom);
-  // Another key gets new nodes. Otherwise the browser takes the value after it for one that has moved.
+  // Create new DOM nodes when the key changes, or the browser counts the value's move as a layout shift.
   return keyed(
     shownKey,
     html`<span class="value" style="--key-room: ${keyRoom}"
@@ -100,7 +100,7 @@ function timerOf({ detail: { timer } }: LiveNode): unknown {
   return elapsed < QUIET_TIMER ? nothing : html`<i class="timer" style="scale: ${elapsed}% 1"></i>`;
 }
 
-/** What the eye gets from a member's card and row. */
+/** The screen reader equivalent of a member's card and row. */
 function spoken(sight: Sight, figure: Figure, live: LiveNode, { copy }: CopyClaim): string {
   if (sight.algorithm === 'abd') return spokenRegisters(live);
   const { votedFor, campaign, voters, log } = live.detail;

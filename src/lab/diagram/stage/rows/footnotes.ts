@@ -12,7 +12,7 @@ import * as text from '../../texts/stage/footnotes.ts';
 
 type Remark = readonly [label: string, fact: string, reason: string];
 
-/** One line below the rows. It starts with what may surprise at this moment, and then explains the signs. */
+/** The line below the rows. It explains any surprising behaviour currently shown, and then the symbols. */
 export function footnotes(sight: Sight): unknown {
   const { algorithm, figures, calls, links, moment } = sight;
   const shown = [...calls.slice(-1), ...figures.flatMap(({ live }) => live?.detail.copy ?? [])];

@@ -24,17 +24,17 @@ import * as reports from '../../texts/ring/reports.ts';
 import { term as termText } from '../../texts/stage/card.ts';
 import * as text from '../../texts/stage/logs.ts';
 
-/** The width of a number beside a log, in em: the least, and that of a digit. */
+/** The minimum width of a number next to a log, and the width per digit, in em. */
 const NUMBER = { least: 3.1, digit: 0.56 };
-/** A screen reader hears of the newest write that has a column in this room, in em. */
+/** The nominal width, in em, of the layout from which the newest write is picked for screen readers. */
 const SPOKEN_ROOM = 30;
-/** The note has so many characters of a label: the least, and for each em of the room. */
+/** A label's length limit in the note: `perEm` characters per em of available width, but at least `least`. */
 const NOTED = { least: 14, perEm: 0.65 };
 /** In em. */
 const NOTE_WIDTH = 7;
 export const FOLDED = '⋯';
 
-/** The logs under their terms and indexes. The commit index and the leader's match and next indexes are a detail. */
+/** Renders the logs below term and index headings, optionally with the commit, match and next indexes. */
 export function logCells(sight: Sight, figures: readonly Figure[], room: number): Cells {
   const { picture, named, labelOf, shows } = sight;
   const logs = figures.map(({ live }) => live?.detail.log ?? null);
@@ -44,7 +44,7 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
   const wanted = [...(marked === null ? [] : [marked]), ...shows.entries];
   const isShown = (label: EntryLabel): boolean => isUnfolded(sight, label);
   const columns = columnsOf(logs, labelOf, { wanted, isShown }, room - 3 * numberWidth);
-  // Entries that are named need their room more than the numbers.
+  // Wanted entries take priority over the numbers when space is short.
   const hasNumbers = shows.indexes && widthOf(columns) + 3 * numberWidth <= room;
   const numbers = (...all: readonly (string | number | undefined)[]): unknown =>
     hasNumbers
@@ -52,7 +52,7 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
           >${all.map((one) => html`<span>${keyed(one, one)}</span>`)}</span
         >`
       : nothing;
-  // A centred text that grows would move, so a new range gets a new node.
+  // Centred text shifts when it grows, so each new range gets a new DOM node.
   const index = (column: LogColumn): unknown =>
     keyed(
       rangeOf(column),
@@ -93,7 +93,7 @@ function isUnfolded({ host, shows }: Sight, { kind, text: label }: EntryLabel): 
   return (shows.noOps && label === internal['noop']) || (shows.voters && label === internal['configuration']);
 }
 
-/** A cell keeps its node while the log scrolls, and moves by a transform. So nothing is laid out again. */
+/** Cells keep their DOM nodes and move by CSS transform, so scrolling the log causes no layout. */
 function placed(columns: readonly LogColumn[], content: (column: LogColumn) => unknown): unknown {
   return repeat(
     columns,
@@ -112,13 +112,13 @@ function progressOf({ leader }: Sight, { name }: Figure): ProgressView | undefin
   return leader?.live?.detail.progress.find((one) => one.name === name);
 }
 
-/** Null: the log is seen now, or the card says where it comes from. */
+/** A note on where the log comes from. Null if the log is current, or the card already has such a note. */
 function sourceOf({ picture }: Sight, figure: Figure): string | null {
   if (knowledgeOf(figure, picture.live) === 'last-seen') return text.lastSeen;
   return figure.live?.detail.restored === undefined || isLarge(figure.place) ? null : text.fromDisk;
 }
 
-/** Says after a log where it comes from, or that its end is not on disk, if there is room for that. */
+/** If space allows, adds a note after a log that gives its source or says that its tail is not on disk. */
 function endNote(
   { last, durableIndex }: LogSummary,
   source: string | null,
@@ -133,7 +133,7 @@ function endNote(
     : html`<span class="memory" style="--left: ${left}">${text.inMemory}</span>`;
 }
 
-/** A run is solid once this log has all of it, committed. `term`: null if the run has several. */
+/** Draws a collapsed range, solid once this log has committed all of it. `term` is null if it spans several terms. */
 function foldOf(
   column: LogColumn & { kind: 'fold' },
   log: LogSummary,
@@ -198,7 +198,7 @@ function entryText({ picture, labelOf }: Sight, figure: Figure, index: number, l
   return box.kind === 'volatile' && index <= log.commitIndex ? `${said} ${text.committedAnyway}` : said;
 }
 
-/** How far the newest write has got. */
+/** Describes the replication status of the newest write. */
 function noteOf({ picture, labelOf }: Sight, figures: readonly Figure[], room: number): string {
   const claim = writeClaimOf(figures, picture.live, labelOf);
   if (claim === null) return text.noWrites;
@@ -210,7 +210,7 @@ function noteOf({ picture, labelOf }: Sight, figures: readonly Figure[], room: n
   return text.newestWrite({ ...where, isCommitted: commit === 'committed' });
 }
 
-/** The marked entry, or else the newest write, and the indexes. */
+/** Screen reader text for a log: the marked entry (or else the newest write), followed by the indexes. */
 export function spokenLog(sight: Sight, figure: Figure, log: LogSummary): string {
   const marked = sight.picture.live.marks?.index ?? null;
   const writes = { wanted: [], isShown: ({ kind }: EntryLabel) => kind === 'write' };

@@ -34,7 +34,7 @@ export function registerCells(sight: Sight, room: number, isWide: boolean): Cell
   };
 }
 
-/** The keys that the replicas hold. Those of the newest calls come first. */
+/** The keys that the replicas hold, most recently used first. */
 function newestKeys({ figures, calls }: Sight): string[] {
   const held = figures.flatMap(({ live }) => live?.detail.registers?.held.map(({ key }) => key) ?? []);
   const asked = calls.flatMap(({ algorithm, key }) => (algorithm === 'abd' && held.includes(key) ? key : []));
@@ -61,7 +61,7 @@ function boxOf({ named }: Sight, { held, hasMore }: RegisterDetail, key: string)
   if (register === undefined) return html`<i class="box none">${hasMore ? text.notKnown : nothing}</i>`;
   const { value, counter } = register;
   const isNamed = isAmong(named.writes, writeLabel(key, value));
-  // The tint of 1 is red, and would make each first write look like an error.
+  // Skip tint 1, which is red and would make every first write look like an error.
   return html`<i
     class="box write committed ${isNamed ? 'named' : ''}"
     style="--term: ${counter + 1}"

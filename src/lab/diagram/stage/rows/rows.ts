@@ -13,11 +13,11 @@ import * as reports from '../../texts/ring/reports.ts';
 import { voters } from '../../texts/stage/card.ts';
 import * as text from '../../texts/stage/logs.ts';
 
-/** The width of what stands before the cells of a row, in em: a letter, what its card has no room for, or its voters. */
+/** The width of each kind of row header, in em. A header can show facts that do not fit on the member's card. */
 const HEAD_WIDTH = { letter: 2.3, term: 7, vote: 9.8, voters: 12.4 };
 /** The padding and the border of the rows' frame, in em. */
 const FRAME_WIDTH = 1.8;
-/** From this width on, rows have room for whole sentences about ABD's phases, in em. */
+/** The minimum width, in em, at which rows describe ABD's phases in full. */
 const WIDE = 38;
 
 const UNKNOWN_ROW = html`<div class="track">
@@ -26,7 +26,7 @@ const UNKNOWN_ROW = html`<div class="track">
 
 type Head = keyof typeof HEAD_WIDTH;
 
-/** One row for each member: its log, or its registers. A screen reader finds it at the member. */
+/** One row per member, with its log or registers. Screen readers get this information from the member's card. */
 export function rows(sight: Sight): unknown {
   const { figures, choice, named, picture, algorithm, host } = sight;
   const isShown = ({ place, isMarked, name }: Figure): boolean =>

@@ -1,7 +1,7 @@
 import { isHeldByLesson, isOfLesson } from '../../../model/rule-prefix.ts';
 import type { Picture } from '../../../model/view.ts';
 
-/** Whether there is something to heal. A lesson heals what it has broken itself. */
+/** Whether there is a fault for the user to heal. Lessons heal their own faults. */
 export function canHeal(view: Picture, isInLesson: boolean): boolean {
   const { rules, nodes } = view;
   if (isInLesson || isHeldByLesson(view)) return rules.some((rule) => !isOfLesson(rule));

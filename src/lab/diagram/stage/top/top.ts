@@ -9,11 +9,11 @@ import * as belowText from '../../texts/ring/below.ts';
 import { nobody } from '../../texts/ring/ring.ts';
 import * as text from '../../texts/stage/summary.ts';
 
-/** The sentence, and one button: back to the present, back to health, or else a reload of all tabs. */
+/** The summary sentence and one button, which returns to the present, heals all faults or reloads all tabs. */
 export function top(sight: Sight): unknown {
   const { head, tail } = sentenceOf(sight);
   const isViolated = sight.picture.live.marks !== undefined;
-  // A changed sentence gets new nodes. Otherwise the browser takes its second half for one that has moved.
+  // Create new DOM nodes when the sentence changes, or the browser counts its second half as a layout shift.
   return html`<p class="say" aria-live=${isViolated ? 'polite' : 'off'}>
       ${keyed(head + tail, html`<strong>${head}</strong> <span class=${isViolated ? 'bad' : 'soft'}>${tail}</span>`)}
     </p>
@@ -22,7 +22,7 @@ export function top(sight: Sight): unknown {
 
 function sentenceOf(sight: Sight): Sentence {
   const { figures, links, moment, algorithm, host, picture } = sight;
-  // A headline may tell the end of a write that is still being shown.
+  // Hold back the headline during slow motion, because it could reveal the write's result early.
   if (host.headline !== null && !sight.isSlowed) return { head: host.headline, tail: '' };
   if (figures.length === 0)
     return sight.isPast ? { head: nobody, tail: '' } : { head: text.starting, tail: text.looksForCluster };
@@ -40,7 +40,7 @@ function buttonOf({ host, choice, isHeld }: Sight): unknown {
     return html`<button class="tool" @click=${() => choice.showPresent()}>${belowText.showPresent}</button>`;
   if (!canHeal(host.view, host.sentence !== '')) return reloadButton(host);
   const heal = (): void => {
-    // The button goes when all is healed, and the focus must not go with it.
+    // The button disappears after healing, so move focus away first.
     host.renderRoot.querySelector<HTMLElement>('.card')?.focus({ preventScroll: true });
     host.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }));
   };

@@ -10,20 +10,20 @@ import type { SlowMotion } from './slow-motion.ts';
 /** A leader sends ten heartbeats a second. One pulse stands for all of them, so that an idle page draws few frames. */
 const PERIOD_MS = 3000;
 const PULSE_MS = 700;
-/** The newest events, among which the heartbeats are looked for. */
+/** How far back to search for heartbeats. */
 const RECENT = { events: 200, ms: 1000 };
 
 type Heartbeat = TraceEvent & { kind: 'receive' };
 
-/** Now and then lets a glow run along each link over which a heartbeat has just arrived. */
+/** Periodically animates a glow along each link that has just delivered a heartbeat. */
 export class Pulse implements ReactiveController {
   readonly layer = createLayer('layer');
-  /** What the stage has drawn last. */
+  /** The stage's most recently rendered state. */
   sight: Sight | null = null;
   #pulsedAt = -Infinity;
   /** The time of the newest heartbeat that a pulse has shown. */
   #shownUntil = -Infinity;
-  /** Where the members stood when the glows began. */
+  /** The members' positions when the current glows started. */
   #places = '';
 
   constructor(
@@ -37,7 +37,7 @@ export class Pulse implements ReactiveController {
     const { sight } = this;
     if (sight === null) return;
     const places = sight.figures.map(({ place }) => `${place.x} ${place.y}`).join();
-    // A glow would run on beside a link that has moved.
+    // If the members have moved, running glows would no longer line up with their links.
     if (places !== this.#places) this.layer.replaceChildren();
     this.#places = places;
     if (performance.now() < this.#pulsedAt + PERIOD_MS) return;
@@ -45,7 +45,7 @@ export class Pulse implements ReactiveController {
     if (isOff || isCalm() || document.hidden) return;
     const heartbeats = recentHeartbeats(sight, this.slowMotion.isUnderLoad);
     const newest = heartbeats.at(-1);
-    // The stage of a paused cluster is drawn again too.
+    // The stage also renders while the cluster is paused, so skip heartbeats that were already shown.
     if (newest === undefined || newest.time === this.#shownUntil) return;
     this.#shownUntil = newest.time;
     this.#pulsedAt = performance.now();
@@ -71,7 +71,7 @@ export class Pulse implements ReactiveController {
   }
 }
 
-/** Under a load, the appends take the place of the heartbeats. */
+/** Under load, appends count as heartbeats. */
 function recentHeartbeats({ picture: { live } }: Sight, isUnderLoad: boolean): Heartbeat[] {
   const types = isUnderLoad ? ['heartbeat', 'appendRequest'] : ['heartbeat'];
   const reportedAt = Math.max(...live.nodes.map(({ at }) => at));

@@ -5,22 +5,22 @@ import { pageTime } from '../../../model/page-time.ts';
 import type { ClientCall, LiveNode, LiveNodesView } from '../../../model/view.ts';
 import { FollowedWrite, type Shown, type DrawnWrite } from '../../findings/followed-write.ts';
 
-/** Writes that come closer together than this are a load. Nobody could follow one of them. */
+/** The minimum gap between writes for slow motion. Viewers could not follow more frequent writes. */
 const LEAST_PAUSE_MS = 700;
-/** The report of a write's entry comes within this time after its answer. */
+/** How long after a write's response to wait for the report that contains its entry. */
 const REPORT_MS = 600;
-/** An entry is new only if the report before it is no older than this. Otherwise the page was hidden. */
+/** An entry counts as new only if the previous report is this recent. A longer gap means the page was hidden. */
 const MAX_REPORT_AGE_MS = 2500;
-/** More new entries than this at once are a load. */
+/** The cluster counts as under load if more entries than this appear at once. */
 const MAX_NEW_ENTRIES = 8;
-/** Such a load has ended once no report has shown it for this long. */
+/** How long the cluster counts as under load after the last burst of entries. */
 const LOAD_MS = 1200;
 
-/** Chooses the write of real tabs that the stage follows: each one that comes alone, while nothing else changes. */
+/** Selects the writes to animate in a real cluster: single writes, during which the leader and nodes are stable. */
 export class SlowMotion {
-  /** Null: the stage shows the present as it is. */
+  /** The write being animated, or null if there is none. */
   followed: FollowedWrite | null = null;
-  /** The stage shows something later than it happened, so it must be drawn again even without news. */
+  /** Whether the stage lags behind the cluster, and so must keep rendering even without new reports. */
   isLagging = false;
   #previous: Moment | null = null;
   #writtenAt = -Infinity;
@@ -28,7 +28,7 @@ export class SlowMotion {
 
   constructor(readonly now: () => number = pageTime) {}
 
-  /** The stage shows the present of real tabs. */
+  /** Whether slow motion is enabled, which requires a live view of real tabs. */
   get isOn(): boolean {
     return this.#previous !== null;
   }
@@ -55,7 +55,7 @@ export class SlowMotion {
     if (previous !== null) this.#choose(previous, truth, live, now);
     const shown = this.followed?.show(truth, live.events, now);
     if (this.followed?.isOver(now) === true) this.followed = null;
-    // An answer would otherwise show for a moment, and go again when the report of its entry comes.
+    // Hide a response until its entry is reported. Otherwise it would flash briefly before the animation starts.
     const isEarly = (call: ClientCall): boolean =>
       isLogged(call) &&
       call.askedAt > this.#writtenAt &&
@@ -112,7 +112,7 @@ function isLogged({ kind, algorithm }: ClientCall): boolean {
   return kind === 'write' && algorithm === 'raft';
 }
 
-/** The call of this page that has asked for the entry with this label. */
+/** Finds this page's call that wrote the entry with this label. */
 function callOf(label: string, calls: readonly ClientCall[], { members }: Moment): DrawnWrite['call'] {
   const call = calls.findLast(
     (one) => isLogged(one) && one.answer?.outcome !== 'failed' && writeLabel(one.key, one.value) === label,
@@ -125,7 +125,7 @@ function leaderOf({ nodes }: Moment): LiveNode | undefined {
   return nodes.filter(({ role }) => role === 'leader').sort((one, other) => other.term - one.term)[0];
 }
 
-/** A crash or an election must show at once, so it ends the slow motion. */
+/** A fingerprint of the leader and node states. A change ends slow motion, so crashes and elections show at once. */
 function rolesOf(moment: Moment): string {
   const leader = leaderOf(moment);
   return JSON.stringify([leader?.memberId, leader?.term, moment.states.map(({ state }) => state)]);

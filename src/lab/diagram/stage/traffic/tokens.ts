@@ -6,23 +6,23 @@ import type { Sight } from '../common/sight.ts';
 import * as text from '../../texts/stage/messages.ts';
 import { fitLabel } from '../../../common/entry-label.ts';
 
-/** A dropped message ends in a cross, before the handle in the middle of the link would hide it. */
+/** How far along its link a dropped message turns into a cross. At the midpoint, the handle would hide it. */
 const DROPPED_AT = 0.28;
-/** Where the client stands, above the ring. */
+/** The client's position, above the ring. */
 export const CLIENT = { x: 2.6, y: -1.9, width: 5.2, height: 1.9 };
-/** An append is labelled with its newest write among so many entries. */
+/** How many of an append's last entries to search for a write to label it with. */
 const MAX_SEARCHED = 16;
 
-/** A message at its place. */
+/** A message as drawn on the stage, with its position. */
 export interface Token extends Point {
   readonly key: string;
-  /** Each kind has its own shape only beside the legend. Otherwise it is `plain`. */
+  /** Message kinds have distinct shapes only while the legend is shown. Otherwise they are `plain`. */
   readonly look: FlightKind | 'plain' | 'write' | 'ok' | 'dropped' | 'held';
-  /** Empty: it is drawn as a small shape. */
+  /** If empty, the token is drawn as a small shape. */
   readonly label: string;
-  /** The term whose tint a write has. */
+  /** The term that determines a write's tint. */
   readonly term: number;
-  /** Null: it is a step of the followed write. */
+  /** Null if the token is a step of the slow-motion write. */
   readonly flight: Flight | null;
 }
 
@@ -48,7 +48,7 @@ export function tokensOfWrite(sight: Sight, followed: FollowedWrite, now: number
   const endOf = (id: string | null): (Point & Size) | undefined =>
     id === null ? CLIENT : placeOf(sight, id);
   return followed.legsAt(now).flatMap(({ from, to, carries, end, progress }): Token[] => {
-    // The members of a crowd have no room for a label each.
+    // Members drawn as dots are too close together for labels.
     if ([from, to].some((id) => id !== null && placeOf(sight, id)?.card === 'dot')) return [];
     const point = pointOn(endOf(from), endOf(to), eased(progress), end === 'dropped');
     if (point === null) return [];
@@ -60,7 +60,7 @@ export function tokensOfWrite(sight: Sight, followed: FollowedWrite, now: number
   });
 }
 
-/** Whether a visitor who knows no details can make sense of this message. */
+/** Whether this message is meaningful to a beginner, and so is shown even without details. */
 export function isTelling({ type, facts }: Pick<Flight, 'type' | 'facts'>): boolean {
   if (type === 'appendRequest') return facts?.['entries'] !== 0;
   return flightKind(type) !== 'heartbeat' && type !== 'commitOffer';
@@ -84,7 +84,7 @@ function eased(progress: number): number {
   return (1 - Math.cos(Math.PI * progress)) / 2;
 }
 
-/** The newest write that an append carries. Null: it carries none that this page knows. */
+/** The newest write in an append, or null if this page knows of none. */
 function writeIn(
   { figures, labelOf }: Sight,
   { type, from, facts }: Flight,

@@ -13,15 +13,15 @@ import { isTelling, keyOf, tokenOf, tokensOfWrite, type Token, pillLabel } from 
 /** How often cards and rows are updated during playback or slow motion, in milliseconds. */
 const RENEW_MS = 60;
 
-/** Moves the messages along the links. It requests frames only while a message is in flight, and the stage is in sight. */
+/** Animates messages along the links. Requests frames only while a message is in flight and the stage is visible. */
 export class Traffic implements ReactiveController {
   /** Small shapes pass beneath the cards, and labels above them. */
   readonly layers = { beneath: createLayer('layer'), above: createLayer('layer raised') };
-  /** What the stage has drawn last. */
+  /** The stage's most recently rendered state. */
   sight: Sight | null = null;
   #frame: number | null = null;
   #renewedAt = 0;
-  /** The keys of the messages of the last frame. */
+  /** The keys of the messages drawn in the last frame. */
   #drawn = new Set<string>();
   readonly #inSight: InSight;
 
@@ -50,11 +50,11 @@ export class Traffic implements ReactiveController {
     return host.playback?.inFlight(sight.picture.live.events, counts).flights ?? host.flights.filter(counts);
   }
 
-  /** If the person wants less motion, messages are drawn only while the view is paused. */
+  /** If the user prefers reduced motion, messages are drawn only while the view is paused. */
   #visible(): readonly Flight[] {
     const { host, sight } = this;
     if (isCalm() && host.playback?.isStill === false) return [];
-    // The followed write has its own messages.
+    // The slow-motion write draws its own messages.
     const isRepeated = (flight: Flight): boolean => this.slowMotion.isFollowing && isOfWrite(flight);
     const flights = this.inFlight((flight) => this.#isWanted(flight) && !isRepeated(flight));
     return host.showsDetails || sight?.choice.chosen?.kind === 'message'
@@ -65,12 +65,12 @@ export class Traffic implements ReactiveController {
   #isWanted(message: Pick<Flight, 'type' | 'facts'>): boolean {
     const { sight } = this;
     if (sight?.host.showsDetails === true || sight?.choice.chosen?.kind === 'message') return true;
-    // The pulse stands for the messages of a load.
+    // Under load, the pulse replaces individual write messages.
     if (this.slowMotion.isUnderLoad && isOfWrite(message)) return false;
     return isTelling(message) || (sight?.shows.heartbeats === true && message.type === 'heartbeat');
   }
 
-  /** A message stays until it arrives. Then the one that has left last takes its place. */
+  /** Keeps one message per link and kind: the one already drawn, until it arrives, and then the latest one sent. */
   #onePerLink(flights: readonly Flight[]): Flight[] {
     const rankOf = (flight: Flight): number => (this.#drawn.has(keyOf(flight)) ? -1 : flight.progress);
     const chosen = new Map<string, Flight>();
@@ -82,7 +82,7 @@ export class Traffic implements ReactiveController {
     return [...chosen.values()];
   }
 
-  /** Whether the next frame may differ from this one, even if no news comes. */
+  /** Whether the next frame may differ from this one, even without a new report. */
   #isMoving(): boolean {
     const { playback, view } = this.host;
     if (playback === null || playback.isStill || isCalm()) return false;
@@ -149,7 +149,7 @@ function isChosen({ choice: { chosen } }: Sight, { flight }: Token): boolean {
   return flight !== null && message !== null && isSameMessage(flight, message);
 }
 
-/** A press on a message opens its panel. The keyboard has the button *Messages*. */
+/** Pressing a message opens its panel. Keyboard users use the *Messages* button instead. */
 function elementOf(sight: Sight, token: Token): unknown {
   const { choice, host } = sight;
   const { flight, look, label, term } = token;

@@ -10,6 +10,6 @@ export const replay = 'Replay election';
 export const speed = 'Speed';
 export const fullSpeed = 'full speed';
 export const moment = 'Playback position';
-/** In place of a time: the present. */
+/** Shown instead of a time while the view is live. */
 export const now = 'live';
 export const someMember = 'a member';

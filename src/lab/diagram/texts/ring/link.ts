@@ -19,7 +19,7 @@ const WAYS = {
   local: 'within one browser',
 } as const;
 
-/** `link` is a sentence of `linkText`. */
+/** `link` is a result of `linkText`. */
 export function withPath(link: string, path: keyof typeof WAYS): string {
   return `${link}. It runs ${WAYS[path]}`;
 }

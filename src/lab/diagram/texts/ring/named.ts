@@ -1,6 +1,6 @@
 import type { Algorithm } from '../../../model/api.ts';
 
-/** What a sentence names. The diagram marks it. */
+/** The things that a sentence mentions, which the diagram highlights. */
 export interface Named {
   readonly members: readonly string[];
   readonly indexes: readonly number[];
@@ -8,11 +8,11 @@ export interface Named {
   /** Such as `x=1`. */
   readonly writes: readonly string[];
   readonly isClient: boolean;
-  /** The one that it names first. */
+  /** The first algorithm mentioned. */
   readonly algorithm: Algorithm | null;
 }
 
-/** A member's name counts wherever it is a word of its own. So no sentence may begin with the article "A". */
+/** Member names match as whole words, so a sentence must not begin with the article "A". */
 export function namedIn(sentence: string, members: readonly string[]): Named {
   const words = sentence.split(/[^\p{L}\p{N}_=-]+/u);
   const numbers = (pattern: RegExp): number[] =>

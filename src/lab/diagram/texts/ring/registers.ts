@@ -9,7 +9,7 @@ export function tag({ counter, writer }: Tagged): string {
   return `${counter}·${writer}`;
 }
 
-/** Beside a value. */
+/** Shown next to a value. */
 export function namedTag(tagged: Tagged): string {
   return `tag ${tag(tagged)}`;
 }

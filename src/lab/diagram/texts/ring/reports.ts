@@ -5,7 +5,7 @@ import type { Box } from '../../findings/columns.ts';
 export const involved = 'Involved in the violation.';
 export const voteIsMarked = 'This vote is highlighted.';
 
-/** What the cluster's own entries are for, by their labels. */
+/** An explanation of each kind of internal entry, keyed by its label. */
 const OWN_ENTRIES: Readonly<Partial<Record<string, string>>> = {
   'no-op': ' Each leader begins its term with this empty entry.',
   members: ' It lists the cluster’s voters and learners.',

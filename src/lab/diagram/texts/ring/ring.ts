@@ -15,7 +15,7 @@ export const flights: Readonly<Record<FlightKind, string>> = {
   store: '■ store',
 };
 
-/** `untold`: the nodes did not tell of so many. */
+/** `untold`: the number of messages that the nodes did not report. */
 export function drawn(count: number, more: number, untold: number): string {
   return `${plural(count, 'message')} shown, ${more} more in flight, ${leftOut(untold)}`;
 }

@@ -32,7 +32,7 @@ export function spokenCopy(key: string, value: string | null): string {
   return value === null ? `It has no value for ${key}.` : `Its value of ${key} is ${value}.`;
 }
 
-/** The voters that a member knows. While they change, a decision needs a majority of the old and of the new ones. */
+/** The voters in a member's configuration. Joint consensus needs a majority of both the old and the new voters. */
 export function voters({ current, outgoing }: NonNullable<NodeDetail['voters']>): string {
   if (outgoing === null) return `voters ${current.join(' ')}`;
   return `old ${outgoing.join(' ')}, new ${current.join(' ')}`;

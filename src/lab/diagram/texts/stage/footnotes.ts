@@ -1,11 +1,11 @@
-/** Each of these follows the sign or the word that it explains. */
+/** Each string follows the symbol or word that it explains. */
 export const lessonKey = 'a lesson key, separate from yours';
 export const folded = 'collapsed entries';
 export const term = 'Term:';
 export const aboutTerm = 'a period with at most one leader';
 export const aboutAbd = 'has no log. Its keys are separate from Raft’s.';
 
-/** The first sentence of each remark must fit on a phone. The second shows where there is room. */
+/** The first sentence of each remark must fit on a phone. The second is shown only if there is space. */
 type Remark = readonly [fact: string, reason: string];
 
 export const notInPaper = 'Not in the paper:';

@@ -1,6 +1,6 @@
 import type { LinkFault } from '../../findings/link-faults.ts';
 
-/** What a link that drops only some types of messages does not carry. */
+/** Plain names for the message types that a filtered link drops. */
 const CARGO: readonly (readonly [RegExp, string])[] = [
   [/^appendRequest$/, 'entries'],
   [/vote/i, 'votes'],
@@ -8,7 +8,7 @@ const CARGO: readonly (readonly [RegExp, string])[] = [
   [/Response$/, 'replies'],
 ];
 
-/** The tag of a link. A fault of one direction names that direction. Empty: the link works. */
+/** A link's tag, which gives the direction of a one-way fault. Empty if the link is healthy. */
 export function faultsOfLink(
   [one, other]: readonly [string, string],
   there: LinkFault | null,

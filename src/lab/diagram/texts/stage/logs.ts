@@ -8,7 +8,7 @@ export const unknown = 'unknown';
 export const lastSeen = 'last known';
 export const fromDisk = 'read from disk';
 export const inMemory = '← only in memory';
-/** After the description of an entry that is not on disk. */
+/** Appended to the description of an entry that is not on disk. */
 export const committedAnyway = 'This member considers it committed.';
 
 interface NewestWrite {
@@ -25,12 +25,12 @@ export function newestWrite({ label, isCommitted, disks, members }: NewestWrite)
 
 interface PartlySeenWrite extends Omit<NewestWrite, 'isCommitted'> {
   readonly commit: 'committed' | 'pending' | 'unknown';
-  /** False: further disks may have it. */
+  /** False if more disks than `disks` may have the write. */
   readonly isExact: boolean;
 }
 
 export function partlySeenWrite({ label, commit, disks, members, isExact }: PartlySeenWrite): string {
-  // A majority has a committed write, so a lower count would mislead.
+  // A committed write is on a majority of disks, so a lower count would mislead.
   const isTooLow = !isExact && 2 * disks <= members;
   if (commit === 'committed' && isTooLow) return `${label} is committed.`;
   const count = `on ${isExact ? '' : 'at least '}${disks} of ${members} disks`;
@@ -47,12 +47,12 @@ export function unconfirmedFold({ to }: { readonly to: number }): string {
   return `Collapsed entries up to ${formatCount(to)}. They may be committed.`;
 }
 
-/** In a folded cell of a log that ends within it. */
+/** Labels a collapsed range in which the log ends. */
 export function upTo(last: number): string {
   return `≤ ${last}`;
 }
 
-/** In the folded cell of tests, of finished lessons, or of both. */
+/** Labels a collapsed range of entries from tests, finished lessons, or both. */
 export function entriesOf(scripts: readonly ScriptKind[]): string {
   if (scripts.length > 1) return 'test, lesson';
   return scripts.includes('test') ? 'test entries' : 'lesson entries';

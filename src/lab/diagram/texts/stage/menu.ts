@@ -3,7 +3,7 @@ export const lossy = 'Lossy';
 export const duplicate = 'Duplicate';
 export const reorder = 'Reorder';
 
-/** The button that mends a member, for a screen reader. */
+/** The accessible name of a member's recovery button. */
 export function remedy(action: string, name: string): string {
   return `${action} ${name}`;
 }

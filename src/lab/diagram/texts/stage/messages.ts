@@ -10,7 +10,7 @@ export const stored = 'stored';
 export const ok = 'ok';
 export const slowMotion = 'slow motion';
 
-/** A read, on its way from the client. */
+/** Labels a read request from the client. */
 export function asksFor(key: string): string {
   return `${key}?`;
 }

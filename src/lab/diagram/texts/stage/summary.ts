@@ -8,7 +8,7 @@ export const reloadAll = 'Reload all tabs';
 export const allAreBack = 'All members recovered their data.';
 
 const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'];
-/** The sentence has room for so many names, and for so many kinds of damage. */
+/** The maximum numbers of names and fault kinds in the summary sentence. */
 const MAX_NAMES = 3;
 const MAX_KINDS = 2;
 
