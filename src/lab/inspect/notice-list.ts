@@ -13,14 +13,14 @@ import * as views from '../common/texts/views.ts';
 
 const TONES = { info: 'calm', warning: 'doubt', error: 'bad' } as const;
 
-/** A reader who has scrolled up by less than this, in pixels, is still at the end. */
+/** Within this many pixels of the bottom, the list counts as scrolled to the end. */
 const END_REACH = 8;
-/** How often notices are removed that are no longer kept. */
+/** The delay before the rows of discarded notices are removed. */
 const TRIM_MS = 1000;
 
 /**
- * What happened here, the newest last. The box keeps its size and follows the newest notice until the reader scrolls
- * away. Then the browser keeps the reader's place.
+ * This tab's notices, newest last. The fixed-size box follows the newest notice until the user scrolls away. After
+ * that, the browser's scroll anchoring keeps the position.
  */
 @customElement('tabraft-notice-list')
 export class NoticeList extends LitElement {
@@ -29,8 +29,8 @@ export class NoticeList extends LitElement {
   @query('.scroller') private readonly scroller!: HTMLElement;
 
   /**
-   * The shown notices. Some are no longer kept and go a moment later, in a frame of their own: only then does a
-   * browser keep the reader's place.
+   * The rendered notices. Discarded ones are removed later, in a separate frame, because the browser otherwise loses
+   * the scroll position.
    */
   @state() private rows: readonly Notice[] = [];
 
@@ -73,7 +73,7 @@ export class NoticeList extends LitElement {
 
   constructor() {
     super();
-    // Also after rows wrap differently, or the box has another size.
+    // Stay at the end when the box is resized or rows wrap differently.
     new Resized(this, () => this.#follow());
   }
 
@@ -125,7 +125,7 @@ export class NoticeList extends LitElement {
     this.#lastScrollTop = this.scroller.scrollTop;
   }
 
-  /** Only scrolling up leaves the end. The event comes a frame late, and rows may have grown by then. */
+  /** Only an upward scroll stops following. Scroll events arrive a frame late, when rows may already have grown. */
   #onScroll(): void {
     const { scrollTop, clientHeight, scrollHeight } = this.scroller;
     if (scrollTop + clientHeight > scrollHeight - END_REACH) this.#isAtEnd = true;

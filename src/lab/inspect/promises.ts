@@ -19,7 +19,7 @@ const TONES = { holds: 'good', violated: 'bad', unknown: 'calm' } as const;
 
 type Verdict = TraceVerdict['verdict'];
 
-/** Raft's promises, and whether the events of all nodes so far keep them. */
+/** Shows Raft's invariants, and whether they hold in all nodes' events so far. */
 @customElement('tabraft-promises')
 export class Promises extends LitElement {
   @property({ attribute: false }) live: LiveNodesView | null = null;

@@ -16,13 +16,13 @@ interface Found {
   readonly said: string;
 }
 
-/** Finds what happened at any node, by words, keys or numbers. All pictures then show that moment. */
+/** Searches all nodes' events by word, key or number. Selecting a result moves playback to that moment. */
 @customElement('tabraft-search')
 export class Search extends LitElement {
-  /** In the order of time. */
+  /** Sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   @property({ attribute: false }) playback: Playback | null = null;
-  /** What another component wants to find. */
+  /** A query supplied by another component. */
   @property({ attribute: false }) wanted = '';
   @state() private found: readonly Found[] | null = null;
 
@@ -91,7 +91,7 @@ export class Search extends LitElement {
     `;
   }
 
-  /** The newest that have all of the words. */
+  /** Finds the newest events that match every word. */
   #search(wanted: string): void {
     const words = wanted.toLowerCase().split(/\s+/).filter(Boolean);
     if (words.length === 0) {

@@ -1,6 +1,6 @@
 import type { FaultRule } from '../../model/api.ts';
 
-/** What the panels find out. Their texts put it into words. */
+/** The results that the Inspect panels compute and the `texts` modules describe. */
 
 /** What a rule does, without its links. */
 export interface FaultEffect {
@@ -10,16 +10,16 @@ export interface FaultEffect {
   readonly delayMs: FaultRule['delayMs'];
 }
 
-/** Links that suffer the same effects. An empty side stands for all members. */
+/** A group of links with the same fault effects. An empty `from` or `to` means all members. */
 export interface FaultPart {
   readonly from: readonly string[];
   readonly to: readonly string[];
-  /** The opposite direction suffers them too. */
+  /** Whether the effects also apply in the opposite direction. */
   readonly isMutual: boolean;
   readonly effects: readonly FaultEffect[];
 }
 
-/** The commit latencies of all seconds that the curves show. */
+/** Commit latency over the whole period that the charts show. */
 export interface Latency {
   readonly commits: number;
   readonly medianMs: number;
@@ -37,15 +37,15 @@ export type Comparison =
   | { readonly kind: 'unknown' }
   /** These two members have entries of different terms at one index. */
   | { readonly kind: 'conflict'; readonly names: readonly [string, string] }
-  /** The shortest of these logs lacks `entries` entries of the longest log. */
+  /** These logs are shorter than the longest one, by up to `entries` entries. */
   | { readonly kind: 'behind'; readonly names: readonly string[]; readonly entries: number }
   | { readonly kind: 'level'; readonly names: readonly string[]; readonly last: number };
 
-/** The main events of the picture. */
+/** The main events in the timeline's visible range. */
 export interface SpanSummary {
   /** The winners of elections, the newest last. */
   readonly elected: readonly string[];
-  /** The highest index that a member has committed. Null: the picture has no commit. */
+  /** The highest index committed in the range, or null if it contains no commit. */
   readonly commitIndex: number | null;
   readonly lostMessages: number;
 }

@@ -49,16 +49,14 @@ const CURVES: readonly Curve[] = [
   },
 ];
 
-/**
- * Shows how fast the cluster is, while somebody looks. The plotting library is loaded when the reader scrolls to it.
- */
+/** Performance charts, redrawn only while visible. The plotting library loads when they scroll into view. */
 @customElement('tabraft-curves')
 export class Curves extends LitElement {
   @property({ attribute: false }) live: LiveNodesView | null = null;
   @property({ attribute: false }) playback: Playback | null = null;
   @state() private problem: string | null = null;
   @state() private latency: Latency | null = null;
-  /** The newest values in words, for people who cannot see the curves. */
+  /** The latest values as text, for users who cannot see the charts. */
   @state() private latest: readonly string[] = CURVES.map(() => text.nothing);
 
   readonly #collector = new CurveCollector();
@@ -184,7 +182,7 @@ export class Curves extends LitElement {
   }
 }
 
-/** The values of the newest second with a measurement, and its age if it is not the last one. */
+/** Formats the latest measurement, and adds its age if it is not current. */
 function newestValues(curve: Curve, data: CurveData): string {
   const place = curve.lines[0]?.of(data).findLastIndex((value) => value !== null) ?? -1;
   const values = valuesOf(curve, data, place);

@@ -3,11 +3,11 @@ import type { ColourOf } from '../../common/look/palette.ts';
 import { placesAlone } from './series.ts';
 import styles from 'uplot/dist/uPlot.min.css?inline';
 
-/** The width of the time axis until more has been measured. */
+/** The minimum span of the time axis. */
 const LEAST_SHOWN_S = 10;
 
 const FONT = '11px system-ui, sans-serif';
-/** This holds "10000 ms", so a slow commit does not move its plot. Only longer labels widen the axis. */
+/** Wide enough for "10000 ms", so that a slow commit does not shift the plot. Only longer labels widen the axis. */
 const LEAST_AXIS_PX = 68;
 /** uPlot leaves 5 pixels between a label and the plot. The rest is a margin. */
 const AXIS_GAP_PX = 8;
@@ -30,13 +30,13 @@ export interface PlotLook {
 
 export type PlotData = readonly [readonly number[], ...(readonly (number | null)[])[]];
 
-/** A plot over time that moves on. */
+/** A scrolling time-series plot. */
 export class Plot {
-  /** The moment that all pictures show, in seconds since the epoch. Null: the present. */
+  /** The playback position in seconds since the epoch, or null if the view is live. */
   #moment: number | null = null;
   readonly #plot: uPlot;
 
-  /** `choose`: a person has pointed at this moment, in seconds since the epoch. */
+  /** `choose` receives the time that the user clicks, in seconds since the epoch. */
   constructor(
     host: HTMLElement,
     { lines, unit, height }: PlotLook,
@@ -53,7 +53,7 @@ export class Plot {
       {
         width: host.clientWidth,
         height,
-        // A time label at the right end is centred on it.
+        // Leave space for half of a time label that is centred on the right edge.
         padding: [null, TIME_LABEL_PX / 2, null, null],
         legend: { show: false },
         cursor: { show: false },
@@ -121,7 +121,7 @@ export class Plot {
   }
 }
 
-/** The range of the measured times. For a single moment, uPlot itself would show a whole day. */
+/** The range of the time axis. By default, uPlot would show a whole day for a single data point. */
 function timeRange({ data: [seconds] }: uPlot, low: number): [number, number] {
   const newest = seconds.at(-1) ?? low;
   return [Math.min(low, newest - LEAST_SHOWN_S), newest];

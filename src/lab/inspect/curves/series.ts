@@ -9,12 +9,12 @@ const SHOWN_S = 120;
 interface Second {
   readonly second: number;
   latencies: number[];
-  /** Null: the second was over before the collector began. */
+  /** Null if this second ended before collection started. */
   committed: number | null;
   lag: number | null;
 }
 
-/** Values over the time in seconds since the epoch. Null: there was nothing to measure. */
+/** Time series with one value for each of `seconds` (since the epoch). Null means there was nothing to measure. */
 export interface CurveSeries {
   readonly seconds: readonly number[];
   /** The time from the leader's append to its commit: the median and the longest, in milliseconds. */
@@ -30,7 +30,7 @@ export interface CurveSeries {
 export class CurveCollector {
   readonly #seconds: Second[] = [];
   readonly #taken = new Map<string, number>();
-  /** For each node, when it appended which entry. The oldest comes first. */
+  /** The appends that await a commit at each node, oldest first. */
   readonly #appended = new Map<string, { readonly last: number; readonly time: number }[]>();
   #committed: number | null = null;
   #seen: readonly TraceEvent[] = [];
@@ -71,14 +71,14 @@ export class CurveCollector {
       : { commits: all.length, medianMs, worstMs };
   }
 
-  /** The page has events from before the reader opened the curves. They give the latency of those seconds. */
+  /** Adds the seconds before the charts were opened, whose latency can be computed from the retained events. */
   #addPast(since: number, now: number): void {
     const end = Math.floor(now / 1000);
     for (let second = Math.max(Math.floor(since / 1000), end - SHOWN_S); second < end; second += 1)
       this.#seconds.push({ second, latencies: [], committed: null, lag: null });
   }
 
-  /** Adds seconds without events too, so that a pause looks like one. */
+  /** Returns the bucket for `now`, and adds buckets for any skipped seconds so that pauses show in the charts. */
   #at(now: number): Second {
     const wanted = Math.floor(now / 1000);
     const newest = this.#seconds.at(-1);
@@ -94,7 +94,7 @@ export class CurveCollector {
     if (events === this.#seen) return;
     const before = this.#seen.at(-1);
     this.#seen = events;
-    // Late events are a few places before the last one that was seen.
+    // Events that arrive late are inserted shortly before the last one seen, so rescan that part.
     const from = before === undefined ? 0 : Math.max(0, events.lastIndexOf(before) - 1000);
     for (const event of events.slice(from)) {
       if (event.seq <= (this.#taken.get(event.node) ?? 0)) continue;
@@ -106,7 +106,7 @@ export class CurveCollector {
   #takeLeaderEvent(event: TraceEvent, term: number): void {
     let waiting = this.#appended.get(event.node);
     if (waiting === undefined) this.#appended.set(event.node, (waiting = []));
-    // It may have appended the entries of earlier terms as a follower.
+    // Ignore entries from earlier terms, which this node may have appended as a follower.
     if (event.kind === 'append' && event.terms.at(-1) === term) {
       waiting.push({ last: event.first + event.terms.length - 1, time: event.time });
       if (waiting.length > 10_000) waiting.shift();
@@ -121,7 +121,7 @@ export class CurveCollector {
   }
 }
 
-/** The places of single values in a line with gaps, which no line would show. */
+/** The indexes of values with a gap on both sides. They need a point, because a line would not show them. */
 export function placesAlone(values: ArrayLike<number | null | undefined>): number[] {
   const isGap = (at: number): boolean => (values[at] ?? null) === null;
   const places = Array.from({ length: values.length }, (_, at) => at);
@@ -137,7 +137,10 @@ function leaderOf(nodes: readonly LiveNode[]): LiveNode | null {
   );
 }
 
-/** Null: nobody knows. A leader that has not reached a member does not know its log, so the members' reports count then. */
+/**
+ * How many entries the slowest follower is behind, or null if unknown. If the leader has not reached every member yet,
+ * the members' own reports are used as well.
+ */
 function lagOf({ memberId, detail: { log, progress } }: LiveNode, nodes: readonly LiveNode[]): number | null {
   const known = progress.filter(({ state, matchIndex }) => state !== 'probe' || matchIndex > 0);
   const reports = known.length < progress.length ? nodes.filter((node) => node.memberId !== memberId) : [];

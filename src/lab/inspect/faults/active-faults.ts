@@ -9,7 +9,7 @@ import { faultRows, type FaultRow } from './fault-rows.ts';
 import { styles } from './styles.ts';
 import * as text from '../texts/active-faults.ts';
 
-/** Says which faults are on, and ends them. */
+/** Lists the active faults, with buttons to heal them. */
 @customElement('tabraft-active-faults')
 export class ActiveFaults extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -76,7 +76,7 @@ export class ActiveFaults extends LitElement {
   }
 
   #ask(commands: readonly PageCommand[]): void {
-    // The button goes with its fault, and the focus must stay in the panel.
+    // The button disappears with its fault, so move focus to the panel's heading.
     this.renderRoot.querySelector('h2')?.focus({ preventScroll: true });
     for (const command of commands) this.dispatchEvent(new ActionEvent(command));
   }

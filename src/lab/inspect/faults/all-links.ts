@@ -16,7 +16,7 @@ export function commandFor(kind: SliderKind, amount: number): PageCommand {
   return { kind: 'set-rule', rule };
 }
 
-/** Zero also if the user has edited the rule, so that it no longer covers all messages. */
+/** The slider's value. Zero if its rule is absent, or was edited and no longer covers all messages. */
 export function amountOf(kind: SliderKind, rules: readonly FaultRule[]): number {
   const rule = rules.find(({ id }) => id === idOf(kind));
   if (rule?.kind !== kind || (rule.from ?? rule.to ?? rule.messages) !== undefined) return 0;

@@ -12,14 +12,14 @@ import { styles } from './styles.ts';
 import * as actions from '../../model/texts/actions.ts';
 import * as text from '../texts/fault-form.ts';
 
-/** For the kinds that delay messages. */
+/** The default delay range of each fault kind that has one. */
 const DEFAULT_MS: Partial<Record<FaultKind, readonly [number, number]>> = {
   delay: [50, 200],
   duplicate: [0, 100],
   reorder: [10, 200],
 };
 
-/** Adds or edits a rule, and says beforehand what it will do. */
+/** A form that adds or edits a fault rule, with a preview of its effect. */
 @customElement('tabraft-fault-form')
 export class FaultForm extends LitElement {
   @property({ attribute: false }) names: string[] = [];
@@ -196,7 +196,7 @@ export class FaultForm extends LitElement {
 
   #rule(): FaultRule {
     const { kind, messages, percent, minMs, maxMs } = this;
-    // A chosen member may have left, and its checkbox with it.
+    // Ignore selected members that have left, because their checkboxes are gone.
     const [from, to] = [this.from, this.to].map((names) => names.filter((name) => this.names.includes(name)));
     return {
       id: this.edited?.id ?? this.#freeId(),
@@ -215,7 +215,7 @@ export class FaultForm extends LitElement {
     return `${this.kind}-${number}`;
   }
 
-  /** The library's field has not noticed yet that another field changed its bounds. */
+  /** Validates explicitly, because `wa-input` does not notice when another field changes its bounds. */
   readonly #submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const fields = [...this.renderRoot.querySelectorAll('wa-input')];
@@ -229,7 +229,7 @@ export class FaultForm extends LitElement {
   }
 }
 
-/** A single name is written without a list, as people do. */
+/** Unwraps a single name, so that the rule looks the way a user would write it. */
 function one(names: string[]): string | string[] {
   const [first = '', ...more] = names;
   return more.length === 0 ? first : names;

@@ -5,12 +5,12 @@ import { countsOf, networkFaults } from './network-faults.ts';
 import * as actions from '../../model/texts/actions.ts';
 import * as text from '../texts/active-faults.ts';
 
-/** A fault that is on. */
+/** An active fault. */
 export interface FaultRow {
   readonly id: string;
   readonly sentence: string;
   readonly detail: string;
-  /** What ends the fault. Null: a running lesson ends it. */
+  /** The button that heals the fault, or null if the running lesson will heal it. */
   readonly remedy: { readonly name: string; readonly commands: readonly PageCommand[] } | null;
 }
 
@@ -19,7 +19,7 @@ const NODE_FAULTS = {
   paused: { say: text.isPaused, detail: text.pausedDetail, action: actions.resume, kind: 'resume' },
 } as const;
 
-/** The members that do not run, and then the faults of the network. */
+/** Lists the stopped and paused members, followed by the network faults. */
 export function faultRows(view: Pick<PageView, 'nodes' | 'rules' | 'links' | 'simulated'>): FaultRow[] {
   const isInLesson = isHeldByLesson(view);
   const ofNodes = view.nodes.flatMap(({ name, state }): FaultRow[] => {

@@ -14,9 +14,9 @@ const SCALES = {
 @customElement('tabraft-fault-slider')
 export class FaultSlider extends LitElement {
   @property() kind: SliderKind = 'delay';
-  /** The amount that is in force. */
+  /** The amount currently in effect. */
   @property({ attribute: false }) amount = 0;
-  /** The amount that the user has chosen, until it is in force. */
+  /** The amount that the user selected, kept until it takes effect. */
   @state() private wanted: number | null = null;
 
   static override readonly styles = [

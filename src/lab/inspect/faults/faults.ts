@@ -24,13 +24,13 @@ import * as views from '../../common/texts/views.ts';
 const FOLDED_PRESETS = PRESETS.filter(({ name }) => name === 'majorities-ring' || name === 'swizzle');
 const MAIN_PRESETS = PRESETS.filter((preset) => !FOLDED_PRESETS.includes(preset));
 
-/** The faults that are on, then the usual ways to add one, and the rest in folds. */
+/** Shows the active faults, the common ways to add one, and collapsible sections with the other controls. */
 @customElement('tabraft-faults')
 export class FaultsPanel extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @property({ attribute: 'hidden', type: Boolean }) isHidden = false;
   @state() private edited: FaultRule | null = null;
-  /** The members for the presets. */
+  /** The members selected as targets for presets. */
   @state() private ticked: readonly string[] = [];
 
   static override readonly styles = [

@@ -173,7 +173,7 @@ export class LinkMatrix extends LitElement {
   #isChosen([row, column]: Place): boolean {
     const size = this.nodes.length;
     const [chosenRow, chosenColumn] = this.chosen;
-    // The chosen link may have left with its member.
+    // The selected link no longer exists if its member has left.
     if (chosenRow >= size || chosenColumn >= size) return row === 0 && column === 1;
     return row === chosenRow && column === chosenColumn;
   }

@@ -10,7 +10,7 @@ export interface NetworkFault {
   readonly parts: readonly FaultPart[];
 }
 
-/** The ids only group the rules. The parts come from their content, because a user can edit or clear any single rule. */
+/** Groups rules by id, but describes them by content, because the user can edit or clear any single rule. */
 export function networkFaults(all: readonly FaultRule[]): NetworkFault[] {
   return [...groupBy(all, faultIdOf)].map(([id, rules]) => ({ id, rules, parts: partsOf(rules) }));
 }
@@ -66,7 +66,7 @@ const COUNTERS = {
   reorder: 'reordered',
 } as const;
 
-/** The counters of a fault's links, for each of its kinds. They include what earlier faults did on these links. */
+/** Message counts on a fault's links, by fault kind. They include messages affected by earlier faults. */
 export function countsOf(
   { rules }: NetworkFault,
   links: readonly LinkCounters[],

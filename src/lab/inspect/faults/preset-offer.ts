@@ -26,7 +26,7 @@ export function offerOf(
     : { kind: 'set', names, rules: planned };
 }
 
-/** A preset that needs names gets running members, so that its effect shows. The others cover all links. */
+/** Picks running members for presets that need targets, so that the effect is visible. Others cover all links. */
 function defaultNames(preset: Preset, nodes: PageView['nodes']): string[] {
   const running = nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
   switch (preset.name) {

@@ -10,7 +10,7 @@ interface Dot {
   readonly y: number;
 }
 
-/** More members do not fit into a picture. */
+/** The maximum number of members that fit in the picture. */
 const MAX_DOTS = 5;
 const EXAMPLE = ['A', 'B', 'C'];
 

@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** The rows and the folds of the panel. */
+/** Styles for the panel's rows and collapsible sections. */
 export const styles = css`
   li {
     display: grid;

@@ -6,7 +6,7 @@ import * as text from '../texts/logs/entry.ts';
 /** Reads an entry of this tab's log. Null: the log does not have it. */
 export type ReadEntry = (index: number) => Promise<LogEntryView | null>;
 
-/** Instructions of a transaction that are shown. */
+/** How many of a transaction's instructions to show. */
 const SHOWN_ROWS = 8;
 const SHOWN_CHARACTERS = 600;
 

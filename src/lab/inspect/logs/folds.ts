@@ -5,8 +5,8 @@ import type { IndexRun } from '../common/findings.ts';
 import type { LogRow } from './grid.ts';
 
 /**
- * The runs of the cluster's own entries, oldest first. In each log, all entries of a run have one term and one state.
- * So a single cell is true for all of them.
+ * The ranges of internal entries to collapse, oldest first. Within each log, all entries of a range have the same term
+ * and state, so one cell can represent them.
  */
 export function foldsOf(rows: readonly LogRow[], entries: readonly LogEntryView[] = []): IndexRun[] {
   const labelOf = labelsOf(entries);

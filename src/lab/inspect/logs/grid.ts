@@ -17,14 +17,14 @@ export interface LogRow {
   readonly nextIndex: number | null;
 }
 
-/** Columns beyond the edges that are in the document, so that none is missing during a scroll. */
+/** Extra columns rendered beyond each edge, so that scrolling reveals no gaps. */
 const MARGIN_COLUMNS = 6;
 /**
  * Browsers clip elements wider than about ten million pixels. If there are more entries, the oldest cannot be
  * reached.
  */
 const MAX_COLUMNS = 250_000;
-/** Columns are dropped in groups of this size, because all later columns move then. */
+/** Old columns are dropped in batches of this size, because each drop shifts all later columns. */
 const DROPPED_COLUMNS = 50_000;
 
 export function logRows(members: readonly MemberStatus[], nodes: readonly LiveNode[]): LogRow[] {
@@ -52,18 +52,18 @@ function leaderAmong(nodes: readonly LiveNode[]): LiveNode | null {
   return leader;
 }
 
-/** The newest entry on any member. The leader's knowledge of a member counts too. */
+/** The highest index in any log, according to the members' reports or the leader's next indexes. */
 export function lastIndexOf(rows: readonly LogRow[]): number {
   return Math.max(0, ...rows.flatMap(({ log, nextIndex }) => [log?.last ?? 0, (nextIndex ?? 1) - 1]));
 }
 
-/** The first column shows the entry after this one. It is 0 except for very long logs. */
+/** How many of the oldest columns to omit. This is 0 except for very long logs. */
 export function baseOf(lastIndex: number): number {
   const tooMany = lastIndex - MAX_COLUMNS;
   return Math.max(0, Math.ceil(tooMany / DROPPED_COLUMNS) * DROPPED_COLUMNS);
 }
 
-/** The visible columns of `count`, numbered from 1 on, and some beyond the edges. */
+/** The range of columns to render, numbered from 1: the visible ones plus a margin. */
 export function columnsInSight(
   scrollLeft: number,
   width: number,

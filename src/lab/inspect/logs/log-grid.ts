@@ -26,7 +26,7 @@ interface Place {
   readonly index: number;
 }
 
-/** The person wants to see the contents of an entry. */
+/** Requests the contents of an entry. */
 export class OpenEntryEvent extends CustomEvent<{ readonly row: LogRow; readonly index: number }> {
   constructor(row: LogRow, index: number) {
     super('tabraft-open-entry', { detail: { row, index } });
@@ -34,19 +34,19 @@ export class OpenEntryEvent extends CustomEvent<{ readonly row: LogRow; readonly
 }
 
 /**
- * All logs: a row for each member, a cell for each entry, the same index in the same column. Only the visible
- * columns are in the document, and the cell with the focus.
+ * A grid of all logs, with a row per member and a column per index. Only the visible columns and the focused cell are
+ * rendered.
  */
 @customElement('tabraft-log-grid')
 export class LogGrid extends LitElement {
   @property({ attribute: false }) rows: readonly LogRow[] = [];
   /** The entries whose content is known. */
   @property({ attribute: false }) entries: readonly LogEntryView[] | undefined;
-  /** Whether the newest entry stays in sight. */
+  /** Whether the grid scrolls to keep the newest entry visible. */
   @property({ type: Boolean }) following = true;
-  /** Whether each of the cluster's own entries has a column, and each row shows its indexes. */
+  /** Whether internal entries are expanded and each row shows its indexes. */
   @property({ type: Boolean }) detailed = false;
-  /** The cell in the tab order. Null: the newest of the first row. */
+  /** The one cell in the tab order. Null means the first row's newest cell. */
   @state() private active: Place | null = null;
   @state() private columns = { first: 1, last: 0 };
   @query('.scroller') private readonly scroller!: HTMLElement;
@@ -57,20 +57,14 @@ export class LogGrid extends LitElement {
   #base = 0;
   /** The index of the newest entry. */
   #last = 0;
-  /**
-   * In pixels: the width of a column and of the visible part, and the scroll position. Reading them from the
-   * document would cost a layout.
-   */
+  /** The column width, viewport width and scroll position in pixels. Cached because DOM reads would force a layout. */
   #width = 0;
   #widthInSight = 0;
   #scrolled = 0;
-  /**
-   * The last position to which the component itself scrolled. A smaller position means that the reader has scrolled
-   * back.
-   */
+  /** The position of the last automatic scroll. A smaller position means that the user has scrolled back. */
   #followedTo = 0;
   #hadFocus = false;
-  /** The columns have moved. The scroller follows once the track has its new width. */
+  /** Set when the columns have shifted. The scroll position is corrected once the track has its new width. */
   #hasMoved = false;
   readonly #resized = new ResizeObserver(() => this.#measure());
 
@@ -94,16 +88,16 @@ export class LogGrid extends LitElement {
     this.#hadFocus = this.shadowRoot?.activeElement?.getAttribute('role') === 'gridcell';
     if (changed.has('rows') || changed.has('entries') || changed.has('detailed')) this.#renew();
     if (this.following) this.#followedTo = this.#endScrolled();
-    // Before the update, so that it renders the columns that will be visible.
+    // Do this before rendering, so that the update includes the columns that will be visible.
     this.#look(this.following ? this.#followedTo : this.#scrolled);
   }
 
   #renew(): void {
-    // What the reader looks at stays in place.
+    // Keep the first visible entry in place.
     const column = this.#width === 0 ? 1 : Math.floor(this.#scrolled / this.#width) + 1;
     const anchor = this.#runAt(column).from;
     const folds = this.detailed ? [] : foldsOf(this.rows, this.entries);
-    // The rows are drawn again only for another array.
+    // Keep the old array if it is equal, because a new one would re-render the rows.
     if (JSON.stringify(folds) !== JSON.stringify(this.#folds)) this.#folds = folds;
     this.#last = lastIndexOf(this.rows);
     this.#base = baseOf(columnOf(folds, this.#last));
@@ -169,7 +163,7 @@ export class LogGrid extends LitElement {
     );
   }
 
-  /** An entry gets another element when it changes its column, so that no element shifts. */
+  /** The key includes the column, so an entry that changes column gets a new element instead of a layout shift. */
   #keyOf({ from, to }: IndexRun): string {
     return `${columnOf(this.#folds, from)} ${from} ${to}`;
   }
@@ -304,7 +298,7 @@ export class LogGrid extends LitElement {
     this.active = placeOf(event.target) ?? this.active;
   };
 
-  /** A reader who returns begins at the newest entry, not at an old position. */
+  /** While following, focus should return to the newest entry rather than to an old position. */
   readonly #onBlur = (): void => {
     if (this.following) this.active = null;
   };
@@ -369,15 +363,12 @@ export class LogGrid extends LitElement {
     const { scroller } = this;
     const start = (this.#columnOf(index) - 1) * this.#width;
     const end = start + this.#width;
-    // The scroll event comes with the next frame. An update before it must not scroll back.
+    // Update the cached position now. Otherwise a render before the next frame's scroll event would scroll back.
     if (start < scroller.scrollLeft) this.#scrollTo(start);
     else if (end > scroller.scrollLeft + scroller.clientWidth) this.#scrollTo(end - scroller.clientWidth);
   }
 
-  /**
-   * Focuses without the browser's own scrolling. The component scrolls only sideways, and only if the person moved
-   * there.
-   */
+  /** Suppresses the browser's scroll on focus. The grid itself scrolls only horizontally, when the user navigates. */
   #focusActive(): void {
     this.renderRoot
       .querySelector<HTMLElement>('[role="gridcell"][tabindex="0"]')

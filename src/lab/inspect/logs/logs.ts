@@ -29,7 +29,7 @@ interface Opened {
   readonly name: string;
   readonly index: number;
   readonly cell: Cell;
-  /** An entry of this tab's own log. */
+  /** The result of reading this index from this tab's own log. */
   readonly reading: Reading;
 }
 

@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** The look of a cell, in the grid and in its legend. What the colour says, the border or the fill says too. */
+/** Cell styles for the grid and its legend. Colour is never the only cue: the border or fill repeats it. */
 export const cellStyles = css`
   .applied,
   .committed,

@@ -2,7 +2,7 @@ import type { PageCommand } from '../../common/action.ts';
 import { RULE_PREFIX, TESTS } from '../../consistency/common/catalog.ts';
 import { stateOf, type PageView } from '../../model/view.ts';
 
-/** The commands that heal the obstacles of the running test, and leave its own faults alone. */
+/** The commands that heal faults obstructing the running test, except those that the test injected. */
 export function healingOf({ rules, test }: Pick<PageView, 'rules' | 'test'>): PageCommand[] {
   const commands: PageCommand[] = [];
   for (const { id } of rules) if (!id.startsWith(RULE_PREFIX)) commands.push({ kind: 'clear-rule', id });
@@ -20,7 +20,7 @@ export type NextStep = 'run' | 'again' | 'heal' | 'open-tab' | 'cancel';
 /** What the panel's first button offers. */
 export function nextStepOf({ test, rules, nodes, status, isScripted }: PageView): NextStep {
   if (test?.report === null) return 'cancel';
-  // The faults belong to a lesson or to another tab's test, or the last test has passed beside them.
+  // Faults may stay if they belong to a lesson or another tab's test, or if the last test passed despite them.
   const mayStay =
     isScripted === true || (test?.report.passed === true && test.report.obstacles !== undefined);
   const hasFault = rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');

@@ -17,22 +17,22 @@ interface Chosen {
   readonly why: string;
 }
 
-/** Draws what the checker found about each key: operations as bars, and the order that explains them as a line. */
+/** Draws the checker's result for each key: operations as bars, and their linearization as a line. */
 @customElement('tabraft-history-picture')
 export class HistoryPicture extends LitElement {
   @property({ attribute: false }) check: CheckResult | null = null;
-  /** Whether the nodes have recorded what became of an operation. Registers have no log that could tell. */
+  /** Whether traces can reveal an operation's outcome. False for ABD registers, which have no log. */
   @property({ attribute: false }) isTold = true;
-  /** When the clock of the history was at zero, by the page's clock. So its times are those of the timeline. */
+  /** The page time that corresponds to time zero in the history, so that labels match the timeline. */
   @property({ type: Number }) begin = 0;
-  /** The picture scrolls to this moment of the history. Null: to the error, or the start. */
+  /** The history time to scroll to. If null, the picture scrolls to the error, or else to the start. */
   @property({ attribute: false }) momentMs: number | null = null;
   @state() private key: string | null = null;
   @state() private order = 0;
-  /** Why the bar beneath the pointer is where it is. */
+  /** Explains the position of the bar under the pointer. */
   @state() private pointed: string | null = null;
   @state() private chosen: Chosen | null = null;
-  /** All tabs are asked what they have recorded. That can take seconds. */
+  /** Whether traces are being fetched from all tabs, which can take seconds. */
   @state() private isAsking = false;
   @state() private story: TraceStory | null = null;
 
@@ -80,7 +80,7 @@ export class HistoryPicture extends LitElement {
     const centre = this.#centre;
     const selector = centre === null ? '[data-error]' : `[data-operation="${centre.id}"]`;
     const first = this.renderRoot.querySelector<SVGElement>(selector) ?? this.#bars[0];
-    // All bars together are one stop for the keyboard.
+    // The bars share a single tab stop.
     for (const bar of this.#bars) bar.setAttribute('tabindex', bar === first ? '0' : '-1');
     const picture = this.renderRoot.querySelector('.picture');
     const rect = first?.querySelector('rect');
@@ -195,7 +195,7 @@ export class HistoryPicture extends LitElement {
     this.story = null;
   }
 
-  /** The operation may have happened, and its story can be told. */
+  /** Whether the selected operation is a write with an unknown outcome that traces can explain. */
   get #isOpen(): boolean {
     const operation = this.chosen?.operation;
     return this.isTold && operation?.outcome === 'info' && operation.f !== 'get';

@@ -13,7 +13,7 @@ export interface PlacedLabel extends WantedLabel {
 const MAX_ROWS = 3;
 const GAP = 6;
 
-/** Puts each label into the first row that has room for it. They must come from left to right. Null: no row has. */
+/** Puts each label in the first row with space, or gives null if there is none. Labels must be sorted left to right. */
 export function placeLabels(labels: readonly WantedLabel[], pictureWidth: number): (PlacedLabel | null)[] {
   const freeFrom = Array<number>(MAX_ROWS).fill(0);
   return labels.map(({ left: wanted, width }) => {
@@ -32,7 +32,7 @@ export interface LaneMark {
   to: number;
 }
 
-/** One mark for each slice with an answer, and one for each whole wait. */
+/** One mark per slice with a response. Consecutive waiting slices merge into one mark. */
 export function marksOf(slices: readonly SliceState[]): LaneMark[] {
   const marks: LaneMark[] = [];
   for (const [at, state] of slices.entries()) {

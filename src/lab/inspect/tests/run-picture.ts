@@ -9,10 +9,10 @@ import { faultName } from './words.ts';
 
 const NAMES_PX = 40;
 const ROW_PX = 20;
-/** An estimate. A label that is wider ends with an ellipsis. */
+/** The estimated width of a character. Labels that overflow end with an ellipsis. */
 const CHARACTER_PX = 7.2;
 
-/** The user has chosen a moment, in milliseconds by the clock of the history. */
+/** Reports the time that the user selected, in milliseconds on the history's clock. */
 export class MomentEvent extends CustomEvent<number> {
   constructor(atMs: number) {
     super('moment', { detail: atMs });
@@ -28,7 +28,7 @@ export class RunPicture extends LitElement {
 
   constructor() {
     super();
-    // The labels change the height, and an observer must not resize its own element within its frame.
+    // Wait a frame: labels change the height, and a ResizeObserver callback must not resize its own element.
     new Resized(this, () => requestAnimationFrame(() => (this.width = this.clientWidth - NAMES_PX)));
   }
 
@@ -138,7 +138,7 @@ export class RunPicture extends LitElement {
     const { chart } = this;
     if (chart === null) return nothing;
     const names = chart.faults.map(nameOf);
-    // If the names have no room, the bands get numbers, and a list explains them.
+    // If the names do not fit, number the bands and list the names below.
     const isNumbered = this.#place(chart, names).includes(null);
     return html`
       ${this.#renderLabels(chart, isNumbered ? names.map((_, at) => String(at + 1)) : names)}

@@ -2,7 +2,7 @@ import type { TestView } from '../../model/view.ts';
 
 const MAX_CLIENT_TABS = 9;
 
-/** The command that repeats a run in a cluster of its own. Without a run, it runs all tests. */
+/** The command that repeats a run in a new cluster. If `test` is null, the command runs all tests. */
 export function commandOf(test: TestView | null, tabs: number): string {
   const words = ['npx tabraft client'];
   if (test === null) return words.join(' ');
@@ -16,7 +16,7 @@ export function commandOf(test: TestView | null, tabs: number): string {
   return words.join(' ');
 }
 
-/** A test of the lab at this address. docs/testing/consistency-tests.md has the same text. */
+/** A Playwright test for the lab at `url`. docs/testing/consistency-tests.md has the same text. */
 export function playwrightTestOf(url: string): string {
   return `import { expect, test } from '@playwright/test';
 

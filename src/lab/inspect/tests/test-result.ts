@@ -10,7 +10,7 @@ import * as picture from '../texts/run-picture.ts';
 import './run-picture.ts';
 import type { MomentEvent } from './run-picture.ts';
 
-/** What a finished test has seen: the picture of its run, its figures, and its history. */
+/** The results of a finished test: a chart of the run, measurements and the history. */
 @customElement('tabraft-test-result')
 export class TestResultCard extends LitElement {
   @property({ attribute: false }) test: TestView | null = null;

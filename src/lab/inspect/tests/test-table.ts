@@ -56,7 +56,7 @@ export const testTableStyles = css`
   }
 `;
 
-/** Each test with each algorithm. A cell shows how its last run ended, and starts the next one. */
+/** A table of tests by algorithm. Each cell shows the last result and starts a new run. */
 export function testTable(table: TestTable): unknown {
   const all = TESTS.filter(({ voters }) => voters <= table.openTabs).flatMap(({ name, algorithms }) =>
     algorithms.map((algorithm) => ({ name, algorithm })),
@@ -105,7 +105,7 @@ function cell(
 ): unknown {
   if (!algorithms.includes(algorithm)) return html`<td class="small soft">${text.raftOnly}</td>`;
   const { shown, said, tone = '' } = lastRun(table.test, { name, algorithm });
-  // A disabled button would lose the focus when its test starts.
+  // Use `aria-disabled`, because a disabled button would lose focus when its test starts.
   const isOff = table.test?.report === null || voters > table.openTabs;
   return html`<td class=${tone}>
     <button

@@ -136,7 +136,7 @@ export class TestsPanel extends LitElement {
     if (next === 'heal') this.#ask({ kind: 'clear-all-rules' });
     if (test === null) this.#run([{ name: TESTS[0].name, algorithm: 'raft' }]);
     else if (test.faults.length === 0) this.#run([test]);
-    // The tour and scripts choose their faults, and a duration that fits them.
+    // Repeat the faults and duration that the tour or a script chose for this run.
     else this.#run([test], { faults: [...test.faults], durationMs: test.durationMs });
   }
 

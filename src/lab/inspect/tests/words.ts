@@ -11,7 +11,7 @@ export interface ShownVerdict {
   readonly sentences: readonly string[];
 }
 
-/** The answer with which the panel starts. */
+/** The verdict at the top of the panel. */
 export function shownVerdict(test: TestView | null): ShownVerdict {
   if (test === null) return { kind: 'none', sentences: [text.invitation] };
   const { report } = test;

@@ -36,7 +36,7 @@ export function unheard(names: readonly string[]): string {
   return `${subject(names)} offline: closed, asleep or unreachable.`;
 }
 
-/** The whole name of a button, for screen readers. */
+/** A button's accessible name. */
 export function remedyFor(action: string, fault: string): string {
   return `${action}: ${fault}`;
 }

@@ -13,7 +13,7 @@ export function editRule(id: string): string {
   return `Edit rule ${id}`;
 }
 
-/** `rule`: what it does, as `faultSentence` says it. */
+/** `rule` is a result of `faultSentence`. */
 export function effect(rule: string): string {
   return `It will ${rule}.`;
 }

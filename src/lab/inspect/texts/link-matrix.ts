@@ -11,7 +11,7 @@ export const countedApart =
   'The sender and receiver also report their counts at different times, and a node’s counts reset when ' +
   'it restarts or goes offline.';
 
-/** `rules`: the ids of those that make this `state`. */
+/** `rules`: the ids of the rules that cause this `state`. */
 export function link(from: string, to: string, state: string, rules: readonly string[]): string {
   return `${from} to ${to}: ${state}${rules.length === 0 ? '' : ` by ${rules.join(', ')}`}`;
 }
@@ -30,6 +30,6 @@ export function details(
     .map(([what, count]) => `${formatCount(count)} ${what}`)
     .join(', ');
   const by = rules.length === 0 ? '' : ` (${rules.join(', ')})`;
-  // One text node: otherwise its end would count as moved when a number grows.
+  // Use one text node. Otherwise a longer number would cause a layout shift of the text after it.
   return html`<strong>${from} to ${to}</strong>${`: ${state}${by}. ${counts}.`}`;
 }

@@ -6,7 +6,7 @@ export const what = 'What the presets do';
 export const needsMembers = 'too few members';
 export const needsOtherChoice = 'select other members';
 
-/** By the preset's name in `window.tabraft`. */
+/** Display names, keyed by the preset's name in `window.tabraft`. */
 export const plainNames: Readonly<Record<string, string>> = {
   isolate: 'Isolate one',
   split: 'Partition',

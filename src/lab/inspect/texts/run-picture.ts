@@ -3,7 +3,7 @@ export const legend = 'green: succeeded · hollow: pending or failed';
 export const hint = 'Click the chart to see the operations at that time and their linearization.';
 export const faultList = 'Faults during the run';
 
-/** Each gets the name of the member that the fault aims at. */
+/** Each function receives the name of the member that the fault targets. */
 export const faults: Readonly<Record<string, (member: string) => string>> = {
   isolate: (member) => `${member} is cut off`,
   split: (member) => `${member} is partitioned`,
@@ -38,7 +38,7 @@ export function seconds(ms: number): string {
   return `${Number((ms / 1000).toPrecision(ms < 10_000 ? 2 : 3))} s`;
 }
 
-/** What a screen reader hears at a moment. */
+/** Screen reader text for a position of the time slider. */
 export function atMoment(time: string, faultsOn: readonly string[], answering: readonly string[]): string {
   const answers = answering.length === 0 ? 'No responses' : `Responses from ${answering.join(', ')}`;
   return `${[time, ...faultsOn, answers].join('. ')}.`;

@@ -8,7 +8,7 @@ export const invitation = 'Tests check that the tabs behave like a single server
 export const noBrokenGuarantee = 'No violations were found.';
 
 export const figures = 'Measurements';
-/** The columns of the figures. */
+/** The column headings of the measurements table. */
 export const columns = ['operation', 'count', 'per second', 'median', 'p99'] as const;
 
 export const headlines = {

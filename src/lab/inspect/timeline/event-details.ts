@@ -9,7 +9,7 @@ import type { ReadEntry } from '../logs/entry.ts';
 import { relationTo } from './groups.ts';
 import * as text from '../texts/timeline/event-details.ts';
 
-/** The chosen event in words, with its entry in the log, and the events on which it depends. */
+/** Describes the selected event, its log entry and its causal relation to other events. */
 export function eventDetails(
   chosen: TraceEvent,
   events: readonly TraceEvent[],

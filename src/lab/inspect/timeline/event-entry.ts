@@ -5,7 +5,7 @@ import { controls } from '../../common/look/controls.ts';
 import { entryContent, type ReadEntry } from '../logs/entry.ts';
 import * as text from '../texts/timeline/event-details.ts';
 
-/** What an entry holds to which an event belongs. Traces have no values, so it is read from the log. */
+/** Shows the log entry that an event refers to. Traces contain no values, so the entry is read from the log. */
 @customElement('tabraft-event-entry')
 export class EventEntry extends LitElement {
   @property({ attribute: false }) index = 0;
@@ -21,7 +21,7 @@ export class EventEntry extends LitElement {
 
   override render(): unknown {
     const { entry, index, term } = this;
-    // Another entry may have taken its place.
+    // The log may now have a different entry at this index.
     if (entry?.index !== index || entry.term !== term) return nothing;
     return html`<div class="small">
       <p>${text.entry(index, term)}</p>
@@ -30,7 +30,7 @@ export class EventEntry extends LitElement {
   }
 
   async #load(): Promise<void> {
-    // Where it cannot be read, the event says all that there is to say.
+    // If the entry cannot be read, the event's description is enough.
     const entry = await this.read?.(this.index).catch(() => null);
     this.entry = entry ?? null;
   }

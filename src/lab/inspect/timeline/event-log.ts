@@ -16,19 +16,19 @@ import { relationTo, type Group, type Relation } from './groups.ts';
 import { countNewer, keyOf, placeAt, placeOf, rowsOf } from './rows.ts';
 import * as text from '../texts/timeline/event-log.ts';
 
-/** How often the list takes new events. It answers the reader at once. */
+/** How often the list picks up new events. User input is handled immediately. */
 const PERIOD_MS = 200;
-/** The height of one line. A row is measured once it is in the document. */
+/** The estimated row height (one line), used until the row is rendered and measured. */
 const ROW_HEIGHT = 25;
 const OVERSCAN = 12;
 const SAME_HEIGHT = 0.05;
-/** Remembered heights of rows, most of which are gone. */
+/** Limits the cache of row heights, which mostly holds rows that no longer exist. */
 const MAX_HEIGHTS = 5000;
-/** A reader who has scrolled up by less than this is still at the end. */
+/** Within this many pixels of the bottom, the list counts as scrolled to the end. */
 const END_REACH = ROW_HEIGHT / 2;
 const PAGE_ROWS = 10;
 
-/** The reader wants to see this event in the picture. */
+/** Asks the timeline to select this event. */
 export class ChooseEvent extends CustomEvent<TraceEvent> {
   constructor(event: TraceEvent) {
     super('tabraft-choose', { detail: event, bubbles: true, composed: true });
@@ -36,22 +36,21 @@ export class ChooseEvent extends CustomEvent<TraceEvent> {
 }
 
 /**
- * The picture in words: the same events of all nodes in the order of time, the newest last. The list follows the
- * moment that the picture shows. If the reader scrolls, walks or chooses in it, it stands still until the reader
- * returns to the end.
+ * Lists the timeline's events as text, newest last. The list follows the timeline's cursor. It pauses when the user
+ * scrolls up, navigates or selects an event, and resumes on Follow or the End key.
  */
 @customElement('tabraft-event-log')
 export class EventLog extends LitElement {
-  /** In the order of time. */
+  /** Sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   @property({ attribute: false }) groups: ReadonlySet<Group> = new Set();
   @property({ attribute: false }) leftOut: ReadonlySet<string> = new Set();
   @property({ attribute: false }) chosen: TraceEvent | null = null;
-  /** The moment that the picture shows. Null: it shows the whole trace, and there is nothing to follow. */
+  /** The timeline's cursor. Null if the timeline shows a whole trace, so that there is nothing to follow. */
   @property({ attribute: false }) cursor: number | null = null;
-  /** The events that the reader reads while more come. Null: the list follows the newest. */
+  /** The events shown while the list is paused, or null while it follows new events. */
   @state() private held: readonly TraceEvent[] | null = null;
-  /** The row that the keyboard has reached. */
+  /** The row with keyboard focus. */
   @state() private active: TraceEvent | null = null;
   @query('.scroller') private readonly scroller!: HTMLElement | null;
 
@@ -60,9 +59,9 @@ export class EventLog extends LitElement {
   #rows: readonly TraceEvent[] = [];
   readonly #names = new Names();
   #heldBefore: readonly TraceEvent[] | null = null;
-  /** How many events have come since the list stands still. */
+  /** How many events have arrived since the list was paused. */
   #newer = 0;
-  /** The row to scroll to with each update, until it is in sight. */
+  /** The row to scroll to on each update, until it is visible. */
   #wanted: TraceEvent | null = null;
   /** The first visible row when the filter changed. It stays in place, if it is still there. */
   #firstSeen: TraceEvent | null = null;
@@ -70,17 +69,17 @@ export class EventLog extends LitElement {
   #renewal: ReturnType<typeof setTimeout> | null = null;
   #isDue = false;
   #renewedAt = Number.NEGATIVE_INFINITY;
-  /** Newer events have come while the list was out of sight. */
+  /** Whether updates were skipped while the list was not visible. */
   #isBehind = false;
   readonly #inSight = new InSight(this, (isInSight) => this.#catchUp(isInSight));
-  /** The rendered rows, if they are still valid. The virtualizer makes another list whenever one of them changes. */
+  /** The last rendered rows. The virtualizer returns a new array whenever any of them changes. */
   #items: readonly VirtualItem[] = [];
   readonly #virtual = new VirtualizerController<HTMLElement, HTMLElement>(this, {
     count: 0,
     getScrollElement: () => this.scroller,
     estimateSize: () => ROW_HEIGHT,
     overscan: OVERSCAN,
-    // A focused row keeps some neighbours in sight.
+    // Keep a few rows visible around the focused one.
     scrollPaddingStart: 2 * ROW_HEIGHT,
     scrollPaddingEnd: 2 * ROW_HEIGHT,
   });
@@ -89,7 +88,7 @@ export class EventLog extends LitElement {
 
   constructor() {
     super();
-    // Rows wrap differently then, and have other heights.
+    // A resize changes how rows wrap, and so their heights.
     new Resized(this, () => {
       this.#items = [];
       this.requestUpdate();
@@ -103,9 +102,9 @@ export class EventLog extends LitElement {
   }
 
   /**
-   * Live events and the shown moment change many times a second. The list takes them together, a few times a second,
-   * and rarely while it is out of sight, because a list of thousands takes time. The virtualizer also asks for
-   * updates when a scroll changes nothing.
+   * Throttles updates, because events and the cursor change many times a second and rebuilding thousands of rows is
+   * expensive. The list updates a few times a second, and rarely while not visible. This also skips the updates that
+   * the virtualizer requests for scrolls that change nothing.
    */
   override shouldUpdate(changed: Map<PropertyKey, unknown>): boolean {
     if (!this.hasUpdated) return true;
@@ -153,14 +152,17 @@ export class EventLog extends LitElement {
     const firstSeen = this.#firstSeen;
     this.#wanted = null;
     this.#firstSeen = null;
-    // Scroll at once. The virtualizer's own way takes some frames, in which it would fight a reader who scrolls up.
+    // Scroll directly. The virtualizer would take several frames, and override a user who scrolls up meanwhile.
     if (this.held === null) this.scroller?.scrollTo({ top: this.scroller.scrollHeight });
     else if (wanted !== null) this.#reveal(wanted);
     else if (firstSeen !== null)
       virtualizer.scrollToIndex(placeAt(this.#rows, firstSeen.time), { align: 'start' });
   }
 
-  /** Until the next frame, the virtualizer corrects for measured rows from its old offset, which undoes a scroll. */
+  /**
+   * Scrolls to a row, and tries again on the next update if it is not visible. Until the next frame, the virtualizer
+   * applies row height corrections to its old offset, which can undo the scroll.
+   */
   #reveal(wanted: TraceEvent): void {
     const virtualizer = this.#virtual.getVirtualizer();
     const place = placeOf(this.#rows, wanted);
@@ -213,7 +215,7 @@ export class EventLog extends LitElement {
     // A hidden row has no height. The virtualizer would render all rows in turn to fill the list, in one task.
     if (height === 0) return;
     const known = virtualizer.itemSizeCache.get(row.id);
-    // Ignore differences within the rounding. Otherwise measuring would never end.
+    // Ignore rounding differences, which would cause an endless measuring loop.
     if (known === undefined || Math.abs(known - height) > SAME_HEIGHT)
       virtualizer.resizeItem(Number(row.dataset['index']), height);
   }
@@ -254,7 +256,7 @@ export class EventLog extends LitElement {
     const rows = rowsOf(this.#source, this, until);
     this.#rows = rows;
     const virtualizer = this.#virtual.getVirtualizer();
-    // A new function tells the virtualizer that rows have changed their places.
+    // Passing a new function tells the virtualizer that the rows' indexes have changed.
     const getItemKey = (index: number): string => {
       const row = rows[index];
       return row === undefined ? String(index) : keyOf(row);
@@ -287,8 +289,8 @@ export class EventLog extends LitElement {
   }
 
   /**
-   * Stands still once the reader scrolls up, away from the end. New rows and corrected heights only move the list
-   * down, or leave it at the end.
+   * Pauses the list when the user scrolls up from the end. New rows and height corrections cannot trigger this, because
+   * they only scroll down or stay at the end.
    */
   readonly #onScroll = (): void => {
     const { scroller } = this;
@@ -299,7 +301,7 @@ export class EventLog extends LitElement {
     if (isUp && scrollHeight - clientHeight - scrollTop > END_REACH) this.#hold();
   };
 
-  /** The row under the pointer must not move before the finger is up. */
+  /** Pauses the list, so that the row under the pointer does not move during a click. */
   readonly #onPointerDown = (): void => this.#hold();
 
   readonly #onClick = ({ target }: Event): void => {
@@ -341,7 +343,7 @@ export class EventLog extends LitElement {
     }
   }
 
-  /** Walks from the focused row or, without one, from the last visible row. */
+  /** Moves focus by `rows`. If no row has focus, it starts at the last visible row. */
   #walk(rows: number): void {
     this.#hold();
     const last = this.#rows.length - 1;

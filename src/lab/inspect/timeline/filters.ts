@@ -4,7 +4,7 @@ import type { Lane } from './model.ts';
 import type { Filter } from './rows.ts';
 import * as text from '../texts/timeline/filters.ts';
 
-/** What the reader can leave out of the picture and of the words below it. */
+/** The filter controls for the timeline and its event list. */
 export function filters(
   lanes: readonly Lane[],
   { groups, leftOut }: Filter,

@@ -5,8 +5,8 @@ import type { FirstRoles, LaneRole } from './model.ts';
 const CHANGES: ReadonlySet<TraceEvent['kind']> = new Set(['role', 'start', 'stop', 'removed']);
 
 /**
- * The role of each node until an event changes it. The page may lack the events of an earlier election, so this is
- * the role that it showed at the node's last event before the change.
+ * Each node's role before its first recorded role change. The events of an earlier election may be missing, so this
+ * uses the role that the page showed at the node's last event before that change.
  */
 export function firstRolesOf(events: readonly TraceEvent[], moments: Moments): FirstRoles {
   const changed = new Set<string>();

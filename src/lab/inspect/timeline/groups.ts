@@ -2,7 +2,7 @@ import type { EventKind, TraceEvent } from '../../../trace/events/event.ts';
 import { flightKind } from '../../playback/flights.ts';
 import type { Landmark } from '../common/findings.ts';
 
-/** The subjects of events. The reader can leave each out of the picture. */
+/** The event categories that the user can filter by. */
 export const GROUPS = [
   'elections',
   'log',
@@ -65,14 +65,14 @@ export function groupOf(event: TraceEvent): Group {
   }
 }
 
-/** The events that readers look for first. */
+/** The events that the timeline's Previous and Next buttons jump to. */
 export const LANDMARKS = {
   election: (event: TraceEvent) =>
     event.kind === 'quorum-lost' || (event.kind === 'role' && event.role !== 'follower'),
   error: ({ kind }: TraceEvent) => kind === 'error' || kind === 'refused',
 } as const satisfies Record<Landmark, (event: TraceEvent) => boolean>;
 
-/** The `relation` of one event to another: which may have influenced which (Lamport 1978). */
+/** The happened-before relation between two events (Lamport 1978). */
 export type Relation = 'self' | 'past' | 'future' | 'concurrent';
 
 export function relationTo(chosen: TraceEvent, event: TraceEvent): Relation {

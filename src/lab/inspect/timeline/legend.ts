@@ -13,7 +13,7 @@ const MARKS: readonly (readonly [glyph: string, tone: string, meaning: string])[
   ['✕', 'bad', marks.lost],
 ];
 
-/** What the marks of the picture mean. Screen readers get the events in words instead. */
+/** The legend of the timeline's symbols. Screen readers use the event list instead. */
 export function legend(): TemplateResult {
   return html`<ul class="legend small" aria-hidden="true">
     ${MARKS.map(

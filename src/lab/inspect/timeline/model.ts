@@ -8,22 +8,22 @@ type RoleChange = Extract<TraceEvent, { readonly kind: 'role' }>;
 
 export type LaneRole = RoleChange['role'] | 'learner' | 'stopped' | 'unknown';
 
-/** A time in which a node's role was the same. */
+/** A period during which a node kept the same role. */
 export interface RoleSpan extends Span {
   readonly role: LaneRole;
 }
 
-/** A time in which something was wrong with a node, or with its messages. */
+/** A period during which a fault affected a node or its messages. */
 export interface FaultSpan extends Span {
   readonly kind: 'rules' | 'paused' | 'asleep';
   readonly label: string;
 }
 
-/** The line of one node. */
+/** One node's row in the timeline. */
 export interface Lane {
   readonly node: Node;
   readonly name: string;
-  /** In the order of time. */
+  /** Sorted by time. */
   readonly events: readonly TraceEvent[];
   readonly roles: readonly RoleSpan[];
   readonly faults: readonly FaultSpan[];
@@ -43,7 +43,7 @@ export interface Arrow {
 
 export interface TimelineModel {
   readonly lanes: readonly Lane[];
-  /** In the order of their later ends. */
+  /** Sorted by arrival time, or by `sentAt` for messages that did not arrive. */
   readonly arrows: readonly Arrow[];
   readonly whole: Span;
 }
@@ -54,7 +54,7 @@ export type FirstRoles = ReadonlyMap<string, LaneRole>;
 /** The names of members, by node. Each has a lane even before its first event. */
 export type TimelineMembers = ReadonlyMap<string, string>;
 
-/** `events` are in the order of time. `until`: the earliest end of the picture. `away`: the nodes that do not run now. */
+/** `events` must be sorted by time. The model extends at least to `until`. `away` lists the nodes not running now. */
 export function timelineModel(
   events: readonly TraceEvent[],
   firstRoles: FirstRoles,
@@ -131,7 +131,7 @@ function laneOf(
   }
   if (isAway) fallSilent();
   for (const kind of [...open.keys()]) close(kind, whole.to);
-  // A node without events has no known role since then.
+  // A node without events has no known role.
   if (events.length > 0) roles.push({ from: since, to: whole.to, role });
   return { node, name, events, roles, faults };
 }
@@ -143,7 +143,10 @@ function rulesText(ids: readonly string[]): string {
 
 const FAULT_NAMES = new Map(Object.entries(text.faultNames));
 
-/** A trace has only the ids of rules. A test puts `test:` before a preset's id. A user's own rule keeps its id. */
+/**
+ * Derives a label from a rule id, which is all that a trace records. Tests prefix preset ids with `test:`. A user's own
+ * rule is labelled with its id.
+ */
 function faultName(id: string): string {
   const [source = '', detail] = id.split(':');
   if (detail === undefined) return text.rule(id);

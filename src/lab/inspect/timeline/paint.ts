@@ -9,9 +9,9 @@ import { ticks } from './scale.ts';
 export const AXIS_HEIGHT = 26;
 export const LANE_HEIGHT = 64;
 const NAMES_WIDTH = 44;
-/** The limit of one picture. Beyond it, only every nth arrow is drawn. */
+/** If more arrows than this are in view, only every nth one is drawn. */
 const MAX_ARROWS = 1200;
-/** Messages that arrive later than this after the end of the picture are not looked for. */
+/** How far past the visible range to search for the arrivals of messages in flight. */
 const MAX_FLIGHT_MS = 10_000;
 const TICK_WIDTH = 120;
 const STOP_GAP = 11;
@@ -31,11 +31,11 @@ export interface TimelinePicture {
 
 export interface Painted {
   readonly arrows: number;
-  /** How many events were left out, because there were too many. */
+  /** How many arrows were omitted because of `MAX_ARROWS`. */
   readonly skipped: number;
 }
 
-/** The positions in a picture of this width, for painting and for pointing. */
+/** Maps times and lanes to pixels, for painting and hit testing. */
 export class Layout {
   readonly lanes: readonly Lane[];
   readonly #rows: ReadonlyMap<string, number>;
@@ -91,7 +91,7 @@ export class Layout {
       if (event === undefined || this.x(event.time) > x + reach) break;
       if (!this.picture.groups.has(groupOf(event))) continue;
       const distance = Math.abs(this.x(event.time) - x);
-      // If several are in one place, the more telling ones win.
+      // Where marks overlap, prefer events other than messages.
       if (best === null || distance - weight(event) < best.distance)
         best = { event, distance: distance - weight(event) };
     }
@@ -158,7 +158,7 @@ function paintAxis(context: CanvasRenderingContext2D, layout: Layout, colour: Co
 }
 
 const ROLE_STROKES: Readonly<Record<LaneRole, { token: string; width: number; dash: number[] }>> = {
-  // Not a member's colour: it would seem to belong to that member.
+  // Use a neutral colour, which cannot be mistaken for a particular member's.
   leader: { token: '--ink', width: 7, dash: [] },
   candidate: { token: '--doubt', width: 5, dash: [3, 2] },
   preCandidate: { token: '--doubt', width: 3, dash: [3, 2] },
@@ -197,7 +197,7 @@ function paintLane(
   context.setLineDash([]);
 }
 
-/** Labels stand on top of the bands, with a rim in the ground colour, because a band is full of lost messages. */
+/** Outlines the labels in the background colour, so that they stay legible over a band's many lost messages. */
 function paintFaultLabels(
   context: CanvasRenderingContext2D,
   layout: Layout,
@@ -306,7 +306,7 @@ function paintMarks(
     if (!groups.has(group)) continue;
     const x = Math.round(layout.x(event.time) * 2) / 2;
     const relation = chosen === null ? null : relationTo(chosen, event);
-    // Several marks of one kind in one place look like one.
+    // Skip a mark that would overlap another of its group.
     if (last.get(group) === x && relation !== 'self') continue;
     last.set(group, x);
     context.globalAlpha = relation === 'concurrent' ? 0.2 : 1;

@@ -1,7 +1,7 @@
 import type { Layout } from './paint.ts';
 import type { Span } from '../../model/api.ts';
 
-/** A pointer that moved no further than this has tapped (pixels). */
+/** The maximum pointer movement that still counts as a tap, in pixels. */
 const TAP_REACH = 5;
 const WHEEL_PIXELS = 400;
 
@@ -20,7 +20,7 @@ interface Pointer {
   isDrag: boolean;
 }
 
-/** Mouse, pen and fingers on the picture. One drags it, two stretch it, and with the shift key one marks a range. */
+/** Handles pointer gestures on the timeline: drag to pan, pinch to zoom, and Shift-drag to mark a range. */
 export class Pointing {
   readonly #pointers = new Map<number, Pointer>();
 
@@ -61,10 +61,7 @@ export class Pointing {
       this.deps.onTap(event.offsetX, event.offsetY);
   }
 
-  /**
-   * A sideways wheel moves the picture. With a modifier, or as a pinch on a trackpad, it zooms. Otherwise the page
-   * scrolls.
-   */
+  /** Horizontal scrolling pans. Ctrl, Meta or a trackpad pinch zooms. Anything else scrolls the page. */
   onWheel(event: WheelEvent): void {
     const layout = this.deps.layout();
     if (layout === null) return;

@@ -2,14 +2,14 @@ import type { TraceEvent } from '../../../trace/events/event.ts';
 import { firstAt } from '../../../base/first-at.ts';
 import { groupOf, type Group } from './groups.ts';
 
-/** What the reader has left in the picture, and so in the words below it. */
+/** Selects the events that the timeline and its event list show. */
 export interface Filter {
   readonly groups: ReadonlySet<Group>;
   /** The nodes that are left out. */
   readonly leftOut: ReadonlySet<string>;
 }
 
-/** The shown events, up to the moment `until`. `events` are in the order of time. */
+/** The events that pass the filter, up to time `until`. `events` must be sorted by time. */
 export function rowsOf(
   events: readonly TraceEvent[],
   { groups, leftOut }: Filter,
@@ -23,14 +23,14 @@ export function rowsOf(
   return rows;
 }
 
-/** The place of an event among rows in the order of time. -1: it is not there. */
+/** The index of an event in rows sorted by time, or -1 if it is absent. */
 export function placeOf(rows: readonly TraceEvent[], event: TraceEvent): number {
   for (let at = placeAt(rows, event.time); rows[at]?.time === event.time; at += 1)
     if (rows[at] === event) return at;
   return -1;
 }
 
-/** The place of the first row at this moment or after it. */
+/** The index of the first row at or after `time`. */
 export function placeAt(rows: readonly TraceEvent[], time: number): number {
   return firstAt(rows, (row) => row.time, time);
 }

@@ -40,11 +40,11 @@ export interface Tick {
   readonly label: string;
 }
 
-/** Round moments, at most `most` of them. */
+/** Axis ticks at round times, spaced to divide the span into at most `most` steps. */
 export function ticks({ from, to }: Span, most: number): Tick[] {
   const step = roundStep((to - from) / Math.max(1, most));
   const found: Tick[] = [];
-  // Count from the start of the day, so that the steps fall on full seconds and minutes.
+  // Use multiples of the step, so that ticks fall on whole seconds and minutes.
   for (let at = Math.ceil(from / step) * step; at <= to; at += step)
     found.push({ at, label: timeLabel(at, step) });
   return found;

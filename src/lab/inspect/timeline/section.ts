@@ -15,7 +15,7 @@ import type { SeekEvent, Timeline } from './timeline.ts';
 import * as text from '../texts/timeline/section.ts';
 import * as views from '../../common/texts/views.ts';
 
-/** The timeline in the page: it follows what the page shows, and the page follows it. */
+/** Embeds the timeline in the page, and keeps it in sync with playback in both directions. */
 @customElement('tabraft-timeline-section')
 export class TimelineSection extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -87,10 +87,7 @@ export class TimelineSection extends LitElement {
     `;
   }
 
-  /**
-   * Requests frames only while the picture is visible and moves. If the person wants less motion, it moves only with
-   * new events.
-   */
+  /** Requests frames only while the timeline is visible and moving. With reduced motion, only new events move it. */
   #animate(): void {
     if (this.#frame !== null || !this.#inSight.value) return;
     this.#frame = requestAnimationFrame(() => {

@@ -3,7 +3,7 @@ import type { Span } from '../../model/api.ts';
 import type { SpanSummary } from '../common/findings.ts';
 import { placeAt, rowsOf, type Filter } from './rows.ts';
 
-/** Counts only what the filter shows. `events` are in the order of time. */
+/** Summarizes the events that pass the filter. `events` must be sorted by time. */
 export function summaryOf(events: readonly TraceEvent[], { from, to }: Span, filter: Filter): SpanSummary {
   const elected: string[] = [];
   let commitIndex: number | null = null;

@@ -30,7 +30,7 @@ import * as text from '../texts/timeline/timeline.ts';
 /** The span that is shown at first, and again after "Follow". */
 const FOLLOWED_MS = 20_000;
 const MODEL_PERIOD_MS = 200;
-/** How often the words about the picture are updated while it moves. */
+/** How often the timeline's text is updated while it moves. */
 const WORDS_PERIOD_MS = 200;
 /** How often the count below the picture changes. */
 const COUNT_PERIOD_MS = 300;
@@ -39,14 +39,14 @@ const PAN_STEP = 0.15;
 /** How near a pointer must be to an event (pixels). */
 const REACH = 14;
 
-/** The reader wants a part of the time as a file. */
+/** Requests an export of a time range. */
 export class ExportRangeEvent extends CustomEvent<{ span: Span; format: TraceFormatName }> {
   constructor(span: Span, format: TraceFormatName) {
     super('tabraft-export-range', { detail: { span, format }, bubbles: true, composed: true });
   }
 }
 
-/** The reader wants to see this moment. */
+/** Asks the page to move playback to this time. */
 export class SeekEvent extends CustomEvent<number> {
   constructor(at: number) {
     super('tabraft-seek', { detail: at, bubbles: true, composed: true });
@@ -59,16 +59,13 @@ export class SeekEvent extends CustomEvent<number> {
  */
 @customElement('tabraft-timeline')
 export class Timeline extends LitElement {
-  /** In the order of time. */
+  /** Sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   @property({ attribute: false }) firstRoles: FirstRoles = new Map();
   @property({ attribute: false }) members: TimelineMembers = new Map();
   /** The members that have no running node now. */
   @property({ attribute: false }) away: ReadonlySet<string> = new Set();
-  /**
-   * The moment that the page shows. Null: the page shows none. The picture follows it until the reader looks
-   * elsewhere.
-   */
+  /** The playback position, or null without playback. The timeline follows it until the user navigates away. */
   @property({ attribute: false }) cursor: number | null = null;
   /** Null: there is no log to read from. */
   @property({ attribute: false }) read: ReadEntry | null = null;
@@ -133,7 +130,7 @@ export class Timeline extends LitElement {
     this.#repaint();
   }
 
-  /** Called with each frame of the page. The picture moves at once, and the words about it some frames later. */
+  /** Called on every frame. Repaints the canvas immediately, but throttles text updates. */
   moveTo(cursor: number): void {
     if (performance.now() - this.#saidAt >= WORDS_PERIOD_MS) this.cursor = cursor;
     const pixelMs = spanOf(this.#shown) / this.#width;
@@ -143,8 +140,8 @@ export class Timeline extends LitElement {
   }
 
   /**
-   * Live events come many times a second, so the model is made again only a few times. A new member gets its lane at
-   * once: later, it would move what stands below the picture, under somebody's pointer.
+   * Rebuilds the model at most every `MODEL_PERIOD_MS`, because live events arrive many times a second. A new member
+   * gets its lane immediately, because adding it later would shift the content below under the user's pointer.
    */
   #renewModel(): void {
     const now = performance.now();
@@ -164,7 +161,7 @@ export class Timeline extends LitElement {
     );
   }
 
-  /** Shows an event wherever it is. False: it is not among `events`. */
+  /** Selects an event and scrolls to it. Returns false if it is not in `events`. */
   reveal(node: string, seq: number): boolean {
     const event = this.events.find((other) => other.node === node && other.seq === seq);
     if (event === undefined) return false;
@@ -241,7 +238,7 @@ export class Timeline extends LitElement {
     `;
   }
 
-  /** One text node: otherwise its end would count as moved when a number grows. */
+  /** Returns one string. With several text nodes, a longer number would cause a layout shift. */
   #countsText(): string {
     const { arrows, skipped } = this.painted;
     const { from } = this.#shown;
@@ -364,7 +361,7 @@ export class Timeline extends LitElement {
       this.#count(painted);
   }
 
-  /** Shows the first count at once, and then the newest of the counts that come within a while. */
+  /** Shows the first count immediately, and throttles later ones. */
   #count(painted: Painted): void {
     const isWaiting = this.#counted !== null;
     this.#counted = painted;
@@ -385,7 +382,7 @@ export class Timeline extends LitElement {
     this.isFollowing = true;
   }
 
-  /** The span of the same width with this moment towards the right. */
+  /** A span of the current width, with the cursor near its right edge. */
   #atCursor(cursor: number): Span {
     const width = this.shown === null ? FOLLOWED_MS : spanOf(this.shown);
     const from = cursor - width * 0.9;

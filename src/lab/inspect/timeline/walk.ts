@@ -4,9 +4,7 @@ import { groupOf, LANDMARKS } from './groups.ts';
 import type { Lane } from './model.ts';
 import type { Filter } from './rows.ts';
 
-/**
- * The next landmark after the chosen event, or after the moment `start`. After the last one comes the first again.
- */
+/** The next landmark in `direction` from the selected event, or else from time `start`. Wraps around at the ends. */
 export function nextLandmark(
   events: readonly TraceEvent[],
   landmark: Landmark,
@@ -25,9 +23,8 @@ export function nextLandmark(
 }
 
 /**
- * The event that is this many events further on the lane of the chosen one, or the nearest event on the lane this
- * many rows below. If none is chosen, the event nearest to the moment `time` on the first lane. Lanes without events
- * are skipped.
+ * Moves the selection by `step.events` along its lane, or by `step.rows` to the nearest event in another lane. Without
+ * a selection, returns the event nearest to `time` in the first lane. Skips lanes without events.
  */
 export function neighbour(
   all: readonly Lane[],

@@ -19,12 +19,12 @@ export function cellText(
   return `${name}, entry ${index}, ${term === null ? '' : `term ${term}, `}${KINDS[kind]}`;
 }
 
-/** `cell`: what `cellText` says. The end repeats the visible words in their order, so that voice control finds them. */
+/** `cell` is a result of `cellText`. The label ends with the visible text, so that voice control can match it. */
 export function withContent(cell: string, term: number | null, content: string): string {
   return `${cell}, shown as ${term} ${content}`;
 }
 
-/** A cell that stands for several of the cluster's own entries. */
+/** Describes a collapsed range of internal entries. */
 export function foldText(name: string, { from, to }: IndexRun, { kind, term }: Cell): string {
   return `${name}, internal entries ${from} to ${to}, ${term === null ? '' : `term ${term}, `}${KINDS[kind]}`;
 }

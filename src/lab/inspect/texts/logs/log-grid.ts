@@ -19,7 +19,7 @@ export function progress(committed: number, applied: number): string {
   return `committed ${formatCount(committed)} · applied ${formatCount(applied)}`;
 }
 
-/** What the leader knows of a member: the last entry that it has, and the next one that it gets. */
+/** The leader's view of a follower: the last matching entry, and the next entry to send. */
 export function known(matchIndex: number, nextIndex: number): string {
   return `${match} ${formatCount(matchIndex)} · ${next} ${formatCount(nextIndex)}`;
 }

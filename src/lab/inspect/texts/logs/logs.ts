@@ -42,7 +42,6 @@ export function comparison(logs: Comparison): string {
   }
 }
 
-/** These members do not report now. */
 export function notHeard(names: readonly string[]): string {
   return `No recent report from ${listOf(names)}.`;
 }

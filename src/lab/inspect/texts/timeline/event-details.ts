@@ -1,4 +1,4 @@
-/** `counts`: how many of the shown events came before this one, may follow from it, or are independent of it. */
+/** `counts`: how many of the shown events happened before, after or concurrently with this one. */
 export function place(
   time: string,
   event: string,

@@ -8,7 +8,7 @@ export const followInWordsOn = 'Follow new events, on';
 export const cameBefore = '← happened before';
 export const mayFollow = '→ happened after';
 
-/** `newer`: how many have come since the list stands still. */
+/** `newer`: how many events have arrived since the list was paused. */
 export function count(events: number, newer: number): string {
   const shown = plural(events, 'event');
   return newer === 0 ? `${shown}, newest last` : `${shown}, paused; ${formatCount(newer)} newer`;

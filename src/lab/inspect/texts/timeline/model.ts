@@ -1,7 +1,7 @@
 export const paused = 'paused';
 export const asleep = 'asleep';
 
-/** What a fault's band says, by the first part of its rules' ids. */
+/** Labels for fault bands, keyed by rule id prefix. */
 export const faultNames: Readonly<Record<string, string>> = {
   isolate: 'cut off',
   split: 'partition',

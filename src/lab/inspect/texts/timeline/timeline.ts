@@ -38,7 +38,7 @@ export const marks = {
   lost: 'lost or error',
 };
 
-/** `length`: the time that the picture covers. */
+/** `length`: the duration of the visible range. */
 export function summary({ elected, commitIndex, lostMessages }: SpanSummary, length: string): string {
   const parts: string[] = [];
   if (elected.length > 0)
@@ -56,7 +56,7 @@ export function diagramOf(members: readonly string[]): string {
   );
 }
 
-/** `skipped`: how many messages there was no room for. */
+/** `skipped`: how many messages were omitted for lack of space. */
 export function drawn(from: string, length: string, messages: number, skipped: number): string {
   return `${length} from ${from} · ${plural(messages, 'message')} shown${skipped > 0 ? `, ${skipped} omitted` : ''}`;
 }
