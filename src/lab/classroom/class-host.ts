@@ -4,7 +4,7 @@ import type { PageController } from '../model/page-controller.ts';
 import { questionOf, sceneOf, type ClassQuestion } from './scene.ts';
 import type { PageView } from '../model/view.ts';
 
-/** Shows this page to a class. It is loaded when somebody opens one. */
+/** Broadcasts this page to a class. Loaded when the user opens one. */
 export class ClassHost {
   /** The last question of the lesson. */
   #question: ClassQuestion | null = null;
@@ -32,7 +32,7 @@ export class ClassHost {
     return this.classroom.formGroups();
   }
 
-  /** Call it with each view. `at`: the screen of the lesson that shows. */
+  /** Call this with each new view. `at` is the index of the visible lesson screen. */
   show(view: PageView, at: number): void {
     if (view.lesson !== null) this.#question = questionOf(view.lesson) ?? this.#question;
     const tally = this.tally ?? [];

@@ -9,23 +9,23 @@ import { controls } from '../common/look/controls.ts';
 import '../common/look/library.ts';
 import '../diagram/stage/stage.ts';
 
-/** The follower has chosen an answer. */
+/** Reports the answer that the student selected. */
 export class AnswerEvent extends CustomEvent<{ readonly question: string; readonly option: number }> {
   constructor(question: string, option: number) {
     super('tabraft-answer', { detail: { question, option } });
   }
 }
 
-/** The page of somebody who follows a class: the teacher's picture and sentence, and the question to answer. */
+/** The student's page in a class: the teacher's diagram, sentence and current question. */
 @customElement('tabraft-follow')
 export class FollowPage extends LitElement {
-  /** Null: the teacher's page has not been heard yet. */
+  /** Null until the first scene arrives from the teacher's page. */
   @property({ attribute: false }) scene: ClassScene | null = null;
   @property({ attribute: false }) answer: { readonly question: string; readonly option: number } | null =
     null;
   /** Whether the teacher's page is connected now. */
   @property({ attribute: false }) isHeard = false;
-  /** Why the signaling server does not lead to the class. */
+  /** Why the class cannot be reached through the signaling server. */
   @property({ attribute: false }) trouble: Trouble | null = null;
 
   static override readonly styles = [

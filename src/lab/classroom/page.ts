@@ -6,7 +6,7 @@ import * as text from './texts/follow.ts';
 import { Follower } from '../real/viewers/follower.ts';
 import { foundNext } from '../real/viewers/founding.ts';
 
-/** Makes this page one that follows a class. It runs no node. */
+/** Turns this page into a student's view of a class. It runs no node. */
 export async function followClass(
   link: Fragment,
   config: PageConfig,

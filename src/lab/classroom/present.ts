@@ -16,7 +16,7 @@ import { drawQrCode, pictureOf, type QrCode } from '../invite/qr-code.ts';
 import '../diagram/stage/stage.ts';
 
 const KEY = 'presented';
-/** How long the answer to a write is the sentence on the screen. */
+/** How long a write's result stays in the headline. */
 const ANSWER_MS = 8000;
 
 interface Deed {
@@ -25,7 +25,7 @@ interface Deed {
   readonly act: () => void;
 }
 
-/** Fills the screen with the picture and one sentence, for a room that looks at a projector. */
+/** A full-screen view of the stage and one sentence, for use with a projector. */
 @customElement('tabraft-present')
 export class PresentView extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -33,7 +33,7 @@ export class PresentView extends LitElement {
   @property({ attribute: false }) moments: Moments | null = null;
   /** The last operation of this page. */
   @property({ attribute: false }) latest: OperationRecord | null = null;
-  /** Those who follow this page. Null: there is no class. */
+  /** The class that follows this page, if any. */
   @property({ attribute: false }) classroom: ClassView | null = null;
   @state() private code: QrCode | null = null;
   @state() private isCodeShown = false;
@@ -168,7 +168,7 @@ export class PresentView extends LitElement {
   readonly #onKey = (event: KeyboardEvent): void => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.repeat) return;
     const [target] = event.composedPath();
-    // A button takes the space bar for itself, and the dialog the Escape key.
+    // Leave Space to a focused button, and Escape to the dialog.
     const isTaken = event.key === 'Escape' || (event.key === ' ' && target instanceof HTMLButtonElement);
     const deed = isTaken ? undefined : this.#deeds.find(({ key }) => key === event.key.toLowerCase());
     if (deed === undefined) return;
@@ -222,7 +222,7 @@ function lessonScreenOf({ lesson }: PageView): Pick<Screen, 'text' | 'shows'> | 
   return lesson === null || lesson.now.kind === 'over' ? null : (screensOf(lesson).at(-1) ?? { text: '' });
 }
 
-/** How the last write is going. Null: it is no news any more, so the stage says its own sentence. */
+/** The status of the last write. Null after `ANSWER_MS`, so that the stage shows its own summary again. */
 function answerOf(latest: OperationRecord | null): string | null {
   if (latest === null) return null;
   if (latest.result === null) return text.writing;
@@ -230,7 +230,7 @@ function answerOf(latest: OperationRecord | null): string | null {
   return isNews ? text.answers[latest.result.outcome.outcome] : null;
 }
 
-/** A screen reader hears only of changes of the leader. */
+/** The default screen reader text, which changes only when the leader does. */
 function leadOf({ status }: PageView): string {
   return status.leader === null ? text.noLeader : text.leads(status.leader);
 }

@@ -6,7 +6,7 @@ import { MAX_KEY_LENGTH, shortenEntry, shortenValue, SHOWN_ENTRIES } from '../no
 import type { ClientCall, LessonView, LiveNodesView, PageView, Picture } from '../model/view.ts';
 import { MAX_SCENE_CALLS, MAX_SCENE_ENTRIES } from '../real/viewers/messages.ts';
 
-/** A question of a lesson, which the class answers with the reader. */
+/** A lesson question that the class answers along with the teacher. */
 export interface ClassQuestion {
   readonly id: string;
   readonly step: number;
@@ -20,7 +20,7 @@ export function questionOf({ name, steps, now }: LessonView): ClassQuestion | nu
     : null;
 }
 
-/** What the class sees of this page. `at`: the screen of the lesson that shows. */
+/** What the class sees of this page. `at` is the index of the visible lesson screen. */
 export function sceneOf(
   { status, nodes, rules, live, lesson }: PageView,
   at: number,
@@ -49,7 +49,7 @@ export function sceneOf(
   };
 }
 
-/** What a follower draws. */
+/** Converts a received scene into the picture that a student's page draws. */
 export function pictureOf({
   leader,
   members,

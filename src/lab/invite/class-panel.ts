@@ -8,7 +8,7 @@ import { icon } from '../common/look/icons.ts';
 import './qr-dialog.ts';
 import type { QrDialog } from './qr-dialog.ts';
 
-/** Opens a class: others follow this page, and can change nothing. */
+/** Controls for hosting a class, in which others get a read-only view of this page. */
 @customElement('tabraft-class-panel')
 export class ClassPanel extends LitElement {
   /** Null: there is no class. */

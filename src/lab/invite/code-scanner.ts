@@ -3,9 +3,9 @@ import { customElement, query, state } from 'lit/decorators.js';
 import { controls } from '../common/look/controls.ts';
 import * as text from './texts/code-scanner.ts';
 
-/** How often the picture is searched. A search takes some 20 ms on a phone. */
+/** The interval between scans. A scan takes about 20 ms on a phone. */
 const PERIOD_MS = 150;
-/** The longer side of the picture that is searched. More costs time and finds nothing more. */
+/** The maximum side length of the scanned image, in pixels. Larger images are slower and detect no more codes. */
 const MAX_SIDE = 960;
 
 /** A QR code was found. */
@@ -18,7 +18,7 @@ export class ScannedEvent extends CustomEvent<string> {
 /** Finds the text of a QR code in a picture. Null: there is none. */
 type Detect = (video: HTMLVideoElement) => Promise<string | null>;
 
-/** Shows what the camera sees, and searches it for QR codes while it is part of the page. */
+/** Shows the camera's video and scans it for QR codes while the element is connected. */
 @customElement('tabraft-code-scanner')
 export class CodeScanner extends LitElement {
   @state() private problem: string | null = null;
@@ -89,7 +89,7 @@ export class CodeScanner extends LitElement {
   }
 }
 
-/** The browser's own detector, where there is one for QR codes; elsewhere a library, which is loaded now. */
+/** Uses the browser's `BarcodeDetector` if it supports QR codes, and otherwise loads jsQR. */
 async function createDetector(): Promise<Detect> {
   const { BarcodeDetector } = window;
   if (BarcodeDetector !== undefined && (await BarcodeDetector.getSupportedFormats()).includes('qr_code')) {

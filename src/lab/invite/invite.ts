@@ -1,4 +1,4 @@
-/** The view Invite, which is loaded when it is opened. */
+/** The Invite view, loaded on demand. */
 import '@awesome.me/webawesome/dist/components/input/input.js';
 import './class-panel.ts';
 import './join.ts';

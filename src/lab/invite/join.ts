@@ -33,7 +33,7 @@ export class Join extends LitElement {
   @property({ attribute: false }) pairing: OpenPairing | null = null;
   /** The link by which this page was opened, if it carries another device's code. */
   @property({ attribute: false }) carriedLink: string | null = null;
-  /** The majority is missing, and may be gone for good. */
+  /** Whether to offer forced recovery, because the quorum is lost and may not return. */
   @property({ type: Boolean }) canStartAnew = false;
   @state() private copied: Copied = 'no';
   @state() private problem: string | null = null;
@@ -161,7 +161,7 @@ export class Join extends LitElement {
       await navigator.clipboard.writeText(this.link);
       this.copied = 'copied';
     } catch {
-      // The browser refused, or the page is not secure. The person must copy by hand, and is told how.
+      // Clipboard access was denied, or the page is not secure. Select the link, so that the user can copy it.
       this.field?.focus();
       this.field?.select();
       this.copied = 'selected';

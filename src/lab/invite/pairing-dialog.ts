@@ -31,7 +31,7 @@ type Step =
   /** There is no code to show. */
   | { readonly kind: 'impossible'; readonly reason: string };
 
-/** Connects another device without a signaling server: each device shows a code, and the other one takes it. */
+/** Connects another device without a signaling server. Each device shows a code for the other to scan or paste. */
 @customElement('tabraft-pairing-dialog')
 export class PairingDialog extends LitElement {
   @property({ attribute: false }) link = '';
@@ -40,7 +40,7 @@ export class PairingDialog extends LitElement {
   @state() private isScanning = false;
   @state() private isChecking = false;
   @state() private problem: string | null = null;
-  /** The other device's code leads to another cluster. */
+  /** The link fragment to follow, if the other device's code belongs to a different cluster. */
   @state() private elsewhere: string | null = null;
   @query('dialog') private readonly dialog?: HTMLDialogElement;
   @query('#entry') private readonly field?: HTMLTextAreaElement;
@@ -72,7 +72,7 @@ export class PairingDialog extends LitElement {
     `,
   ];
 
-  /** `carried`: the link by which this page was opened has the other device's code. */
+  /** `carried`: the link that opened this page, if it contains the other device's code. */
   async show(carried: string | null = null): Promise<void> {
     this.step = { kind: 'preparing' };
     this.#forgetEntry();
@@ -282,7 +282,7 @@ export class PairingDialog extends LitElement {
     void this.#enter(code);
   };
 
-  /** A pasted code is whole. */
+  /** A pasted code is complete, so submit it immediately. */
   readonly #onInput = (event: InputEvent): void => {
     if (event.inputType === 'insertFromPaste') void this.#enter(this.field?.value ?? '');
   };

@@ -9,10 +9,10 @@ import { drawQrCode, pictureOf, type QrCode } from './qr-code.ts';
 import * as actions from '../model/texts/actions.ts';
 import * as text from './texts/qr-dialog.ts';
 
-/** The member's link for a camera across the table: as large as the window allows, and dark on light in both themes. */
+/** Shows a link as a QR code that scans from a distance: as large as possible, and dark on light in both themes. */
 @customElement('tabraft-qr-dialog')
 export class QrDialog extends LitElement {
-  /** The link lets people follow a class, and not join the cluster. */
+  /** Whether the link is for following a class rather than joining the cluster. */
   @property({ type: Boolean }) follows = false;
   @state() private link = '';
   @state() private code: QrCode | null = null;

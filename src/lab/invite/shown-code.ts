@@ -8,7 +8,7 @@ import * as text from './texts/shown-code.ts';
 const CONFIRMATION_MS = 4000;
 type Copied = 'no' | 'copied' | 'refused';
 
-/** A code that the person takes to another device: a picture for its camera, and a text to copy or type. */
+/** Displays a pairing code for another device, both as a QR code and as text to copy or type. */
 @customElement('tabraft-shown-code')
 export class CodeDisplay extends LitElement {
   @property({ attribute: false }) kind: 'offer' | 'answer' = 'offer';

@@ -1,2 +1,2 @@
-/** The view Learn, which is loaded after the page has appeared. */
+/** The Learn view, loaded after the first paint. */
 import './lessons.ts';

@@ -15,14 +15,14 @@ export class CloseLessonEvent extends CustomEvent<null> {
   }
 }
 
-/** The reader looks at what has happened. The picture plays it slowly. Null: the reader goes on. */
+/** Asks the stage to replay a time span in slow motion. Null ends the replay. */
 export class ShowAgainEvent extends CustomEvent<TimelineSpan | null> {
   constructor(span: TimelineSpan | null) {
     super('tabraft-show-again', { detail: span, bubbles: true, composed: true });
   }
 }
 
-/** The reader looks at the screen `at` now. Null: at none. */
+/** Reports which lesson screen is visible, or null if none is. */
 export class TurnToEvent extends CustomEvent<(Said & { readonly at: number }) | null> {
   constructor(detail: TurnToEvent['detail']) {
     super('tabraft-turn-to', { detail, bubbles: true, composed: true });
@@ -35,18 +35,18 @@ const ENDS = {
   left: { mark: 'info', word: text.left, tone: 'calm' },
 } as const;
 
-/** A lesson, running or over. It adds one sentence at a time to the earlier ones, and its buttons stay where they are. */
+/** A running or finished lesson. It reveals one sentence at a time, and keeps its buttons in place. */
 @customElement('tabraft-lesson')
 export class Lesson extends LitElement {
   @property({ attribute: false }) lesson: LessonView | null = null;
   @property({ attribute: false }) about: LessonDescription | null = null;
   /** The next lesson. Null: this is the last one. */
   @property({ attribute: false }) next: LessonDescription | null = null;
-  /** The reader uses the buttons, so each new one gets the focus. */
+  /** Whether to focus each new button. Set once the user starts using the buttons. */
   @property({ attribute: false }) follows = false;
   /** How a class has answered the last question. Null: there is no class. */
   @property({ attribute: false }) tally: readonly number[] | null = null;
-  /** The screen that the reader looks at. */
+  /** The index of the visible screen. */
   @state() private at = 0;
 
   static override readonly styles = [
@@ -244,7 +244,7 @@ export class Lesson extends LitElement {
     return { at, sentence, shows, picture: now?.kind === 'busy' && kind === 'told' ? null : picture };
   }
 
-  /** Brings the newest sentence and its buttons into sight. */
+  /** Scrolls the newest sentence and its buttons into view. */
   async #focusNext(takesFocus: boolean): Promise<void> {
     const target = this.renderRoot.querySelector<HTMLElement & { updateComplete?: Promise<unknown> }>(
       '.next',
@@ -252,8 +252,8 @@ export class Lesson extends LitElement {
     await target?.updateComplete;
     if (takesFocus) target?.focus({ preventScroll: true });
     requestAnimationFrame(() => {
-      // The buttons stick to the lower edge. If the sentence and its answers do not fit, its start wins.
-      // The explanation of a wrong answer is newer, so it wins over both.
+      // The buttons stick to the bottom edge. If not everything fits, later selectors take priority: the sentence over
+      // its answers, and the explanation of a wrong answer, which is newer, over both.
       for (const part of ['.screen > :last-child', '.text', '.wrong'])
         this.renderRoot.querySelector(part)?.scrollIntoView({ block: 'nearest' });
     });
@@ -264,7 +264,7 @@ export class Lesson extends LitElement {
     this.at += screens;
   }
 
-  /** Plays slowly what has just happened, with the first sentence about it. */
+  /** Starts a slow replay of a step when the first sentence about its result appears. */
   #show(): void {
     const { lesson, at } = this;
     const screens = lesson === null ? [] : screensOf(lesson);
@@ -310,7 +310,7 @@ export class Lesson extends LitElement {
     }
   }
 
-  /** The button at the end of what was said so far. */
+  /** The button that continues from the newest screen. */
   #forward(now: LessonMoment): unknown {
     const { next, lesson } = this;
     if (now.kind === 'ready') return nextButton(now.button, () => this.#act({ do: 'go-on' }));
@@ -361,7 +361,7 @@ function formerIn(changed: Map<PropertyKey, unknown>): LessonView | null {
   return (changed.get('lesson') as LessonView | null | undefined) ?? null;
 }
 
-/** One paragraph for what each step has told, and one for what it has seen. */
+/** The transcript so far. Each step has one paragraph for its introduction and one for its result. */
 function earlierOf(screens: readonly Screen[]): unknown {
   if (screens.length === 0) return nothing;
   const paragraphs = new Map<string, string>();

@@ -31,7 +31,7 @@ export class Lessons extends LitElement {
   @state() private seen: readonly string[] = [];
   /** A finished lesson that the reader has closed. */
   @state() private closed: LessonView | null = null;
-  /** The lesson was begun by a button here, which is gone. */
+  /** Whether the user started the lesson from this list. That button is gone, so the lesson should take focus. */
   #isFollowed = false;
 
   static override readonly styles = [
@@ -115,7 +115,7 @@ export class Lessons extends LitElement {
   override connectedCallback(): void {
     super.connectedCallback();
     this.#onSeen();
-    // Another tab has stored a change.
+    // Pick up lessons that are completed in other tabs.
     window.addEventListener('storage', this.#onSeen);
   }
 
@@ -141,7 +141,7 @@ export class Lessons extends LitElement {
     const { lesson } = view;
     const count = LESSONS.filter(({ name }) => this.seen.includes(name)).length;
     const isListed = lesson === null || lesson === this.closed;
-    // A simulated cluster starts anew for a lesson, so nothing hinders it.
+    // A simulated cluster is reset for each lesson, so a lesson can always start.
     const hindrance = view.simulated ? null : hindranceOf(view);
     return html`
       <section aria-labelledby="heading">
@@ -171,7 +171,7 @@ export class Lessons extends LitElement {
     this.closed = lesson;
     this.dispatchEvent(new TurnToEvent(null));
     await this.updateComplete;
-    // The pressed button is gone, so the focus needs another place.
+    // The pressed button is gone, so focus the first lesson in the list.
     this.renderRoot.querySelector<HTMLElement>('li wa-button')?.focus({ preventScroll: true });
   }
 

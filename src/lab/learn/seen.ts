@@ -1,6 +1,6 @@
 import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 
-/** The lessons that this browser’s reader has seen, for all tabs of this address. */
+/** Stores the lessons that the user has seen, shared by all tabs of this origin. */
 const KEY = STORAGE_KEYS.labLessons.key();
 
 export function seenLessons(): readonly string[] {
@@ -8,7 +8,7 @@ export function seenLessons(): readonly string[] {
     const stored: unknown = JSON.parse(localStorage.getItem(KEY) ?? '[]');
     return Array.isArray(stored) ? stored.filter((name) => typeof name === 'string') : [];
   } catch {
-    return []; // the browser stores nothing for this page, or the stored value is not ours
+    return []; // storage is unavailable, or the value is not valid JSON
   }
 }
 

@@ -16,7 +16,7 @@ import * as text from './texts/challenges.ts';
 
 const SHOWN_CALLS = 3;
 
-/** A challenge: its goal, everything that its solution needs, and its grade. */
+/** Shows a challenge's goal, the controls needed to solve it, and its grade. */
 @customElement('tabraft-challenges')
 export class Challenges extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -73,7 +73,7 @@ export class Challenges extends LitElement {
     `,
   ];
 
-  /** On a phone, the verdict and the link are below the window. */
+  /** Scrolls to the verdict when the challenge is solved. On a phone, the verdict and link are off screen. */
   override updated(changed: PropertyValues<this>): void {
     if (!isSolved(this.view) || !changed.has('view') || isSolved(changed.get('view'))) return;
     // The diagram above may still change its height.
@@ -148,7 +148,7 @@ function challengeIn(
   </div>`;
 }
 
-/** A button keeps its place when it changes its meaning, and so keeps the focus. */
+/** A button that changes its action, such as from Crash to Restart, keeps its position and therefore its focus. */
 function nodeRow(view: PageView, name: string, isOver: boolean): unknown {
   const buttons = movesAt(view, name).map(([move, act]) => {
     const shown = move === 'write' ? text.write(KEY, nextValue(view)) : text.moves[move];

@@ -18,7 +18,7 @@ const MAX_SEED = 1_000_000;
 const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
 const LOADS = ['none', 'raft', 'abd'] as const;
 
-/** What only a simulated cluster offers: its setup, its timers, and a link. A client comes first. */
+/** Controls for a simulated cluster: a client, the setup, a share link and the election timers. */
 @customElement('tabraft-free-play')
 export class FreePlay extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -118,7 +118,7 @@ export class FreePlay extends LitElement {
 function ruleThatIsOff(setup: Setup): unknown {
   const off = whatIsOff(setup);
   if (off === null) return nothing;
-  // A challenge with another rule is no challenge, so free play starts instead.
+  // A challenge is not valid with different rules, so start free play instead.
   const mended = setup.kind === 'plain' ? FIRST_SETUP : { ...setup, mutant: null };
   return html`<div class="row">
     <strong class="small bad">${off}</strong>

@@ -9,12 +9,12 @@ const TIMEOUT_MS = 2000;
 
 export type Move = 'write' | 'read' | 'elect' | 'crash' | 'restart' | 'cutOff' | 'heal';
 
-/** Each write has a value of its own, so that a read shows which write it has seen. */
+/** Each write gets a unique value, so that a read shows which write it saw. */
 export function nextValue({ simulated }: PageView): string {
   return String((simulated?.grade?.writes ?? 0) + 1);
 }
 
-/** What a person can do at this node now, in the order of the buttons. */
+/** The actions currently available for this node, in button order. */
 export function movesAt(view: PageView, name: string): (readonly [Move, Act])[] {
   const cuts = isolationRules(view.rules, name);
   return [

@@ -5,12 +5,12 @@ import { controls } from '../common/look/controls.ts';
 import { steerButton } from './steer.ts';
 import * as text from '../simulated/texts/free-play.ts';
 
-/** Offers the link to the present moment. */
+/** Offers a link to the simulation's current state. */
 @customElement('tabraft-share-link')
 export class ShareLink extends LitElement {
   /** Null: the run is not paused. */
   @property({ attribute: false }) link: string | null = null;
-  /** What became of the last attempt to copy this link. */
+  /** The result of the last attempt to copy the link. */
   @state() private copied: { readonly link: string; readonly text: string } | null = null;
 
   static override readonly styles = [

@@ -12,12 +12,12 @@ const SPEEDS = [1 / 20, 1 / 10, 1 / 4, 1 / 2, 1, 2, 10];
 /** One step of the slider. */
 const STEP_MS = 50;
 
-/** The time of a simulated cluster: its speed, its next milestone, and any earlier moment. */
+/** Time controls for a simulated cluster: set the speed, run to the next milestone, or rewind. */
 @customElement('tabraft-time-bar')
 export class TimeBar extends LitElement {
   @property({ attribute: false }) view: SimulatedView | null = null;
   @property({ attribute: false }) playback: Playback | null = null;
-  /** Offers speeds and milestones too. */
+  /** Whether to show the speed and milestone controls. */
   @property({ attribute: false }) showsDetails = false;
 
   static override readonly styles = [
@@ -91,7 +91,7 @@ export class TimeBar extends LitElement {
       /><span class="time number small">${text.seconds(ms)}</span>`;
   }
 
-  /** The person has chosen an earlier event in the timeline. The run is still where it was. */
+  /** Shown while the user views an earlier event from the timeline. The simulation itself has not been rewound. */
   #lookingBack({ ms, date }: SimulatedView, playback: Playback): unknown {
     const shownMs = Math.max(0, ms - (date - playback.at));
     return html`<div class="row">

@@ -40,13 +40,13 @@ import type { PageView, TimelineSpan } from '../model/view.ts';
 import { PRESENT, viewOf, sectionNamed, sectionsOf, type View } from './sections/views.ts';
 import { whenVisible } from '../common/when-visible.ts';
 
-/** The elements of the sections, and the stage. */
+/** Selects the section elements and the stage. */
 const REDRAWN = '.columns [id]';
 
-/** A place that shows less than this is scrolled into sight. */
+/** A section is scrolled into view if less than this much of it is visible. */
 const MIN_SHOWN_PX = 160;
 
-/** The controller of a simulated cluster keeps the time itself. A rewind replaces its moments. */
+/** A simulated cluster's controller has its own playback. Rewinding replaces its `moments`. */
 interface Timekeeper {
   readonly playback: Playback;
   readonly moments: Moments;
@@ -75,11 +75,11 @@ export class LabApp extends LitElement {
     () => this.controller,
     () => !this.isSimulated && this.#views.isInSight('data'),
   );
-  /** The address names only what shows. This also keeps the place of the other cluster, and the one behind Present. */
+  /** The URL names only the visible section. This also remembers it behind Present or while the other cluster shows. */
   readonly #memory = new TabMemory(this, this.isSimulated ? 'simulated-place' : 'place', () => ({
     here: this.here,
   }));
-  /** The section that shows. */
+  /** The visible section. */
   @state() here: SectionId = sectionNamed(this.#memory.before.here, this.isSimulated);
   #recorded: PageView | null = null;
   readonly #actions = new PageActions(this, this.#locks, {
@@ -88,7 +88,7 @@ export class LabApp extends LitElement {
     ask: async (question) => (await this.dialog?.ask(question)) === true,
   });
   @state() private wanted = '';
-  /** The screen of the lesson that shows. Null: none does. */
+  /** The visible lesson screen, or null if there is none. */
   @state() private said: TurnToEvent['detail'] = null;
   /** Null: it is not loaded yet, or the cluster is simulated. */
   #tour: TourRecorder | null = null;
@@ -132,9 +132,9 @@ export class LabApp extends LitElement {
     </div>`;
   }
 
-  /** Loads the shown view after the first update, and once somebody sees the page. It is not needed to join. */
+  /** Loads the current view once the page is visible. Joining the cluster does not need it. */
   override firstUpdated(): void {
-    // The server may be gone by the time that somebody sees the page, and the tour counts steps in hidden tabs too.
+    // Load these now: the server may be gone when the tab becomes visible, and the tour tracks hidden tabs too.
     if (!this.isSimulated) void this.#load(() => this.#watch());
     whenVisible(() => {
       this.#isSeen = true;
@@ -231,7 +231,7 @@ export class LabApp extends LitElement {
     `;
   }
 
-  /** A lesson or a challenge shows. Its reader needs the stage and the panel at the same time. */
+  /** Whether a lesson or challenge is shown, for which the user needs to see both the stage and the panel. */
   #hasTask({ lesson, simulated }: PageView): boolean {
     if (this.here === 'lessons') return lesson !== null && this.said !== null;
     return this.here === 'challenges' && (simulated?.grade ?? null) !== null;
@@ -243,7 +243,7 @@ export class LabApp extends LitElement {
     return html`<tabraft-section-nav .places=${sections} .here=${this.here}></tabraft-section-nav>`;
   }
 
-  /** All sections stay in the document, so that each keeps what a person has typed and chosen there. */
+  /** All sections stay in the document, so that they keep the user's input and selections. */
   #renderSections(current: PageView): unknown {
     const parts: PageParts = {
       current,
@@ -272,7 +272,7 @@ export class LabApp extends LitElement {
       : html`<tabraft-fatal-error .fatal=${this.fatal}></tabraft-fatal-error>`;
   }
 
-  /** Shows a place without scrolling to it. */
+  /** Switches to a section, or to Present, without scrolling. */
   arriveAt(place: string): void {
     this.isPresenting = place === PRESENT;
     if (this.isPresenting) void this.#loadPresent();
@@ -318,7 +318,7 @@ export class LabApp extends LitElement {
     return this.controller.pairing();
   };
 
-  /** Plays slowly what a lesson is about. Null: the reader has gone on. */
+  /** Replays a lesson's time span in slow motion. Null ends the replay, because the user has moved on. */
   async #showAgain(span: TimelineSpan | null): Promise<void> {
     if (span === null) {
       if (this.#playback.isReplay) this.#playback.live();
@@ -331,7 +331,7 @@ export class LabApp extends LitElement {
 
   async #searchFor(words: string): Promise<void> {
     this.arriveAt('timeline');
-    // The person may have typed something else since the last time.
+    // Reset first, so that a repeated query still replaces anything that the user has typed since.
     this.wanted = '';
     await this.updateComplete;
     this.wanted = words;
@@ -340,7 +340,7 @@ export class LabApp extends LitElement {
   async #reveal({ node, seq }: EventPlace): Promise<void> {
     this.arriveAt('timeline');
     await this.#load();
-    // Out of sight, the timeline may not know the newest events yet.
+    // While hidden, the timeline may not have received the newest events.
     this.#views.renew('timeline');
     await this.updateComplete;
     await this.timeline?.updateComplete;

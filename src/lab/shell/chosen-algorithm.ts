@@ -7,7 +7,7 @@ import type { PageView } from '../model/view.ts';
 /** The position of the switch between Raft and ABD. The stage, the forms and the tour's test follow it. */
 export class ChosenAlgorithm {
   #algorithm: Algorithm;
-  /** The setup of the simulated run in which it was chosen, as JSON. Undefined: the tabs are real. */
+  /** The current simulation's setup as JSON, used to detect a new run. Undefined for real tabs. */
   #setup: string | undefined;
 
   constructor(host: LitElement, name: string) {
@@ -19,7 +19,7 @@ export class ChosenAlgorithm {
     });
   }
 
-  /** A new simulated run sets the switch to the algorithm of its busy clients. */
+  /** Returns the selected algorithm. A new simulation resets it to the one that its background clients use. */
   of({ simulated }: PageView): Algorithm {
     const setup = simulated?.setup;
     if (setup !== undefined && JSON.stringify(setup) !== this.#setup) {

@@ -1,13 +1,13 @@
-/** Gives the focus to the first control of a place. A place without controls gets the focus itself. */
+/** Focuses a section's first control, or the section itself if it has none. */
 export function focusFirstControl(place: HTMLElement | null): void {
   if (place === null || focusWithin(place)) return;
   place.tabIndex = -1;
   place.focus();
-  // Tab skips everything in a shadow host that has a negative index.
+  // Remove the negative tabindex afterwards, or Tab would skip everything in this shadow host.
   place.addEventListener('blur', () => place.removeAttribute('tabindex'), { once: true });
 }
 
-/** The browser refuses the focus to what is hidden or disabled, so each candidate is tried. */
+/** Tries each candidate in turn, because hidden and disabled elements cannot receive focus. */
 function focusWithin(element: Element): boolean {
   if ((element instanceof HTMLElement || element instanceof SVGElement) && element.tabIndex >= 0) {
     element.focus();

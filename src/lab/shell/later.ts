@@ -1,4 +1,4 @@
-/** What belongs to the picture and to every view, and is not needed before somebody acts. */
+/** Code shared by the stage and all views, loaded lazily because it is not needed until the user acts. */
 import './frame/confirm-dialog.ts';
 import '../diagram/members.ts';
 import '../diagram/playback-bar.ts';

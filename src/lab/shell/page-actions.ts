@@ -18,15 +18,15 @@ const GOOD_NEWS_MS = 8000;
 interface ActionDeps {
   controller(): PageController | null;
   readonly isSimulated: boolean;
-  /** Whether the person wants it. */
+  /** Asks the user for confirmation. */
   ask(question: Confirmation): Promise<boolean>;
 }
 
-/** Carries out what the components ask for, and says how it went. */
+/** Runs the actions that components dispatch, and reports their results. */
 export class PageActions implements ReactiveController {
-  /** What the bar at the lower edge of the window says. */
+  /** The message in the report bar. */
   report: BarReport | null = null;
-  /** Null: there is no class. */
+  /** The class that this tab hosts, if any. */
   class: ClassHost | null = null;
   readonly operations: OperationRecords;
   #isToReload = false;
@@ -39,11 +39,11 @@ export class PageActions implements ReactiveController {
   ) {
     this.operations = new OperationRecords(host, !deps.isSimulated);
     host.addController(this);
-    // The app reports a failure to load it, and the first command tries again.
+    // Ignore load failures here: the app reports them, and the first command retries.
     whenVisible(() => void this.#loadLater().catch(() => undefined));
   }
 
-  /** Keeps the module, so that a command starts in the task of its click. */
+  /** Caches the module, so that a command starts in the same task as its click. */
   async #loadLater(): Promise<typeof Later> {
     return (this.#later ??= await import('./later.ts'));
   }
@@ -105,7 +105,7 @@ export class PageActions implements ReactiveController {
         this.tell({ level: 'done', text: text.groupsFormed(this.class?.formGroups() ?? 0) });
         return;
       case 'open-tab':
-        // Without an opener, the new tab gets no copy of this tab's session storage, and so not its member.
+        // `noopener` stops the new tab from inheriting this tab's session storage, and with it this tab's member.
         window.open(this.#controller?.view.joinLink, '_blank', 'noopener');
         return;
       case 'follow-link':
@@ -151,7 +151,7 @@ export class PageActions implements ReactiveController {
     }
   }
 
-  /** A failed test reports in its own section. The report bar is for a test that could not begin or end. */
+  /** Test failures appear in the Tests section. The report bar shows only errors that stop a test from running. */
   async #runTests(runs: readonly { name: string; options: TestRunOptions }[]): Promise<void> {
     for (const { name, options } of runs) {
       try {
@@ -170,7 +170,7 @@ export class PageActions implements ReactiveController {
     const running: BarReport = { level: 'running', text: text.running(command) };
     this.tell(running);
     const report = await this.#perform(command, controller);
-    // A later command has taken the bar. Failures are reported in any case.
+    // Do not overwrite a later command's report, unless this command failed.
     if (this.report === running || report?.level === 'error') this.tell(report);
     if (report?.level !== 'done') return;
     setTimeout(() => {

@@ -54,7 +54,7 @@ export async function perform(command: PageCommand, controller: PageController):
       await api.faults.clear([command.id]);
       return null;
     case 'clear-all-rules': {
-      // A lesson heals what it has broken itself, and would end without its rules.
+      // Keep a lesson's rules: it clears them itself, and would end without them.
       const { rules } = controller.view;
       if (isHeldByLesson(controller.view))
         await api.faults.clear(rules.filter((rule) => !isOfLesson(rule)).map(({ id }) => id));

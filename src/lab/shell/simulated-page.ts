@@ -14,9 +14,9 @@ import * as text from '../simulated/texts/player.ts';
 import '../play/time-bar.ts';
 import { sectionNamed } from './sections/views.ts';
 
-/** The page draws its words this often. The diagram moves with every frame. */
+/** The refresh interval for text. The diagram animates on every frame. */
 const REFRESH_MS = 80;
-/** A longer time between two frames is not made up. */
+/** Caps the elapsed time per frame, so that the simulation does not jump after a stall. */
 const MAX_FRAME_MS = 100;
 
 interface Page {
@@ -44,7 +44,7 @@ export async function showSimulated(real: LabApp, { lesson, place, link }: Simul
   if (!real.hidden) await swap(real, app);
   if (wanted !== undefined) app.showPlace(wanted);
   if (lesson !== undefined) {
-    // A lesson gives the focus to its button, unless something else has it.
+    // Release focus, because a lesson focuses its button only if nothing else has focus.
     app.blur();
     controller.lesson({ do: 'begin', name: lesson });
   }
@@ -52,7 +52,7 @@ export async function showSimulated(real: LabApp, { lesson, place, link }: Simul
 
 /** Shows the real cluster again. */
 export async function showReal(real: LabApp, place: string): Promise<void> {
-  // A page that was opened by the link to a moment has no node yet.
+  // A page opened from a simulation link has no node yet.
   if (real.controller === null) {
     location.assign(pathTo(null));
     return;
@@ -61,7 +61,7 @@ export async function showReal(real: LabApp, place: string): Promise<void> {
   if (shown !== null) await swap(shown.app, real);
 }
 
-/** The first view of a link takes the link's own entry in the history, so that one Back leaves it. */
+/** Replaces the link's history entry with its first view, so that pressing Back once leaves the page. */
 function startAt(app: LabApp, place: string): void {
   replaceView(viewName({ isSimulated: true, place }));
   app.here = sectionNamed(place, true);
@@ -74,7 +74,7 @@ async function openLink({ app, controller }: Page, link: string, namesView: bool
   app.showPlace('challenges');
 }
 
-/** Keeps the page's run from now on. Returns the run from before the reload, unless a newly opened link replaces it. */
+/** Starts saving the run across reloads. Returns the previously saved run, unless a newly opened link replaces it. */
 function keptRunOf({ app, controller }: Page, link: string | undefined): KeptRun | null {
   const { before } = new TabMemory(app, 'simulated-run', () => ({ run: keep(controller), link }));
   const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
@@ -96,7 +96,7 @@ function createPage(real: LabApp): Page {
   return { app, controller };
 }
 
-/** The pressed button is gone, so the focus goes to the top of the other page. */
+/** Switches pages. The pressed button is now hidden, so focus moves to the top of the new page. */
 async function swap(from: LabApp, to: LabApp): Promise<void> {
   from.hidden = true;
   to.hidden = false;

@@ -4,12 +4,12 @@ import { isAway, stateOf } from '../model/view.ts';
 import * as text from './texts/split-vote.ts';
 
 const RULE = `split-vote${TRANSIENT}`;
-/** The leader is cut off for no longer, also if the others are too few for another election. */
+/** The maximum time to isolate the leader, even if too few members remain for another election. */
 const CUT_OFF_MS = 10_000;
 
 /**
- * Has the followers ask for votes at the same moment, while the leader, whose vote would decide, is cut off. Each votes
- * for itself, so nobody wins this term.
+ * Forces a split vote. Isolates the leader, whose vote would break the tie, and makes the followers campaign at the
+ * same time. Each votes for itself, so no candidate wins the term.
  */
 export async function splitVote(controller: PageController): Promise<void> {
   const { api, view } = controller;
@@ -30,7 +30,7 @@ export async function splitVote(controller: PageController): Promise<void> {
     await Promise.all(cuts.map((rule) => api.faults.set(rule)));
     await Promise.all(rivals.map((name) => api.node.campaign(name)));
     await api.faults.clear([RULE]);
-    // A request leaves only when its sender's vote is durable. So the leader could get one until this term is over.
+    // A request is sent only once the candidate's vote is durable, so keep the leader isolated until the term ends.
     await untilTerm(controller, term + 2);
   } finally {
     await api.faults.clear([RULE, ...cuts.map(({ id }) => id)]);

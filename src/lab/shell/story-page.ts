@@ -5,9 +5,9 @@ import { StoryDialog, type StoryChoice } from '../stories/story-dialog.ts';
 
 let isOpen = false;
 
-/** Plays a story above the page. `isLinked`: the address names the story, so this tab has no node behind it. */
+/** Plays a story in a dialog. `isLinked`: the page was opened from a story link, so it has no node. */
 export async function showStory(real: LabApp, name: string, isLinked: boolean): Promise<void> {
-  // A second click can come while the first one still loads.
+  // Ignore a second click while the story is still loading.
   if (isOpen) return;
   isOpen = true;
   const dialog = new StoryDialog();

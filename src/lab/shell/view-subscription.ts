@@ -1,7 +1,7 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import type { PageController } from '../model/page-controller.ts';
 
-/** Follows one page controller while its host is connected. */
+/** Subscribes to the current page controller while the host is connected. */
 export class ViewSubscription implements ReactiveController {
   #followed: PageController | null = null;
   #unsubscribe: (() => void) | null = null;

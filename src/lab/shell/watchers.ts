@@ -1,4 +1,4 @@
-/** What follows the cluster in every tab of real nodes, also in a hidden one. It is loaded after the first paint. */
+/** Code that watches a real cluster in every tab, including hidden ones. It loads after the first paint. */
 import './banners/banner-list.ts';
 import './banners/status-mark.ts';
 

@@ -22,7 +22,7 @@ export class Check extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) verdict: EvidenceVerdict | null = null;
-  /** The tour has come to this step. */
+  /** Whether this is the tour's current step. */
   @property({ attribute: false }) isCurrent = false;
 
   static override readonly styles = [
@@ -103,7 +103,7 @@ export class Check extends LitElement {
     </button>`;
   }
 
-  /** The test waits until the cluster has recovered. */
+  /** Heals any faults and starts the test, which itself waits for the cluster to recover. */
   #run(view: PageView): void {
     if (isBroken(view)) this.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }));
     this.dispatchEvent(

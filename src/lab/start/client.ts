@@ -17,7 +17,7 @@ import { startStyles } from './styles.ts';
 import * as text from './texts/client.ts';
 
 const SHOWN_CALLS = 3;
-/** The line of a read has room for so many characters of its call and its value. */
+/** How many characters of a read's call and value fit on one line. */
 const LINE_ROOM = 24;
 /** A longer key would push its value out of the line. */
 const KEY_ROOM = 9;
@@ -111,7 +111,7 @@ export class ClientPanel extends LitElement {
       record === undefined
         ? null
         : longValueOf(newest, Math.max(0, LINE_ROOM - briefly(record.operation).length));
-    // A reason or a long value takes the room of the older calls.
+    // An error message or a long value replaces the older calls.
     const reason = newest === undefined || newest.outcome === 'ok' ? null : newest.reason;
     const store = record === undefined || long !== null ? null : storeOfRead(record);
     const lines = store === null ? SHOWN_CALLS : SHOWN_CALLS - 1;
@@ -144,7 +144,7 @@ export class ClientPanel extends LitElement {
     </section>`;
   }
 
-  /** The library's buttons submit through a native button that has their value. */
+  /** `wa-button` submits the form through a native button with the same value. */
   readonly #submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const { key, value } = this.#typed;

@@ -1,4 +1,4 @@
-/** Reads from a view which steps of the tour the cluster has really done. */
+/** Detects from the page view which tour steps have been completed. */
 import type { LogEntryView, TestReport } from '../model/api.ts';
 import { scriptOf } from '../../base/script-keys.ts';
 import { countOf } from '../consistency/report.ts';
@@ -10,7 +10,7 @@ import { isAway, type LiveNode, type PageView } from '../model/view.ts';
 /** The smallest cluster that can lose a member. */
 export const TOUR_TABS = 3;
 
-/** What the tour keeps of a consistency test. */
+/** The summary of a consistency test that the tour stores. */
 export interface EvidenceVerdict {
   readonly end: 'passed' | 'inconclusive' | 'failed';
   /** False: the test ended before the checker had a history to judge. */
@@ -66,8 +66,8 @@ export function haltedIn({ nodes }: Pick<PageView, 'nodes'>): string[] {
 }
 
 /**
- * The members that a test or a lesson has halted. `before`: the result for the previous view. The report of a member's
- * return may come after the test's end, so a member stays in the list until it runs.
+ * The members that a test or lesson has crashed or paused. `before` is the result for the previous view. A member stays
+ * listed until it runs again, because its recovery may be reported after the test ends.
  */
 export function haltedByScript(
   view: Pick<PageView, 'nodes' | 'isScripted'>,
@@ -76,7 +76,7 @@ export function haltedByScript(
   return haltedIn(view).filter((name) => view.isScripted === true || before.includes(name));
 }
 
-/** Whether a fault of the user is in force. `byScript`: the result of `haltedByScript`. */
+/** Whether a fault injected by the user is active. `byScript` is the result of `haltedByScript`. */
 export function hasUserFault(view: Pick<PageView, 'nodes' | 'rules'>, byScript: readonly string[]): boolean {
   return (
     view.rules.some((rule) => !isOfLesson(rule) && !rule.id.startsWith(RULE_PREFIX)) ||
@@ -94,7 +94,7 @@ export function isBackAfterReload(
   return isMember && isRunning && status.memberId === formerId;
 }
 
-/** Null: the test was cancelled, or it only measured. */
+/** Returns null if the test was cancelled or only took measurements. */
 export function verdictOf(report: TestReport): EvidenceVerdict | null {
   const isJudged = report.verdict !== null;
   if (report.cancelled === true || (report.passed && !isJudged)) return null;

@@ -4,7 +4,7 @@ import type { EvidenceVerdict } from './evidence.ts';
 export const STEPS = ['tabs', 'write', 'fault', 'reload', 'check'] as const;
 export type TourStep = (typeof STEPS)[number];
 
-/** How far the tour of one cluster is. */
+/** The tour's progress in one cluster. */
 export interface TourProgress {
   readonly done: readonly TourStep[];
   /** The newest consistency test. Null: none has ended. */
@@ -13,12 +13,12 @@ export interface TourProgress {
 
 export const NO_PROGRESS: TourProgress = { done: [], verdict: null };
 
-/** Each step has its own key, so that two tabs never overwrite each other's ticks. */
+/** Each step has its own key, so that tabs never overwrite each other's progress. */
 function keyOf(clusterId: string, part: TourStep | 'verdict'): string {
   return STORAGE_KEYS.labTour.key(clusterId, part);
 }
 
-/** Adds what this browser's tabs have stored to what this tab knows. */
+/** Merges the progress stored by this browser's tabs into `known`. */
 export function withStored(known: TourProgress, clusterId: string): TourProgress {
   return {
     done: STEPS.filter((step) => known.done.includes(step) || read(keyOf(clusterId, step)) === true),
@@ -51,13 +51,13 @@ function read(key: string): unknown {
   try {
     return JSON.parse(localStorage.getItem(key) ?? 'null');
   } catch {
-    return null; // the browser stores nothing for this page, or the stored value is not ours
+    return null; // storage is unavailable, or the value is not valid JSON
   }
 }
 
 function write(key: string, value: unknown): void {
   try {
-    // If the storage is full, an older value must not stay in place of this one.
+    // Remove the old value first, so that it does not remain if storage is full and the write fails.
     localStorage.removeItem(key);
     localStorage.setItem(key, JSON.stringify(value));
   } catch {

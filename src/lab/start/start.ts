@@ -10,7 +10,7 @@ import './client.ts';
 import { NO_PROGRESS, type TourProgress } from './progress.ts';
 import './tour.ts';
 
-/** The view Start, which is loaded when it is opened: the welcome, a client, and the tour. */
+/** The Start view, loaded on demand: a welcome message, a client and the tour. */
 @customElement('tabraft-start')
 export class Start extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;

@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** What the parts of the view Start share. */
+/** Styles shared by the components of the Start view. */
 export const startStyles = css`
   section {
     gap: var(--gap-2);

@@ -19,7 +19,7 @@ import {
   type TourStep,
 } from './progress.ts';
 
-/** Ticks the steps of the tour, whichever view shows, and shares them with this browser's other tabs. */
+/** Records completed tour steps regardless of the visible view, and shares them with this browser's other tabs. */
 export class TourRecorder implements ReactiveController {
   progress: TourProgress = NO_PROGRESS;
   #clusterId = '';

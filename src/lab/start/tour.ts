@@ -12,7 +12,7 @@ import { NO_PROGRESS, STEPS, type TourProgress, type TourStep } from './progress
 import { startStyles } from './styles.ts';
 import * as text from './texts/tour.ts';
 
-/** The other steps are done at the form and on the stage. */
+/** The steps that have their own button. The user completes the others in the form or on the stage. */
 const BUTTONS: Readonly<Partial<Record<TourStep, { label: string; action: Action }>>> = {
   tabs: { label: text.openTab, action: { kind: 'open-tab' } },
   reload: { label: text.reload, action: { kind: 'reload' } },
@@ -24,7 +24,7 @@ const MARKS: Readonly<Record<EvidenceVerdict['end'], IconName>> = {
   failed: 'failed',
 };
 
-/** The five steps of the tour. The first one that is not done says what to do. */
+/** The five steps of the tour. The first incomplete step shows its instructions. */
 @customElement('tabraft-tour')
 export class Tour extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;

@@ -35,11 +35,11 @@ const OF_RULES: Readonly<Record<keyof typeof rules, Story>> = {
 export interface Listing {
   readonly title: string;
   readonly story: Story;
-  /** Null: the story has one side, with all rules on. */
+  /** The rule that the story switches off for comparison. Null if it shows a single run with all rules on. */
   readonly rule: { readonly mutant: string; readonly source: string } | null;
 }
 
-/** By the name in a link, after `#story=`. The story of a rule has the name of the mutant that switches it off. */
+/** Stories by their `#story=` name. A rule's story is named after the mutant that switches the rule off. */
 export const STORIES: ReadonlyMap<string, Listing> = new Map<string, Listing>([
   ['opening', { title: openingTitle, story: opening, rule: null }],
   ...(Object.keys(OF_RULES) as (keyof typeof rules)[]).map((mutant): [string, Listing] => [

@@ -17,7 +17,7 @@ export interface Frame {
   readonly transits: readonly Transit[];
 }
 
-/** One step on one side. */
+/** The recording of one story step, with the rule either on or off. */
 export interface Take {
   /** Oldest first. There is at least one. */
   readonly frames: readonly Frame[];

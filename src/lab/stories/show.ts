@@ -1,13 +1,13 @@
 import type { Frame, Take } from './record.ts';
 import type { Story, StoryWords } from './common/story.ts';
 
-/** A message then takes half a second. */
+/** The slow-motion factor, at which a message takes half a second. */
 const SLOWNESS = 5;
-/** The reader begins with the sentence before anything moves. */
+/** Time to start reading the sentence before the animation begins. */
 const LEAD_MS = 1200;
 /** About 170 words a minute. */
 const MS_PER_CHARACTER = 60;
-/** The end of a step stays at least this long. */
+/** The minimum pause at the end of a step. */
 const LEAST_HOLD_MS = 2000;
 
 /** What one side shows now. */
@@ -18,14 +18,14 @@ export interface StoryScene {
   readonly take: Take;
 }
 
-/** Plays a recorded story by the reader's clock. Each step has a lead, a movement and a time to read. */
+/** Plays a recorded story in real time. Each step has a lead-in, an animation and a pause for reading. */
 export class Show {
   step = 0;
-  /** `playing`: one step follows the other. `stepping`: it stops at the end of this step. */
+  /** `playing` continues to the next step automatically. `stepping` stops at the end of the current step. */
   #mode: 'playing' | 'stepping' | 'paused' = 'playing';
   #elapsedMs = 0;
 
-  /** `sides`: a take for each step, on each side. `isCalm`: a step shows only its end. */
+  /** `sides` has one take per step for each side. With `isCalm` (reduced motion), steps show only their end state. */
   constructor(
     readonly story: Story,
     private readonly sides: readonly (readonly Take[])[],
@@ -40,12 +40,12 @@ export class Show {
     return this.#mode === 'playing';
   }
 
-  /** Time changes something. */
+  /** Whether the playback clock is advancing. */
   get isRunning(): boolean {
     return this.#mode !== 'paused';
   }
 
-  /** The step has moved to its end, so its captions are true. */
+  /** Whether the step's animation has finished, so that its captions apply. */
   get hasSettled(): boolean {
     return this.#elapsedMs >= this.#settlesMs;
   }
@@ -71,7 +71,7 @@ export class Show {
     else if (this.#elapsedMs >= this.#endsMs) this.#begin(this.step + 1);
   }
 
-  /** Finishes the step's movement, or else begins the next step. */
+  /** Skips to the end of the step's animation, or starts the next step if it has already finished. */
   next(): void {
     if (!this.hasSettled) this.#elapsedMs = this.#settlesMs;
     else if (!this.isOver) this.#begin(this.step + 1);

@@ -12,9 +12,9 @@ import { Show, type StoryScene } from './show.ts';
 import { styles } from './styles.ts';
 import * as text from './texts/story-dialog.ts';
 
-/** A longer time between two frames is not made up, so a hidden page misses nothing. */
+/** Caps the elapsed time per frame, so that the story does not skip ahead while the page is hidden. */
 const MAX_FRAME_MS = 250;
-/** The keys of a presenter's remote control are among these. */
+/** Includes the keys that presentation remotes send. */
 const KEYS: Readonly<Partial<Record<string, 'next' | 'back' | 'toggle'>>> = {
   ArrowRight: 'next',
   PageDown: 'next',
@@ -153,7 +153,7 @@ export class StoryDialog extends LitElement {
   readonly #onKey = (event: KeyboardEvent): void => {
     if (event.ctrlKey || event.metaKey || event.altKey || this.show === null) return;
     const [target] = event.composedPath();
-    // A button takes the space bar for itself.
+    // Let Space activate a focused button.
     const deed = event.key === ' ' && target instanceof HTMLButtonElement ? undefined : KEYS[event.key];
     if (deed === undefined) return;
     event.preventDefault();

@@ -15,7 +15,7 @@ import './transaction-form.ts';
 import * as text from './texts/data.ts';
 import * as views from '../common/texts/views.ts';
 
-/** The replicated map: operations on it, their outcomes, and this tab's copy. */
+/** The Data section: key-value operations, their outcomes, and this tab's replica. */
 @customElement('tabraft-data')
 export class Data extends LitElement {
   /** The newest comes first. */
@@ -52,7 +52,7 @@ export class Data extends LitElement {
   override render(): unknown {
     const latestOf = (isTransaction: boolean): OperationRecord | null =>
       this.records.find(({ operation }) => (operation.kind === 'transaction') === isTransaction) ?? null;
-    // The copy, transactions and locks belong to Raft's log.
+    // The replica table, transactions and locks all depend on Raft's log.
     const isAbd = this.algorithm === 'abd';
     return html`
       <section aria-labelledby="heading">

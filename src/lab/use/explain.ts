@@ -12,10 +12,10 @@ import { deviceTime } from '../model/page-time.ts';
 import { timeOf } from '../model/view.ts';
 import * as text from './texts/explain.ts';
 
-/** What was in force when an operation began may have begun this long before it. */
+/** How much of the trace before an operation to read, to find conditions that were already in effect. */
 const BEFORE_MS = 60_000;
 
-/** Why the operation ended as unknown, by what all nodes have recorded until now. */
+/** Explains an operation's `unknown` outcome from all nodes' traces. */
 export async function storyOfRecord(
   { operation, startedAt, at, lead }: OperationRecord,
   durationMs: number,
@@ -36,7 +36,7 @@ export async function storyOfRecord(
   return storyOf(await eventsSince(from, controller), asked, tellingOf(controller));
 }
 
-/** The same for an operation of this page's last consistency test. */
+/** Explains the `unknown` outcome of an operation in this page's last consistency test. */
 export async function storyOfTested(
   { call, key }: HistoryOperation,
   controller: PageController,

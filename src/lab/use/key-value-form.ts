@@ -16,7 +16,7 @@ import * as text from './texts/key-value-form.ts';
 
 type Kind = 'get' | 'put' | 'put-cut-off' | 'cas' | 'delete';
 
-/** Operations on one key. Data that arrives does not change what the person has typed. */
+/** A form for single-key operations. Incoming data never overwrites the user's input. */
 @customElement('tabraft-key-value-form')
 export class KeyValueForm extends LitElement {
   @property({ attribute: false }) latest: OperationRecord | null = null;
@@ -152,7 +152,7 @@ export class KeyValueForm extends LitElement {
     this.renderRoot.querySelector<WaButton>(`wa-button[value="${kind}"]`)?.click();
   }
 
-  /** The library's buttons submit through a native button that has their value. */
+  /** `wa-button` submits the form through a native button with the same value. */
   readonly #submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const kind = event.submitter instanceof HTMLButtonElement ? event.submitter.value : 'get';

@@ -9,26 +9,23 @@ import { hasEnded } from '../model/view.ts';
 const MAX_ROWS = 100;
 /** The shortest time between two reads while entries are applied. */
 const REFRESH_MS = 400;
-/** The shortest time while the section is out of sight. A screen reader may still come to it. */
+/** The minimum time between reads while the section is off screen, where a screen reader can still reach it. */
 const UNSEEN_REFRESH_MS = 3000;
-/**
- * After a read the component rests this many times as long as the read took, within bounds: finding keys among many
- * takes long.
- */
+/** After a read, wait this multiple of its duration (up to `MAX_REST_MS`), because searching many keys is slow. */
 const REST_FACTOR = 20;
 const MAX_REST_MS = 5000;
 
 export type StatesView =
   { kind: 'empty' } | ({ kind: 'read' } & StatesExcerpt) | { kind: 'failed'; reason: string };
 
-/** Keeps this tab's copy of the key-value state for the page, and reads it again after entries were applied. */
+/** Holds an excerpt of this tab's replica for display, and refreshes it after entries are applied. */
 export class LocalStates implements ReactiveController {
   view: StatesView = { kind: 'empty' };
   #member = '';
   #filter = '';
   #readAtIndex = -1;
   #isReading = false;
-  /** When it was last read, and how long it rests after that. */
+  /** The time of the last read, and the minimum wait after it. */
   #readAt = Number.NEGATIVE_INFINITY;
   #restMs = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -41,7 +38,7 @@ export class LocalStates implements ReactiveController {
     host.addController(this);
   }
 
-  /** Starts over for another member, because what the last one held says nothing about it. */
+  /** Resets when the tab becomes a different member, because the old member's data no longer applies. */
   hostUpdate(): void {
     const status = this.current()?.view.status;
     const member = status === undefined ? '' : `${status.clusterId} ${status.memberId}`;
@@ -51,7 +48,7 @@ export class LocalStates implements ReactiveController {
     this.view = { kind: 'empty' };
   }
 
-  /** From now on, only keys that contain `filter`. */
+  /** Shows only the keys that contain `filter`. */
   setFilter(filter: string): void {
     if (filter === this.#filter) return;
     this.#filter = filter;
@@ -59,7 +56,7 @@ export class LocalStates implements ReactiveController {
     this.host.requestUpdate();
   }
 
-  /** Forgets the copy, so that it is read again at once. */
+  /** Marks the excerpt as stale, so that it is read again immediately. */
   #forget(): void {
     this.#readAtIndex = -1;
     this.#readAt = Number.NEGATIVE_INFINITY;

@@ -3,37 +3,37 @@ import type { Tabraft } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { PageController } from '../model/page-controller.ts';
 
-/** The shortest time between two looks at the locks while entries are applied. */
+/** The minimum time between lock queries while entries are being applied. */
 const REFRESH_MS = 400;
 
 /** One lock that some tab holds or waits for. */
 export interface LockRow {
   readonly name: string;
   readonly isShared: boolean;
-  /** How many hold it: several only if it is shared. */
+  /** The number of holders. Only a shared lock can have more than one. */
   readonly held: number;
   readonly waiting: number;
-  /** The token of this tab's user, who holds it. Null: the user does not. */
+  /** The fencing token if this tab's user holds the lock, or else null. */
   readonly token: number | null;
-  /** This tab's user has asked for it, and has not let it go. */
+  /** Whether this tab's user has requested the lock and not released it. */
   readonly isAsked: boolean;
 }
 
 export interface LocksView {
   readonly rows: readonly LockRow[];
-  /** What became of the last request, if there is something to say. */
+  /** The error message of the last request, if it failed. */
   readonly notice: string | null;
 }
 
 interface OwnRequest {
-  /** Aborts when the user lets the lock go, or no longer waits for it. */
+  /** Aborted when the user releases the lock or cancels the request. */
   readonly end: AbortController;
   token: number | null;
 }
 
 type Locks = Tabraft['cluster']['locks'];
 
-/** The locks that this page's user holds or waits for, and all locks of the cluster beside them. */
+/** Tracks the user's lock requests, along with all other locks in the cluster. */
 export class LockRequests implements ReactiveController {
   #all: Awaited<ReturnType<Locks['query']>> = { held: [], pending: [] };
   readonly #own = new Map<string, OwnRequest>();
@@ -108,7 +108,7 @@ export class LockRequests implements ReactiveController {
   }
 
   async #read(locks: Locks): Promise<void> {
-    // A node that cannot answer now is asked again after its next entry.
+    // A failed query is retried after the node applies its next entry.
     const read = await locks.query().catch(() => null);
     this.#timer = null;
     if (read !== null) this.#all = read;

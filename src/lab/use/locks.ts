@@ -7,7 +7,7 @@ import { controls } from '../common/look/controls.ts';
 import type { LockRow, LocksView } from './lock-requests.ts';
 import * as text from './texts/locks.ts';
 
-/** Locks that one tab holds at a time. A person takes one here, and lets it go. */
+/** Lists the cluster's locks, and lets the user acquire and release them. */
 @customElement('tabraft-locks')
 export class Locks extends LitElement {
   @property({ attribute: false }) locks: LocksView = { rows: [], notice: null };
@@ -99,7 +99,7 @@ function describe({ token, isAsked, isShared, held, waiting }: LockRow): string 
         : isShared
           ? text.shared(held)
           : text.heldElsewhere;
-  // This tab may wait before the cluster has heard of it.
+  // This tab's request may not be included in `waiting` yet.
   const own = isAsked && token === null;
   const others = Math.max(0, waiting - (own ? 1 : 0));
   const queue = [...(own ? [text.waitsHere] : []), ...(others > 0 ? [text.waiting(others)] : [])];

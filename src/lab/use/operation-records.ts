@@ -16,7 +16,7 @@ export class OperationRecords {
   list: readonly OperationRecord[];
   #nextId: number;
 
-  /** `isKept`: false for a simulated cluster, which a reload starts anew. */
+  /** `isKept`: whether the records survive a reload. False for a simulated cluster. */
   constructor(
     private readonly host: ReactiveControllerHost,
     isKept: boolean,
@@ -53,7 +53,7 @@ export class OperationRecords {
     this.#change(this.list.map((other) => (other.id === record.id ? { ...other, result } : other)));
   }
 
-  /** Finds out why an operation ended as unknown, from what all nodes have recorded since. */
+  /** Adds an explanation of an operation's `unknown` outcome, based on all nodes' traces. */
   async explain(id: number, controller: PageController): Promise<void> {
     const { storyOfRecord } = await import('./explain.ts');
     const record = this.list.find((other) => other.id === id);
@@ -68,7 +68,7 @@ export class OperationRecords {
   }
 }
 
-/** The answer to an operation in flight will find no page. */
+/** Saves an operation in flight as `unknown`, because a reload loses its response. */
 function afterReload(record: OperationRecord): OperationRecord {
   if (record.result !== null) return record;
   const reason = text.reloaded;

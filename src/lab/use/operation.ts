@@ -9,7 +9,7 @@ export type { Algorithm };
 
 export type Algorithms = Pick<Tabraft, 'raft' | 'abd' | 'cluster' | 'faults' | 'status'>;
 
-/** How long a write waits that nobody can confirm. */
+/** The timeout for a write from an isolated member, which no other member can acknowledge. */
 const CUT_OFF_MS = 2000;
 
 export async function runOperation(operation: PageOperation, api: Algorithms): Promise<PageOutcome> {
@@ -20,7 +20,7 @@ export async function runOperation(operation: PageOperation, api: Algorithms): P
       const { outcome, code, message } = error;
       return { outcome, code, reason: message };
     }
-    // If the call itself fails, the request may have been sent or not.
+    // After an unexpected error, the request may or may not have been sent.
     return { outcome: 'unknown', code: 'error', reason: messageOf(error) };
   }
 }

@@ -9,7 +9,7 @@ import { RevealEvent } from '../common/reveal.ts';
 import * as text from '../common/texts/outcome.ts';
 
 export const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' } as const;
-/** How an operation ended: an icon, the word, its result, and the time that it took. */
+/** Renders an operation's outcome, result and duration. */
 export function outcomeView({ operation, result, at }: OperationRecord): TemplateResult {
   if (result === null) return html`<span class="mark soft">${icon('running')}${text.running}</span>`;
   const { outcome } = result.outcome;
@@ -26,7 +26,7 @@ export function outcomeView({ operation, result, at }: OperationRecord): Templat
     <span class="number soft">${formatMs(result.durationMs)}</span>`;
 }
 
-/** The reason why an operation ended as unknown, or a button that asks for it. Registers have no log, and so no story. */
+/** Explains an `unknown` outcome, or offers a button that does. Not available for ABD, which has no log. */
 export function whyView(record: OperationRecord): unknown {
   const { id, operation, result, story } = record;
   const isTold = !('algorithm' in operation) || operation.algorithm === 'raft';
@@ -49,14 +49,14 @@ export function whyView(record: OperationRecord): unknown {
     }`;
 }
 
-/** Names the store that has answered a read. Otherwise a write with the other algorithm would make it look stale. */
+/** Says which store served a read, which would otherwise look stale after a write with the other algorithm. */
 export function storeOfRead({ operation, result }: OperationRecord): string | null {
   return operation.kind === 'get' && result?.outcome.outcome === 'ok'
     ? text.readFrom[operation.algorithm]
     : null;
 }
 
-/** The outcome of the last operation, which screen readers announce. Its place stays while there is none. */
+/** The last operation's outcome, announced to screen readers. Until there is one, `hint` fills its space. */
 export function latestOutcome(record: OperationRecord | null, hint: string): TemplateResult {
   const store = record && storeOfRead(record);
   return html`<p class="latest small" role="status" aria-label=${text.latest} aria-atomic="true">

@@ -5,20 +5,20 @@ import type { PageController } from '../model/page-controller.ts';
 import type { PageView } from '../model/view.ts';
 import type { Algorithms } from './operation.ts';
 
-/** The node that takes an operation of the page's user. */
+/** The node that handles the user's operation. */
 interface PageClient {
   /** Null: the node has no name. */
   readonly at: string | null;
   readonly api: Algorithms;
 }
 
-/** The client uses this tab's node, also a paused or isolated one. If that has crashed, it goes to a running one. */
+/** Uses this tab's node, even if it is paused or isolated. If it has crashed, uses a running member instead. */
 export function clientFor(operation: PageOperation, { view, api, callMember }: PageController): PageClient {
   const isAboutThisTab =
     operation.kind === 'put' && (operation.isEphemeral === true || operation.isCutOff === true);
   const at = view.phase === 'crashed' && !isAboutThisTab ? runningMember(view) : null;
   if (at === null || callMember === undefined) return { at: view.status.name, api };
-  // This tab checks the input first. It refuses a valid call as `not-running`, without any effect.
+  // Call this tab first, to validate the input. It rejects a valid call as `not-running`, with no side effects.
   const orThere = async <R extends ReadResult | WriteResult>(
     here: Promise<R>,
     method: Method,

@@ -6,7 +6,7 @@ import { icon } from '../common/look/icons.ts';
 import type { PersistenceView } from '../model/view.ts';
 import * as text from './texts/keeping.ts';
 
-/** How long the browser keeps this tab's copy, and what the person can do about it. */
+/** Shows whether the browser may evict this tab's replica, and lets the user request persistent storage. */
 @customElement('tabraft-keeping')
 export class PersistenceNotice extends LitElement {
   @property({ attribute: false }) keeping: PersistenceView = { state: 'unknown', isDeletedUnused: false };

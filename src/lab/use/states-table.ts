@@ -15,7 +15,7 @@ export class FilterKeysEvent extends CustomEvent<string> {
   }
 }
 
-/** This tab's own copy of the data. */
+/** A table of the keys and values in this tab's replica. */
 @customElement('tabraft-states-table')
 export class StatesTable extends LitElement {
   @property({ attribute: false }) states: StatesView = { kind: 'empty' };

@@ -150,9 +150,7 @@ export class TransactionForm extends LitElement {
     field?.focus();
   };
 
-  /**
-   * Removes the button with the focus too, so the focus moves on. Otherwise it would go to the start of the page.
-   */
+  /** The focused button is removed with its row, so move focus. Otherwise it would jump to the top of the page. */
   #removeRow(id: number): void {
     this.rows = this.rows.filter((row) => row.id !== id);
     this.renderRoot.querySelector<HTMLElement>('form .row wa-button')?.focus();

@@ -1,3 +1,3 @@
-/** The view Use, which is loaded when it is opened. */
+/** The Use view, loaded on demand. */
 import '@awesome.me/webawesome/dist/components/input/input.js';
 import './data.ts';

@@ -81,7 +81,7 @@ export class ValueField extends LitElement {
     this.text = (event.currentTarget as WaInput).value ?? '';
   };
 
-  /** Passes Enter on by hand, because a field in a shadow root belongs to no form. */
+  /** Forwards Enter as an event, because a field in a shadow root is not part of the outer form. */
   readonly #submitOnEnter = (event: KeyboardEvent): void => {
     if (event.key !== 'Enter' || event.isComposing) return;
     this.dispatchEvent(new CustomEvent('enter'));

@@ -3,7 +3,7 @@ export { answers, lesson, step } from '../../learn/texts/lessons/lesson.ts';
 
 export const looking = 'Connecting to the class…';
 export const teacherGone = 'The teacher has disconnected. Reconnecting…';
-/** Why the signaling server does not lead to the class. */
+/** Why the class cannot be reached through the signaling server. */
 export const troubles = {
   full: 'The class is full. You will join automatically when someone leaves.',
   unreachable: 'The server is not responding. Retrying…',

@@ -3,7 +3,7 @@ import { plural } from '../../model/texts/format.ts';
 export const presentation = 'Presentation';
 export const whatHappens = 'What happens';
 
-/** What the keys do. */
+/** Labels for the keyboard shortcuts. */
 export const deeds = {
   freeze: 'freeze',
   write: 'write',
@@ -14,7 +14,7 @@ export const deeds = {
   end: 'end',
 } as const;
 
-/** The keys that have a name and no letter. */
+/** Display names for keys that are not letters. */
 export const keys: Readonly<Record<string, string>> = { ' ': 'Space', Escape: 'Esc' };
 
 export const answers = {

@@ -16,7 +16,7 @@ export const selected = 'The browser blocked clipboard access. Press Ctrl+C or â
 export const trust =
   'Anyone with this link can join the cluster and read, change or delete all of its data. Share it only with people you trust.';
 
-/** `isHereOnly`: the link's address means the device itself. */
+/** `isHereOnly`: the link has a localhost address. */
 export function reach(isHereOnly: boolean): string {
   return `It works in any browser ${isHereOnly ? 'on this machine' : 'that can reach this address'}.`;
 }
@@ -25,7 +25,7 @@ export function noDialog(reason: string): string {
   return `Could not load the dialog: ${reason}. If the server has stopped, restart it and reload this page.`;
 }
 
-/** `command`: shows a command. */
+/** `command` formats a shell command. */
 export function hereOnly(command: (line: string) => TemplateResult): TemplateResult {
   return html`Other devices cannot open a localhost link. To connect phones and other computers, start the
   server with ${command('npm start -- --https --host 0.0.0.0')} If you installed the package, use

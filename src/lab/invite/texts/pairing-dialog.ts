@@ -24,7 +24,7 @@ export const joinThat = 'Join that cluster';
 
 export const impossible = 'this page cannot connect without a server';
 
-/** What the other device does with the code. `isHereOnly`: the code's address means the device itself. */
+/** Instructions for the other device. `isHereOnly`: the code's link has a localhost address. */
 export function scanThere(isHereOnly: boolean, until: string): TemplateResult {
   return html`${isHereOnly ? html`The other device cannot open a localhost link. Open the lab there at another address, press <b>${withoutServer}</b>, and scan or paste this code.` : html`Scan this code with the other device’s camera to join, or press <b>${withoutServer}</b> there and paste it.`}
   The code expires at ${until}, but anyone with the link can still join later.`;

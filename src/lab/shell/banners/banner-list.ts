@@ -13,18 +13,18 @@ const VARIANTS = { info: 'brand', warning: 'warning', error: 'danger' } as const
 /** A join or an election usually ends within this time. */
 export const PATIENCE_MS = 3000;
 
-/** The wait before the banner of a state that usually passes. */
+/** The delay before showing the banner for a state that is usually transient. */
 type Patience =
   | { readonly kind: 'idle' }
   | { readonly kind: 'waiting'; readonly timer: ReturnType<typeof setTimeout> }
   | { readonly kind: 'over' };
 
-/** The states that need an explanation, one box each. */
+/** Shows a banner for each state that needs an explanation. */
 @customElement('tabraft-banner-list')
 export class BannerList extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   #banners: readonly Banner[] = [];
-  /** The keys of the banners that the person has closed. Each is forgotten when its state ends. */
+  /** The keys of the banners that the user has closed. Each is removed when its state ends. */
   #closed: readonly string[] = [];
   #patience: Patience = { kind: 'idle' };
 
@@ -110,7 +110,7 @@ export class BannerList extends LitElement {
   }
 }
 
-/** One id can stand for states of different gravity, such as little space and none. Their titles differ. */
+/** Includes the title, because one id can cover states of different severity, such as low space and no space. */
 function keyOf({ id, title }: Banner): string {
   return `${id} ${title}`;
 }

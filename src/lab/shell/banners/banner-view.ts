@@ -25,7 +25,7 @@ export const bannerStyles = css`
   }
 `;
 
-/** A title, a sentence and its buttons, with the rest folded. */
+/** Renders a banner's title, text and buttons, with the details collapsed. */
 export function bannerView({ level, title, text, more, action, otherwise }: Banner): TemplateResult {
   return html`<div class="banner">
     <strong class=${TONES[level]}>${icon(level)}${title}</strong>

@@ -12,10 +12,10 @@ export interface Banner extends Words {
   readonly id: string;
   readonly level: 'info' | 'warning' | 'error';
   readonly action: BannerOffer | null;
-  /** What helps if the action does not. */
+  /** A fallback in case `action` does not help. */
   readonly otherwise?: BannerOffer;
-  /** Whether a person may hide it. By default, only a banner without an action is closable. */
+  /** Whether the user can close the banner. By default, only banners without an action are closable. */
   readonly isClosable?: boolean;
-  /** The state usually ends in a moment, so its banner shows only if it lasts. */
+  /** Whether the state is usually transient. If so, the banner appears only if the state persists. */
   readonly isPassing?: boolean;
 }

@@ -17,7 +17,7 @@ const DISCARDED = info('discarded', text.discarded, {
   action: { kind: 'dismiss-discarded' },
 });
 
-/** The browser keeps this page from tabs on other devices. */
+/** Banners for the ways in which the browser can block connections to other devices. */
 const BLOCKED: Readonly<Record<NonNullable<PageView['blockedBy']>, Banner>> = {
   prompt: warning('network-prompt', text.networkPrompt),
   denied: warning('network-denied', text.networkDenied),
@@ -29,13 +29,10 @@ const UPDATES: Readonly<Record<NonNullable<PageView['offline']['update']>, Banne
   configuration: info('new-configuration', text.newConfiguration, RELOAD),
 };
 
-/**
- * What the person should know and could do about it, the most serious first. States that the stage shows and mends
- * have no banner.
- */
+/** The banners to show, most serious first. States that the stage shows and offers to fix get no banner. */
 export function bannersOf(view: PageView): Banner[] {
   if (hasEnded(view.phase)) return phaseBanners(view);
-  // The lesson itself explains what it has broken.
+  // Lessons explain their own faults.
   const isInLesson = view.lesson !== null && view.lesson.now.kind !== 'over';
   return [
     ...(view.paused && !isOnStage(view) ? [PAUSED] : []),
@@ -50,7 +47,7 @@ export function bannersOf(view: PageView): Banner[] {
   ];
 }
 
-/** The states in which everything works. They get a small mark in the header, and no banner. */
+/** Notable states that do not stop the cluster from working. They get a header indicator instead of a banner. */
 export function marksOf(view: PageView): Banner[] {
   const { phase, status, signaling } = view;
   if (hasEnded(phase)) return [];
@@ -91,7 +88,7 @@ function phaseBanners(view: PageView): Banner[] {
 function joining({ phaseDetail, isRefused, isSupplied, joinLink }: PageView): Banner {
   if (isRefused) return warning('joining', text.noRoom(phaseDetail));
   if (isSupplied) return info('joining', text.receiving(phaseDetail));
-  // The secret of a link that lost its case is that of another cluster, which nobody has.
+  // If a link's letter case was changed in transit, its secret identifies a cluster that does not exist.
   const fragment = parseFragment(new URL(joinLink).hash);
   const isDoubtful = fragment.kind === 'secret' && mayHaveLostItsCase(fragment.secret);
   return info('joining', isDoubtful ? text.doubtfulLink(phaseDetail) : text.joining(phaseDetail));
@@ -100,7 +97,7 @@ function joining({ phaseDetail, isRefused, isSupplied, joinLink }: PageView): Ba
 function stopped({ status, phaseDetail, stopCode }: PageView): Banner {
   const reason = status.stoppedReason ?? phaseDetail ?? text.unknownReason;
   if (stopCode === 'newer-version') return warning('outdated', text.outdated(reason), RELOAD);
-  // Wiping loses nothing only if a majority of the voters has the data without this one.
+  // Wiping is safe only if a majority of the voters has the data, not counting this member.
   const voters = status.members.filter(({ kind }) => kind === 'voter');
   const { length: left } = voters.filter(({ id, reachable }) => reachable && id !== status.memberId);
   const words =
@@ -110,7 +107,7 @@ function stopped({ status, phaseDetail, stopCode }: PageView): Banner {
   return { id: 'stopped', level: 'error', ...words, action: RELOAD };
 }
 
-/** This browser or that of another member has little space left for this site. */
+/** Warns if this browser or another member's is running out of storage quota. */
 function spaceBanners({ status: { room, fullMembers } }: PageView): Banner[] {
   if (room === 'short') return [warning('space', text.noSpace)];
   if (fullMembers !== undefined) return [warning('space-elsewhere', text.noSpaceElsewhere(fullMembers))];
@@ -121,7 +118,7 @@ function signalingBanners(view: PageView): Banner[] {
   const { state, detail } = view.signaling;
   if (state === 'refused') return [warning('signaling-refused', text.signalingRefused(detail))];
   if (state === 'full') return [warning('cluster-full', text.clusterFull(detail))];
-  // The lost server may be why this tab finds no cluster.
+  // An unreachable signaling server may be why this tab cannot find the cluster.
   if (state === 'lost' && view.phase === 'joining')
     return [{ ...serverLost(view), isClosable: true, isPassing: true }];
   return [];
@@ -129,13 +126,13 @@ function signalingBanners(view: PageView): Banner[] {
 
 function serverLost({ phase, signaling: { detail, url } }: PageView): Banner {
   const isMember = phase === 'ready' || phase === 'no-quorum';
-  // A certificate that the browser no longer takes looks like a lost server. The browser does not tell them apart.
+  // Browsers report a certificate that is no longer trusted in the same way as an unreachable server.
   return hasOwnCertificate(url)
     ? warning('signaling-lost', text.certificateForgotten(detail, isMember), OPEN_TAB)
     : warning('signaling-lost', text.signalingLost(detail, isMember));
 }
 
-/** No public authority confirms a name of a local network, so its server has made its own certificate. */
+/** Public authorities issue no certificates for local host names, so such a server has generated its own. */
 function hasOwnCertificate(url: string): boolean {
   const { protocol, hostname } = new URL(url);
   return protocol === 'wss:' && isLocalHost(hostname);

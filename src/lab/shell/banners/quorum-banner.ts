@@ -9,7 +9,7 @@ interface Lack {
   readonly title: string;
   /** Sentences, the most helpful first. */
   readonly advice: readonly string[];
-  /** How many of the voters that a majority lacks have no open tab. */
+  /** How many closed voters must be reopened to reach a majority. */
   readonly closed: number;
 }
 
@@ -23,7 +23,7 @@ export function isBrokenOnPurpose({ rules, nodes, status }: PageView): boolean {
   return hasFaults && !rules.some(isOfLesson) && 2 * open > states.length;
 }
 
-/** Explains why this member cannot commit. The likeliest cause shows, and the rest is folded. */
+/** Explains why this member cannot commit. The likeliest cause is shown, and the rest is collapsed. */
 export function quorumBanner(view: PageView): Banner {
   const { rules, phaseDetail } = view;
   const { title, advice, closed } = hearsNoLeader(view)
@@ -32,7 +32,7 @@ export function quorumBanner(view: PageView): Banner {
   const [first = '', ...rest] = [...causesIn(rules), ...advice];
   const more = [...(phaseDetail === null ? [] : [sentence(phaseDetail)]), ...rest, text.meanwhile].join(' ');
   const banner: Banner = { id: 'no-quorum', level: 'warning', title, text: first, more, action: null };
-  // Rules and sleep pass, so the way out is offered only where tabs are missing.
+  // Fault rules and sleep are temporary, so offer recovery only if tabs are missing.
   if (closed === 0 || rules.length > 0) return banner;
   return {
     ...banner,

@@ -7,7 +7,7 @@ import { bannerStyles, bannerView } from './banner-view.ts';
 import { marksOf } from './banners.ts';
 import { popoverStyles } from '../../common/look/popover-styles.ts';
 
-/** A small mark for the states in which everything works. It explains them on demand. */
+/** A header indicator for notable but harmless states, with a popover that explains them. */
 @customElement('tabraft-status-mark')
 export class StatusMark extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;

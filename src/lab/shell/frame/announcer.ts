@@ -6,7 +6,7 @@ import * as text from '../texts/announcer.ts';
 import * as ownNode from '../texts/own-node.ts';
 import { statusText } from '../texts/status.ts';
 
-/** Tells screen readers of this tab's node, of elections and of changes of faults. */
+/** Announces this node's status, elections and fault changes to screen readers. */
 @customElement('tabraft-announcer')
 export class LiveAnnouncer extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;

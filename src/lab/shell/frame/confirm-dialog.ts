@@ -5,9 +5,7 @@ import { controls } from '../../common/look/controls.ts';
 import { dialogFrame } from '../../common/look/dialog-styles.ts';
 import * as actions from '../../model/texts/actions.ts';
 
-/**
- * Asks before something that cannot simply be undone. Cancel gets the focus, which returns when the dialog closes.
- */
+/** Confirms an action that is hard to undo. Focus starts on Cancel, and is restored when the dialog closes. */
 @customElement('tabraft-confirm-dialog')
 export class ConfirmDialog extends LitElement {
   @state() private question: Confirmation | null = null;
@@ -31,7 +29,7 @@ export class ConfirmDialog extends LitElement {
     `,
   ];
 
-  /** False: the person chose Cancel or Escape, or another question replaced this one. */
+  /** Resolves to false if the user cancels or presses Escape, or if another question replaces this one. */
   async ask(question: Confirmation): Promise<boolean> {
     this.#respond?.(false);
     this.question = question;

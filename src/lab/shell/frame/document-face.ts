@@ -18,7 +18,7 @@ export function showInTabStrip(view: PageView): void {
 }
 
 function iconOf(name: string | null): string {
-  // Names have only letters, digits, - and _, so nothing must be escaped.
+  // Names contain only letters, digits, - and _, so they need no escaping.
   const letters = (name ?? '·').slice(0, 2);
   const svg = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 32 32"><rect width="32" height="32" rx="7" fill="oklch(0.45 ${chromaOf(name)} ${hueOf(name)})"/><text x="16" y="23" font-family="monospace" font-weight="700" font-size="${letters.length > 1 ? 16 : 21}" text-anchor="middle" fill="white">${letters}</text></svg>`;
   return `data:image/svg+xml,${encodeURIComponent(svg)}`;

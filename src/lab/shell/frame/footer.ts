@@ -12,7 +12,7 @@ const OFFLINE: Readonly<Record<OfflineView['state'], string>> = {
   impossible: text.impossible,
 };
 
-/** The quiet foot of the panel: the server, offline use, what was lost, and the version. */
+/** The panel's footer: signaling status, offline availability, loss counters and the version. */
 @customElement('tabraft-footer')
 export class Footer extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;

@@ -15,7 +15,7 @@ import { viewOf, viewsOf } from '../sections/views.ts';
 @customElement('tabraft-header')
 export class Header extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
-  /** The id of the place that shows. */
+  /** The id of the visible section. */
   @property({ attribute: false }) here = '';
   @query('#menu') private readonly menu?: HTMLElement;
   @query('.more') private readonly menuButton?: HTMLElement;
@@ -93,7 +93,7 @@ export class Header extends LitElement {
   };
 }
 
-/** Three tabs, tied together. */
+/** The logo: three tabs tied together. */
 const BRAND = html`<h1>
   ${svg`<svg viewBox="0 0 24 24" aria-hidden="true">
     <path d="M2.5 4.5h5v15h-5zM9.5 4.5h5v15h-5zM16.5 4.5h5v15h-5zM1 9h22M1 15h22" />

@@ -17,7 +17,7 @@ const LOOKS: Readonly<Record<BarReport['level'], { icon: IconName; variant: WaCa
   error: { icon: 'error', variant: 'danger' },
 };
 
-/** Stays above the banners until it is dismissed or replaced. Good news goes by itself. */
+/** Shows the last command's status above the banners, until dismissed or replaced. Success messages time out. */
 @customElement('tabraft-report-bar')
 export class ReportBar extends LitElement {
   @property({ attribute: false }) report: BarReport | null = null;

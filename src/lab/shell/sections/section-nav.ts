@@ -5,11 +5,11 @@ import { GoToEvent } from '../../common/go-to.ts';
 import type { Section } from './section.ts';
 import * as text from '../texts/section-nav.ts';
 
-/** Leads to the places of a view that has several. */
+/** Navigation between the sections of a view. */
 @customElement('tabraft-section-nav')
 export class SectionNav extends LitElement {
   @property({ attribute: false }) places: readonly Section[] = [];
-  /** The id of the place that shows. */
+  /** The id of the visible section. */
   @property({ attribute: false }) here = '';
 
   static override readonly styles = [

@@ -6,9 +6,9 @@ import { SectionsWithin } from './sections-within.ts';
 import type { PageView } from '../../model/view.ts';
 import type { SectionId } from './sections.ts';
 
-/** How old a section out of sight may be. A screen reader may still come to it. */
+/** The refresh interval of off-screen sections, which a screen reader can still reach. */
 const UNSEEN_MS = 1000;
-/** For lists that may grow by hundreds of lines a second. They cost the most, and nobody can read faster. */
+/** The refresh interval of fast-growing lists. They are the most expensive to render, and users cannot read faster. */
 const LISTS_MS = 300;
 /** Sections within this margin count as visible, because the reader may scroll to them soon. */
 const MARGIN = '20%';
@@ -19,10 +19,9 @@ interface Shown {
 }
 
 /**
- * Decides which view each section of a long page shows. Visible sections follow every change, lists a few times a
- * second, and the others less often, because updating all of them ten times a second would slow the nodes down. A
- * change of members changes the height of sections, so all sections follow it at once. Otherwise one would grow when
- * the reader scrolls to it.
+ * Throttles each section's updates, because rendering all of them ten times a second would slow the nodes down. Visible
+ * sections get every change, lists update a few times a second, and the rest less often. A membership change affects
+ * section heights, so it updates all sections immediately. Otherwise a section would grow as the user scrolls to it.
  */
 export class SectionViews implements ReactiveController {
   readonly #shown = new Map<string, Shown>();
@@ -60,23 +59,23 @@ export class SectionViews implements ReactiveController {
       this.#shown.set(id, { view: current, at: now });
       return current;
     }
-    // No other change may come, so the section needs a timer.
+    // This may be the last change, so schedule the update that was skipped.
     if (shown.view !== current) this.#renewAt(due, now);
     return shown.view;
   }
 
-  /** True also while it is not known yet. */
+  /** Also returns true while the section's visibility is unknown. */
   isInSight(id: string): boolean {
     return this.#inSight.isWithin(id) !== false;
   }
 
-  /** Shows the newest view with the host's next update. */
+  /** Makes the section use the latest view in the host's next update, regardless of throttling. */
   renew(id: SectionId): void {
     this.#shown.delete(id);
     this.host.requestUpdate();
   }
 
-  /** A page that becomes visible again is up to date before it is drawn. */
+  /** Updates a page that becomes visible again, before it is painted. */
   readonly #look = (): void => {
     this.host.requestUpdate();
   };
@@ -104,7 +103,7 @@ export class SectionViews implements ReactiveController {
   }
 }
 
-/** In a large cluster, each newcomer would make all hidden tabs render. They do so just before they are seen. */
+/** False for hidden tabs of a large cluster, which would otherwise all render on each join. They update when shown. */
 function followsMembers({ status }: PageView): boolean {
   return !document.hidden || status.members.length <= FEW_TABS + 1;
 }

@@ -19,30 +19,30 @@ export type ClusterKind = 'real' | 'simulated';
 
 /** One panel beside the stage. */
 export interface Section {
-  /** Its name in the address, after `?view=`. Links contain it, so it never changes. */
+  /** The value of `?view=` in the URL. It must never change, because existing links contain it. */
   readonly id: string;
   readonly label: string;
   readonly inView: ViewId;
-  /** Absent: both kinds of cluster have it. */
+  /** Restricts the section to one kind of cluster. By default, both kinds have it. */
   readonly only?: ClusterKind;
-  /** It grows with everything that the cluster does, so it is redrawn less often. */
+  /** Marks a section that grows with cluster activity, and is therefore redrawn less often. */
   readonly isList?: true;
-  /** It shows single heartbeats or their counts, so the page asks for them without delay. */
+  /** Marks a section that shows heartbeats or their counts, so that the page requests them without delay. */
   readonly showsHeartbeats?: true;
-  /** Loads its component when its view opens. Absent: the component comes with the simulator. */
+  /** Loads the component when its view opens. Omitted for components that are bundled with the simulator. */
   readonly load?: () => Promise<unknown>;
-  /** One element, with the attributes `id` and `hidden`. */
+  /** Must return one element, with `id` and `hidden` attributes. */
   readonly render: (own: SectionState, page: PageParts) => unknown;
 }
 
 export interface SectionState {
   readonly id: string;
   readonly isHidden: boolean;
-  /** It changes only as often as this section is to be redrawn. */
+  /** The page view, throttled to this section's refresh rate. */
   readonly view: PageView;
 }
 
-/** What the app keeps for its sections. */
+/** The state that the app shares with its sections. */
 export interface PageParts {
   /** The newest view. */
   readonly current: PageView;
@@ -56,7 +56,7 @@ export interface PageParts {
   readonly locks: LockRequests;
   readonly tour: TourRecorder | null;
   readonly classroom: ClassHost | null;
-  /** What the search looks for, besides what the person types. */
+  /** A search query supplied by another component. */
   readonly wanted: string;
   readonly carriedLink: string | null;
   readonly pairing: OpenPairing;

@@ -1,6 +1,6 @@
 import type { LitElement, ReactiveController } from 'lit';
 
-/** Tells which sections reach into a part of the window. `margin` defines that part, as in CSS's root margin. */
+/** Tracks which sections intersect the viewport. `margin` is the IntersectionObserver's `rootMargin`. */
 export class SectionsWithin implements ReactiveController {
   readonly #known = new Map<string, boolean>();
   #observed = new WeakSet<Element>();

@@ -7,7 +7,7 @@ import type { Section } from './section.ts';
 /** The sections of Inspect share much code, so they are one download. */
 const loadInspect = (): Promise<unknown> => import('../../inspect/inspect.ts');
 
-/** Every section of the page. Those of one view are in the order of their tabs. */
+/** All sections of the page. Within a view, they are listed in navigation order. */
 export const SECTIONS = [
   {
     id: 'start',

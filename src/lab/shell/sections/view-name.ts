@@ -3,13 +3,13 @@ import { firstPlace, PRESENT, sectionsOf } from './views.ts';
 
 const SIMULATED = 'simulated-';
 
-/** The value of `?view=`. Null: the first screen, whose address has none. */
+/** The value of `?view=`, or null for the default section, whose URL omits it. */
 export function viewName({ isSimulated, place }: Destination): string | null {
   if (isSimulated) return SIMULATED + place;
   return place === firstPlace(false) ? null : place;
 }
 
-/** An unknown name leads to the first place, because it may come from another release. */
+/** Falls back to the default section for an unknown name, which may come from another release. */
 export function destinationOf(name: string | null): Destination {
   const isSimulated = name?.startsWith(SIMULATED) === true;
   const ids = sectionsOf(isSimulated).map(({ id }) => id);

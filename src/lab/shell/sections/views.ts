@@ -2,14 +2,14 @@ import * as text from '../../common/texts/views.ts';
 import { VIEW_IDS, type ClusterKind, type Section, type ViewId } from './section.ts';
 import { SECTIONS, type SectionId } from './sections.ts';
 
-/** A button of the header. One of its sections shows at a time. */
+/** A group of sections with one button in the header. One section is visible at a time. */
 export interface View {
   readonly id: ViewId;
   readonly label: string;
   readonly sections: readonly [Section, ...Section[]];
 }
 
-/** The place that covers the whole page, for a projector. It belongs to no view. */
+/** The id of the full-page presentation mode. It belongs to no view. */
 export const PRESENT = 'present';
 
 const LABELS: Readonly<Record<ViewId, string>> = {
@@ -45,7 +45,7 @@ export function firstPlace(isSimulated: boolean): SectionId {
   return isSimulated ? 'lessons' : 'start';
 }
 
-/** An unknown name leads to the first section, because it may come from another release. */
+/** Falls back to the default section for an unknown name, which may come from another release. */
 export function sectionNamed(name: string | undefined, isSimulated: boolean): SectionId {
   const isKnown = sectionsOf(isSimulated).some(({ id }) => id === name);
   return isKnown ? (name as SectionId) : firstPlace(isSimulated);

@@ -1,11 +1,11 @@
 import { plural, sentence } from '../../model/texts/format.ts';
 
-/** The words of a banner. */
+/** A banner's text. */
 export interface Words {
   readonly title: string;
   /** One sentence. */
   readonly text: string;
-  /** The rest, which is folded. */
+  /** Details, initially collapsed. */
   readonly more?: string;
 }
 
@@ -24,7 +24,7 @@ export function openMissing(missing: number): string {
   return missing === 1 ? 'Open the missing tab' : 'Open a missing tab';
 }
 
-/** A reason that the node or the server gives. Null: it gives none. */
+/** Formats the reason given by the node or server, if any. */
 function said(detail: string | null): string {
   return detail === null ? '' : sentence(detail);
 }
@@ -206,7 +206,7 @@ export const discarded: Words = {
   more: `The browser discarded the tab to save memory, which stopped its node. ${keepAwake}`,
 };
 
-/** How people answer the browser's question later. */
+/** How to grant the browser's local network permission after its prompt has closed. */
 const ALLOW_LATER = 'click the icon next to the page’s address and allow local network access.';
 
 export const networkPrompt: Words = {

@@ -27,7 +27,7 @@ export function failed(command: PageCommand, reason: string): string {
   return `${nameOf(command)}: ${reason}`;
 }
 
-/** Where the kind of a command is not its name. */
+/** Display names for commands whose `kind` is not suitable as one. */
 const NAMES: Readonly<Partial<Record<PageCommand['kind'], string>>> = {
   lead: 'make leader',
   promote: 'make voter',

@@ -9,9 +9,9 @@ import type { SteeredRun } from '../../../sim/steered/steered-run.ts';
  */
 export type Cue = number | ((run: SteeredRun) => Promise<void>);
 
-/** A message takes 100 ms, and a disk this long. All waits of the stories follow from these two. */
+/** The duration of a disk write. All waits in the stories derive from this and the message delay of 100 ms. */
 export const DISK_MS = 20;
-/** From a timeout until the candidate has its votes, but nobody has its no-op. */
+/** From a timeout until the candidate has won, but before any follower has its no-op. */
 export const VOTES_MS = 300;
 /** From a timeout until all followers know that the new leader's no-op is committed. */
 export const ELECTION_MS = 700;
@@ -19,7 +19,7 @@ export const ELECTION_MS = 700;
 export const COMMIT_MS = 250;
 /** From a call until it is answered, and the followers know of its commit. */
 export const CALL_MS = 450;
-/** A heartbeat reaches a node, which then repairs its log and finishes its calls. */
+/** Long enough for a node to receive a heartbeat, repair its log and finish its calls. */
 export const REPAIR_MS = 1100;
 /** Long enough to see a crash or a restart. */
 export const GLANCE_MS = 150;
@@ -69,7 +69,7 @@ export function loseMessagesOf(name: string): Cue {
   };
 }
 
-/** No write that begins on a slow disk ends within the story. */
+/** Sets a member's disk speed. A write that starts on a slow disk does not finish during the story. */
 export function disk(name: string, speed: 'slow' | 'normal'): Cue {
   return (run) => {
     nodeOf(run, name).disk.slowMs = speed === 'slow' ? NEVER_MS : 0;
@@ -77,7 +77,7 @@ export function disk(name: string, speed: 'slow' | 'normal'): Cue {
   };
 }
 
-/** Asks for one change that gives the votes of some members to others. Each letter is a member. */
+/** Requests one configuration change that demotes `from` and promotes `to`. Each letter is a member. */
 export function moveVotes(at: string, from: string, to: string): Cue {
   return (run) => {
     const { process, driver } = nodeOf(run, at);

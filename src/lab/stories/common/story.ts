@@ -1,10 +1,13 @@
 import type { StageDetails } from '../../model/view.ts';
 import type { Cue } from './cues.ts';
 
-/** What a step says. `tell` is true on both sides. A caption says what one side shows when the step has ended. */
+/**
+ * A step's text. A story runs side by side with its rule on and off. `tell` applies to both sides, and each caption
+ * describes one side at the end of the step.
+ */
 export interface StoryWords {
   readonly tell: string;
-  /** The caption of the side that keeps the rule. */
+  /** The caption for the side with the rule on. */
   readonly on?: string;
   readonly off?: string;
 }
@@ -12,7 +15,7 @@ export interface StoryWords {
 export interface StoryCluster {
   readonly nodes: number;
   readonly learners?: number;
-  /** Each entry travels in an append of its own. */
+  /** Sends each entry in a separate append. */
   readonly hasSingleAppends?: true;
 }
 
@@ -20,7 +23,7 @@ export interface StoryStep {
   readonly words: StoryWords;
   /** Both sides get the same cues at the same virtual times. */
   readonly cues: readonly Cue[];
-  /** The step begins with a new cluster, or at the end of an earlier step. Absent: at the end of the previous one. */
+  /** Where the step starts: in a new cluster, or after an earlier step. Defaults to the previous step. */
   readonly from?: StoryCluster | StoryStep;
 }
 

@@ -34,8 +34,8 @@ const partD: StoryStep = {
 };
 
 /**
- * In (b), the paper crashes the first leader. Here it is cut off, so that its client still waits in (c). A restarted E is
- * in term 3, and the others have voted in term 4, so it times out twice.
+ * Figure 8 of the Raft paper. In (b), the paper crashes the first leader. Here it is isolated instead, so that its
+ * client is still waiting in (c). E restarts in term 3 and the others have voted in term 4, so E must time out twice.
  */
 export const commitOlderTerm: Story = [
   {

@@ -27,7 +27,7 @@ function describeRequest(operation: PageOperation): string {
   }
 }
 
-/** The details of an outcome, beside its word. */
+/** The details shown after `ok`, `failed` or `unknown`. */
 export function describeOutcome(outcome: PageOutcome): string {
   if (outcome.outcome !== 'ok') return outcome.reason;
   if ('revision' in outcome) return `index ${formatCount(outcome.revision)}`;

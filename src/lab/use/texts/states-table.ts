@@ -13,7 +13,6 @@ export function failed(reason: string): string {
   return `Could not read the replica: ${reason}`;
 }
 
-/** How many keys are shown, match the filter, and are there. */
 export function count(shown: number, matching: number, total: number): string {
   if (matching > shown) return `Showing ${shown} of ${formatCount(matching)} keys.`;
   if (matching < total)

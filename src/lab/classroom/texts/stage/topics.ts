@@ -1,6 +1,6 @@
 import type { StageDetails } from '../../../model/view.ts';
 
-/** The details that a sentence talks about. Only the viewers of a teacher's page before 0.5.0 need this. */
+/** Infers which details a sentence mentions. Needed only when the teacher runs a release before 0.5.0. */
 export function topicsIn(words: string): StageDetails {
   return {
     votes: /\bvot(?:e|es|ed|ing)\b/i.test(words),
