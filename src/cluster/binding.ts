@@ -1,4 +1,4 @@
-/** What the React bindings import from the library, besides its entries. It brings no more code than these exports. */
+/** What the React bindings import besides the library's entry points. Only these exports are added to their bundle. */
 
 export { targetOf } from './api/link-target.ts';
 export { linkUseOf } from './api/taken-link.ts';

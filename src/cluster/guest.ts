@@ -5,8 +5,8 @@ import type { Guest, GuestOptions } from './api/guest-types.ts';
 import type { Codec, Json, NoSchemas, Schemas } from './index.ts';
 
 /**
- * Opens a cluster with a link that a member has made with `invite`. Resolves at once: `ready` waits for a member. Throws a
- * `TypeError` for invalid options, and a `ClusterError` for a link that is no guest's.
+ * Opens a cluster with a link from `invite`. Resolves immediately; use `ready` to wait for a member. Throws a
+ * `TypeError` for invalid options, and a `ClusterError` if the link is not a guest link.
  */
 export function openGuest<S extends Schemas = NoSchemas>(
   options: GuestOptions<string, S> & { readonly codec?: undefined },

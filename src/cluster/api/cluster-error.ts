@@ -27,12 +27,12 @@ export type Outcome = 'failed' | 'unknown';
 
 const BRAND = Symbol.for('tabraft/ClusterError');
 
-/** Why a call of a cluster, or the opening of one, has not succeeded. */
+/** The error thrown when a cluster call fails or a cluster cannot be opened. */
 export class ClusterError extends Error {
   override readonly name = 'ClusterError';
 
   constructor(
-    /** The cause, for programs. `message` has it for users. */
+    /** The machine-readable cause. `message` describes it for users. */
     readonly code: ErrorCode,
     /** `failed`: the call did not and will not take effect. `unknown`: it may have, or may still. */
     readonly outcome: Outcome,
@@ -59,7 +59,10 @@ export function invalid(problem: string, options?: ErrorOptions): ClusterError {
   return new ClusterError('invalid', 'failed', problem, options);
 }
 
-/** Unlike other options, an invitation comes from a user. The app must be able to tell this mistake from its own. */
+/**
+ * Unlike other options, an invitation comes from a user, so it has its own code. The app can then distinguish a bad
+ * link from a programming error.
+ */
 export function badInvitation(reason: string): ClusterError {
   return new ClusterError('bad-invitation', 'failed', reason);
 }

@@ -7,9 +7,9 @@ export interface GuestLink {
   readonly token: string;
 }
 
-/** The address has `ADDRESS_LENGTH` characters, and the token 22. A sentence may go on behind the link. */
+/** The address has `ADDRESS_LENGTH` characters, and the token has 22. A pasted link may end with punctuation. */
 const WHOLE = /^([\w-]{65})([\w-]{22})[^A-Za-z0-9]*$/;
-/** An app may use the name `g` in its fragment, but hardly with so long a value. */
+/** An app may use the name `g` in its own fragment, but is unlikely to give it such a long value. */
 const RESEMBLES = /^[\w-]{40}/;
 
 export function linkOf({ address, token }: GuestLink): string {
@@ -38,7 +38,7 @@ function isMemberLink(text: string): boolean {
   return parseFragment(fragmentIn(text)).kind === 'secret';
 }
 
-/** Links grow at their end, so the last value counts. */
+/** Links are appended to a URL, so the last value wins. */
 export function guestValueIn(text: string): string | undefined {
   return valuesIn(fragmentIn(text), 'g').findLast((value) => RESEMBLES.test(value));
 }

@@ -11,12 +11,13 @@ export interface GuestOptions<V = string, S extends Schemas = NoSchemas> extends
 }
 
 /**
- * `joining`: the guest looks for a member. `waiting`: no member is open, or none has room. `no-quorum`: members are open,
- * but too few. `revoked`: the invitation was revoked or has expired, or this guest was removed. That is final.
+ * `joining`: the guest is looking for a member. `waiting`: no member is open, or none can accept more guests.
+ * `no-quorum`: too few members are open. `revoked`: the invitation was revoked or has expired, or this guest was
+ * removed. Revocation is permanent.
  */
 export type GuestPhase = 'joining' | 'waiting' | 'no-quorum' | 'ready' | 'revoked' | 'closed';
 
-/** The cause of a guest's `status.message`. The codes stay the same in later releases, and further ones may come. */
+/** The cause of a guest's `status.message`. The codes are stable, but later releases may add more. */
 export type GuestCode =
   | 'offline'
   | 'no-host'
@@ -34,7 +35,7 @@ export type GuestCode =
 
 export interface GuestStatus {
   readonly phase: GuestPhase;
-  /** The cause of `message`, for an app that words it itself. Null: there is no problem. */
+  /** The cause of `message`, for apps that write their own messages. Null if there is no problem. */
   readonly code: GuestCode | null;
   /** A message for the user. Null: there is no problem. */
   readonly message: string | null;
@@ -45,7 +46,7 @@ export interface GuestStatus {
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
   /** The path to the member that serves this guest. Null: none does. */
   readonly path: PathKind | null;
-  /** What this guest may do. Null: no member has told it yet, and its cache does not know. */
+  /** This guest's permissions. Null until a member or the cache provides them. */
   readonly invitation: InvitationTerms | null;
 }
 
@@ -54,7 +55,7 @@ export interface GuestEventMap {
   change: Event & { readonly status: GuestStatus };
 }
 
-/** A client of a cluster, with the rights of its invitation. What they do not cover fails with the code `forbidden`. */
+/** A cluster client with the permissions of its invitation. Calls outside them fail with the code `forbidden`. */
 export interface Guest<V = string, S extends Schemas = NoSchemas>
   extends
     Pick<Cluster<V, S>, 'get' | 'entries' | 'watch' | 'live' | 'presence' | 'channel' | 'now' | 'self'>,

@@ -2,8 +2,8 @@ import { guestValueIn } from './guest-link.ts';
 import { parseFragment } from '../net/fragment.ts';
 
 /**
- * A text that is equal for all forms of one link, as `openCluster` and `openGuest` read it. A damaged link stands for itself.
- * Null: it is a page's fragment without a link, such as a route or an anchor.
+ * Normalizes a link, so that all forms that `openCluster` and `openGuest` accept compare equal. A damaged link is only
+ * trimmed. Returns null for a fragment without a link, such as a route or an anchor.
  */
 export function targetOf(invitation: string): string | null {
   const text = invitation.trim();

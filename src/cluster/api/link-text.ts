@@ -1,11 +1,11 @@
 import { targetOf } from './link-target.ts';
 
-/** The start of a percent escape, also of one that was encoded again. */
+/** The start of a percent escape, which may have been encoded more than once. */
 const ESCAPE = '%(?:25)*';
-/** What may come before a link's name: no letter, except as the end of an escape. */
+/** What may precede `c=` or `g=`: the start of the text, a non-word character or an escape sequence. */
 const BEFORE = String.raw`^|[^\w-]|${ESCAPE}[\da-f]{2}|\\u[\da-f]{4}|\\[nrt]`;
 const NAME = String.raw`[cg](?:=|${ESCAPE}3d|\\u003d|&#(?:61|x3d);)`;
-/** A link that has lost its last characters can still be guessed. */
+/** Also matches a truncated secret, because its missing characters could be guessed. */
 const SECRET = String.raw`(?:[\w-]|${ESCAPE}(?:2d|5f)){16,}`;
 const LINK = `(${BEFORE})(${NAME})${SECRET}`;
 
@@ -18,7 +18,7 @@ export function redactLinks(text: string): string {
 
 /** What remains of a page's fragment without its links, such as a route. It is empty, or starts with `#`. */
 export function withoutLinks(fragment: string): string {
-  // A sentence may have gone on behind the link.
+  // Also removes the punctuation that may follow a pasted link.
   const pattern = new RegExp(String.raw`${LINK}(&(?:amp;)?|[^\w#/]*$)?`, 'gi');
   const rest = fragment.replace(pattern, (whole, before: string, _name, after?: string) => {
     if (targetOf(`#${whole}`) === null) return whole;

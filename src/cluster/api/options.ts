@@ -11,23 +11,24 @@ import { readIceServers, type AskForIceServers } from '../net/ice-servers.ts';
 import { DAMAGED_LINK, parseFragment } from '../net/fragment.ts';
 
 export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
-  /** The app's name. Clusters of different apps never meet, not even with the same invitation. */
+  /** The app's name. Tabs of different apps never connect to each other, even with the same invitation. */
   readonly app: string;
   /** The address of a signaling server, such as `wss://example.org/signaling`. Absent: the tabs of this browser only. */
   readonly signaling?: string | URL | undefined;
   /**
-   * A member's link: the result of `takeLink`, a cluster's `invitation`, or a URL that ends with it. If it names no cluster,
-   * the tab opens the one that it or else its browser has opened last, or founds one. A guest's link needs `openGuest`.
+   * A member's link: the result of `takeLink`, a cluster's `invitation`, or a URL that ends with it. If it names no
+   * cluster, the tab reopens its last cluster, falls back to the browser's last one, or creates one. A guest's link
+   * needs `openGuest`.
    */
   readonly invitation?: string | undefined;
   /**
-   * The `roomId` of a cluster that this browser has. Any other throws `bad-invitation`, and founds nothing. A member's link
-   * beside it decides, unless it is the link of `takeLink` and this tab has opened it before.
+   * The `roomId` of a cluster stored in this browser. An unknown id throws `bad-invitation` and creates nothing. A
+   * member's link in `invitation` takes precedence, unless it came from `takeLink` and this tab has opened it before.
    */
   readonly roomId?: string | null | undefined;
   /**
-   * STUN and TURN servers, for direct paths between networks. Absent: those of the signaling server. A function is called
-   * again before further connections, at most every 30 seconds, because the credentials of TURN servers may expire.
+   * STUN and TURN servers, for direct paths between networks. Default: those of the signaling server. A function is
+   * called again before new connections, at most every 30 seconds, because TURN credentials may expire.
    */
   readonly iceServers?: readonly RTCIceServer[] | AskForIceServers | undefined;
   /**
@@ -48,11 +49,11 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   readonly schemas?: S | undefined;
   /**
    * `fixed`, the default: once three browsers have voted, any two of them can write, even after all tabs were closed.
-   * `dynamic`: the voters follow the tabs that are present, down to one; after all have left, the last one must come
-   * back first. The tab that founds a cluster chooses this, and other tabs follow it.
+   * `dynamic`: the set of voters shrinks with the open tabs, down to one; after all have left, the last one must return
+   * first. The tab that creates a cluster chooses this for all tabs.
    */
   readonly quorum?: Quorum | undefined;
-  /** The most tabs that vote: 3, the default, or 5. The tab that founds a cluster chooses this. */
+  /** The maximum number of voters: 3, the default, or 5. The tab that creates a cluster chooses this. */
   readonly voters?: 3 | 5 | undefined;
   /**
    * True: this browser stays open, and is a keeper until it calls `leave`. While a room has keepers, only they vote. So
@@ -65,8 +66,8 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    */
   readonly cache?: boolean | undefined;
   /**
-   * Gets elections, membership, connections and retries: `console`, an object like it, or a function that takes each
-   * event. Absent: only warnings go to the console.
+   * Receives events about elections, membership, connections and retries. Pass `console`, an object like it, or a
+   * function. By default, only warnings are logged, to the console.
    */
   readonly logger?: Logger | undefined;
 }
@@ -133,7 +134,7 @@ export function parseOptions<V>(
   return parseWith(options, base, call, parseInvitation);
 }
 
-/** A guest's link holds no secret of a cluster, and `parseGuestLink` reads it. */
+/** Skips `invitation`, because a guest's link contains no cluster secret. `parseGuestLink` parses it instead. */
 export function parseGuestOptions<V>(options: unknown, base: string): ParsedOptions<V> {
   return parseWith(options, base, 'openGuest', () => null);
 }
@@ -152,7 +153,7 @@ function parseWith<V>(
   const { app, signaling, invitation, iceServers, relay, worker, storage } = given;
   const { codec, quorum, voters, keeper, cache, schemas, from, logger } = given;
   const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
-  // A null may be a file input without a file. An empty cluster in its place would be mistaken for a restored one.
+  // Null may come from an empty file input. Reject it, or the user would mistake an empty cluster for a restored one.
   if (from !== undefined && !isFile)
     throw new TypeError(`from: expected a Blob or a File, received ${from === null ? 'null' : typeof from}`);
   const roomId = parseRoomId(given['roomId']);
@@ -196,14 +197,14 @@ function parseSignaling(signaling: unknown, base: string): string | null {
   );
 }
 
-/** Empty: there is none. */
+/** Returns an empty string if the option is absent. */
 function parseRoomId(roomId: unknown): string {
   if (roomId === undefined || roomId === null) return '';
   if (typeof roomId === 'string') return roomId;
   throw new TypeError(`roomId: expected a string, received ${shown(roomId)}`);
 }
 
-/** `hasRoomId`: a link that is no member's does not count. The tab may have taken it long ago. */
+/** With `hasRoomId`, any string other than a member's link is ignored, because the tab may have stored it long ago. */
 function parseInvitation(invitation: unknown, hasRoomId: boolean): string | null {
   if (invitation === undefined || invitation === null || invitation === '') return null;
   if (typeof invitation !== 'string')
@@ -216,7 +217,7 @@ function parseInvitation(invitation: unknown, hasRoomId: boolean): string | null
   if (isGuestLink(text))
     throw badInvitation('This is a guest’s link. Open it with openGuest from tabraft/guest.');
   if (fragment.kind === 'invalid') throw badInvitation(DAMAGED_LINK);
-  // The fragment of a page's URL may hold something else. A pasted text without an invitation is truncated.
+  // A bare fragment may be a route or an anchor. Any other text is assumed to be a truncated link.
   if (start === 0) return null;
   throw badInvitation('This is not an invitation: it has to end with #c= and 22 characters.');
 }

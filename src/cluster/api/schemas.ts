@@ -28,7 +28,7 @@ export type SchemaValue<S extends Schemas, P extends keyof S> = P extends unknow
   ? Extract<Awaited<ReturnType<S[P]['~standard']['validate']>>, { readonly value: unknown }>['value']
   : never;
 
-/** Those of the strings `P` with which `K` starts. */
+/** The members of `P` that are prefixes of `K`. */
 export type PrefixesOf<K extends string, P> = P extends string
   ? K extends `${P}${string}`
     ? P

@@ -9,7 +9,7 @@ export const TAKEN_LINK_KEY = STORAGE_KEYS.takenLink.key();
 
 export interface TakenLink {
   readonly link: string;
-  /** The key of `localStorage` that exists until the browser signs out of the link's room. Absent: there is none. */
+  /** A `localStorage` key that exists until the browser signs out of the link's room. */
   readonly signIn?: string;
   /** The tab has opened the link's room. */
   readonly isUsed?: true;
@@ -39,7 +39,8 @@ export function takeLink(): string {
     store(sessionStorage, { link });
     page[PAGE_LINK] = isIntact(link) ? undefined : link;
   } catch {
-    // A member's browser knows its room. A guest would lose it with the next reload, and its link can be revoked.
+    // A member's browser remembers its room, but a guest would lose it on reload. Guest links can be revoked, so they
+    // may stay in the address.
     if (link.startsWith('#g=')) return link;
     page[PAGE_LINK] = link;
   }
@@ -55,7 +56,7 @@ export function takenLinkWith(tabStorage: HintStorage<TabKey>, part: string): Ta
   return text?.includes(part) === true ? (JSON.parse(text) as TakenLink) : null;
 }
 
-/** Classifies the options of an opening, which need not be valid. */
+/** Classifies the link in the options of `openCluster` or `openGuest`. The options need not be valid. */
 export function linkUseOf(
   tabStorage: HintStorage<TabKey>,
   { app, invitation }: { readonly app?: unknown; readonly invitation?: unknown },
@@ -66,7 +67,7 @@ export function linkUseOf(
   return (taken.app ?? app) === app ? 'used' : 'other-app';
 }
 
-/** The tab has opened the room of a link that contains `part`. */
+/** Marks the tab's stored link as used, if it contains `part`. */
 export function onLinkOpened(
   tabStorage: HintStorage<TabKey>,
   part: string,
@@ -88,13 +89,13 @@ export function onRoomCreated(tabStorage: HintStorage<TabKey>, app: string): voi
   if ((takenLinkWith(tabStorage, '')?.app ?? app) === app) forgetTakenLink(tabStorage);
 }
 
-/** The tab may have missed a sign-out while it showed another page. */
+/** Returns the tab's link if it still applies. The browser may have signed out while the tab showed another page. */
 function storedLink(): string {
   try {
     const taken = takenLinkWith(sessionStorage, '');
     if (taken === null) return '';
     const isSignedOut = taken.signIn !== undefined && !isStored(taken.signIn);
-    // A damaged link has no room to leave, so a navigation must end it.
+    // Leaving a room clears its link. A damaged link opens no room, so a navigation clears it instead.
     const isAbandoned = !isIntact(taken.link) && hasNavigated();
     if (!isSignedOut && !isAbandoned) return taken.link;
     sessionStorage.removeItem(TAKEN_LINK_KEY);

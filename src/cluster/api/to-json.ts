@@ -1,6 +1,6 @@
 /**
- * The most levels of a value. An array counts as two, because V8 needs twice the stack for it. The smallest stack that was
- * measured, Node's, overflows after 4,095 objects or 2,192 arrays.
+ * The maximum nesting depth. An array counts as two levels, because V8 needs twice the stack for it. The smallest
+ * measured stack, Node's, overflows after 4,095 objects or 2,192 arrays.
  */
 const MAX_LEVELS = 4000;
 

@@ -15,7 +15,7 @@ export interface Entry<V, K extends string = string> {
   readonly revision: number;
   /** The revision at which the key was created. */
   readonly createdRevision: number;
-  /** How often the key was set since its creation. Writes that share a commit count once. */
+  /** How many times the key has been set since its creation. Writes that share a commit count once. */
   readonly version: number;
 }
 
@@ -38,7 +38,7 @@ export type Change<V> =
 export interface Transaction<V> {
   /** The conditions, which must all hold. */
   readonly if?: readonly Condition<V>[];
-  /** The changes that are made if they do. */
+  /** The changes to apply if all conditions hold. */
   readonly then?: readonly Change<V>[];
   /** The changes that are made instead if a condition does not hold. */
   readonly else?: readonly Change<V>[];
@@ -71,7 +71,7 @@ export interface Range<P extends string = string> {
   readonly from?: string;
   /** The end, exclusive. */
   readonly to?: string;
-  /** The most entries to return. */
+  /** The maximum number of entries to return. */
   readonly limit?: number;
   /** Begins with the last key. */
   readonly reverse?: boolean;
@@ -100,7 +100,7 @@ export interface PutOptions extends CallOptions {
   readonly ephemeral?: boolean;
 }
 
-/** The keys to watch. `from`: the revision of the first change to report, in place of the state. */
+/** The keys to watch. With `from`, the watch skips the initial state and reports changes from that revision on. */
 export type Watched<P extends string = string> = LiveScope<P> & { readonly from?: number };
 
 /** One key, or all keys that start with `prefix`. */
@@ -139,8 +139,8 @@ export interface Lock {
   readonly name: string;
   readonly mode: LockMode;
   /**
-   * Each later holder of the lock has a higher one. A resource that remembers the highest token it has seen can reject
-   * a former holder, and so can a transaction with the condition `{ lock, token }`.
+   * A fencing token: each later holder of the lock gets a higher one. A resource that remembers the highest token it
+   * has seen can reject a former holder, and so can a transaction with the condition `{ lock, token }`.
    */
   readonly token: number;
   /** Aborts when the lock is lost. Except after a `steal`, that happens before another tab gets it. */
@@ -208,7 +208,7 @@ export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
   delete(key: string): void;
 }
 
-/** The keys of a view after one whole revision. It is frozen, and so are its plain values. */
+/** A view's entries at one revision. The snapshot and its plain values are frozen. */
 export interface Snapshot<V, K extends string = string> {
   /** False: the first state has not arrived yet, so there may be keys that `entries` lacks. */
   readonly loaded: boolean;
@@ -220,7 +220,7 @@ export interface Snapshot<V, K extends string = string> {
   readonly revision: number;
   /** In the order of their keys. An entry that has not changed is the same object as in the previous snapshot. */
   readonly entries: readonly Entry<V, K>[];
-  /** An entry is left out because it is `undecodable`, or the view has ended because the node has stopped. */
+  /** Set if an entry was omitted as `undecodable`, or if the view has ended because the node stopped. */
   readonly error: ClusterError | null;
 }
 
@@ -257,7 +257,7 @@ export interface PredictingView<V, K extends string = string> {
 
 /** A view with one entry for each open tab that has set a value. */
 export interface Presence<V> extends LiveView<V> {
-  /** The key of this tab's entry. A member’s reload keeps it. A guest’s starts with `name/` and its `self.id`. */
+  /** The key of this tab's entry. A member's key survives reloads. A guest's starts with `name/` and its `self.id`. */
   readonly key: string;
   /**
    * Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is
@@ -323,9 +323,10 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
 
 export interface StartAnewOptions {
   /**
-   * What to do if another tab has started anew. `join`, the default, joins it, and throws `newer-copy` if that would drop
-   * writes which this browser has. `force` joins it even then. `ignore` founds another cluster. The other side of a fork
-   * counts as such a tab. Once that side has closed, `ignore` only ends the report, as `dismissFork` does.
+   * What to do if another tab has already called `startAnew`, or if the room has forked. `join`, the default, joins the
+   * successor or the other side, and throws `newer-copy` if that would discard this browser's writes. `force` joins it
+   * regardless. `ignore` creates another cluster. Once the other side of a fork has closed, `ignore` only dismisses the
+   * fork, as `dismissFork` does.
    */
   readonly successor?: 'join' | 'force' | 'ignore';
 }
@@ -337,9 +338,9 @@ export interface JoinOptions {
 
 /** What a guest may do. Everything else is `forbidden`. */
 export interface Rights {
-  /** It may read and watch the keys that start with one of these. `lot` also covers `lottery`, so end a prefix with `/`. */
+  /** The key prefixes that the guest may read and watch. `lot` also covers `lottery`, so end a prefix with `/`. */
   readonly read: readonly string[];
-  /** It may read and watch the keys that start with one of these and then its own `self.id`. */
+  /** The guest may read and watch keys that start with one of these prefixes followed by its own `self.id`. */
   readonly readOwn?: readonly string[];
   /** The names of the actions that it may run. */
   readonly actions: readonly string[];
@@ -350,16 +351,19 @@ export interface Rights {
 }
 
 export interface InviteOptions extends Partial<Rights>, CallOptions {
-  /** The same name and terms give the same link, until it is revoked or expires. Other terms are `invalid`. The guest sees it. */
+  /**
+   * Inviting again with the same name and terms returns the same link, until it is revoked or expires. Different terms
+   * throw `invalid`. The guest can see the name.
+   */
   readonly name?: string | undefined;
   /** For your own use. Actions and the guest see it. */
   readonly label?: string | undefined;
-  /** By the cluster's `now()`. Absent: the invitation holds until it is revoked. */
+  /** The expiry time, on the clock of the cluster's `now()`. By default, the invitation lasts until it is revoked. */
   readonly expiresAt?: number | undefined;
 }
 
 export interface InvitationTerms extends Rights {
-  /** It is no secret, and lets nobody in. */
+  /** Identifies the invitation. It is not secret and grants no access. */
   readonly id: string;
   readonly name: string | null;
   readonly readOwn: readonly string[];
@@ -370,7 +374,7 @@ export interface InvitationTerms extends Rights {
 export interface Invitation extends InvitationTerms {
   /** The guest's link, as `invite` has returned it. */
   readonly link: string;
-  /** The guests that are connected now, as far as this tab has heard: their `self.id`, and how many tabs each has open. */
+  /** The connected guests that this tab knows of, each with its `self.id` and its number of open tabs. */
   readonly guests: readonly { readonly id: string; readonly tabs: number }[];
   /** The ids of the guests that were removed from this invitation. */
   readonly removed: readonly string[];
@@ -406,7 +410,7 @@ export interface ClusterEventMap {
   change: Event & { readonly status: ClusterStatus };
 }
 
-/** This tab's place in a cluster. All calls throw a `ClusterError` if they do not succeed. */
+/** This tab's handle to a cluster. All calls throw a `ClusterError` if they do not succeed. */
 export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shared<V, S>, EventTarget {
   /**
    * Reads a key, calls `change`, and writes what it returns. Null deletes the key. If another write came in between, it
@@ -444,7 +448,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   readonly self: {
     /** Names this browser in this cluster. It survives reloads, and differs between clusters. */
     readonly id: string;
-    /** `tabraft keep` or the option `keeper` has opened the room in this tab. Such a page should take no person's place. */
+    /** Whether `tabraft keep` or the `keeper` option opened the room. Apps should not count such a tab as a user. */
     readonly isKeeper: boolean;
     /** `openGuest` has opened the room in this tab. */
     readonly isGuest: boolean;
@@ -456,8 +460,8 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   /** Follows the guests' links and who is connected, until the view is closed. */
   liveInvitations(): InvitationsView;
   /**
-   * Takes back a guest's link, or the invitation with this `id`. Once this has resolved, no later write reaches its guests, and none of their
-   * actions takes effect. False: there was no such invitation.
+   * Revokes an invitation, given its link or its `id`. Once this resolves, no later write reaches its guests, and none
+   * of their actions takes effect. Resolves to false if there was no such invitation.
    */
   revoke(invitation: string, options?: RevokeOptions): Promise<boolean>;
   /** Makes a backup for `createCluster({ from })`: all keys and timers, without ephemeral keys. It is not encrypted. */
@@ -480,31 +484,37 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   ): void;
   removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void;
   /**
-   * The member's link, `#c=…`. It gives every right for ever, and cannot be revoked. For a guest's link with limited
-   * rights, call `invite`.
+   * The member's link, `#c=…`. It grants full, permanent access and cannot be revoked. For a guest's link with limited
+   * permissions, call `invite`.
    */
   readonly invitation: string;
-  /** Names the room. It is no secret, so it may stand in an address. `openCluster` takes it in a browser that has the room. */
+  /**
+   * Identifies the room. It is not secret, so it can appear in URLs. `openCluster` accepts it in a browser that already
+   * stores the room.
+   */
   readonly roomId: string;
   /** This tab's current state. The event `change` reports each new one. Show its `message` to your users. */
   readonly status: ClusterStatus;
   /** This tab's state for a bug report. It takes at most a second and never rejects, even after `close`. */
   diagnose(): Promise<Diagnosis>;
   /**
-   * Leaves a cluster whose majority is gone for good. If another tab has started anew (`status.hasSuccessor`), this one
-   * joins it. Otherwise it founds a new cluster with the newest copy that it can reach, which may lack the last writes.
-   * Resolves once this tab has the new cluster's data, which `invitation` names from then on. If it throws, the tab
-   * keeps its copy. It founds no cluster while a majority or another side can be reached, and waits a few seconds to be sure.
+   * Recovers from the permanent loss of the majority. If another tab has already created a successor
+   * (`status.hasSuccessor`), this tab joins it. Otherwise it creates a cluster from the newest reachable replica, which
+   * may lack the last writes. It creates none while a majority or another side of a fork is reachable, and waits a few
+   * seconds to be sure.
+   *
+   * Resolves once this tab has the new cluster's data. `invitation` then refers to that cluster. If the call throws,
+   * the tab keeps its replica.
    */
   startAnew(options?: StartAnewOptions): Promise<void>;
   /**
-   * Moves this tab to a successor, or to the other side of a fork. It never founds a room. It throws `newer-copy` if that
-   * would drop writes which this browser has. If it throws, the tab keeps its copy.
+   * Moves this tab to a successor, or to the other side of a fork. It never creates a room. It throws `newer-copy` if
+   * joining would discard this browser's writes. If the call throws, the tab keeps its replica.
    */
   joinOtherSide(options?: JoinOptions): Promise<void>;
   /**
-   * Ends the report of a fork for the whole room, from any member. It founds no room, moves no tab and deletes no copy.
-   * It throws `invalid` while the other side is open.
+   * Stops reporting a fork in the whole room. Any member can call it. It creates no room, moves no tab and deletes no
+   * replica. It throws `invalid` while the other side is open.
    */
   dismissFork(): Promise<void>;
   /**

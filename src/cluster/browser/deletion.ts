@@ -6,7 +6,7 @@ import { pageClock } from './page-clock.ts';
 import { deleteSelfId } from './self-ids.ts';
 
 /**
- * An open tab may take this long to hand its vote over. A tab of an earlier release stops when its database is deleted.
+ * How long an open tab may take to hand over its vote. Tabs of earlier releases stop when their database is deleted.
  */
 const CLOSING_MS = 8000;
 const POLL_MS = 50;

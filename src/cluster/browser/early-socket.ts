@@ -1,9 +1,9 @@
 import type { Web } from '../net/web.ts';
 
-/** The hint of `tabraft/vite` keeps a socket in this global, which it has opened while the page's scripts were loading. */
+/** The script injected by `tabraft/vite` opens a socket while the page is loading, and stores it in this global. */
 const EARLY_SOCKET = Symbol.for('tabraft/early-socket');
 
-/** The first socket to its URL is the early one, unless that has closed. */
+/** Reuses the early socket for the first connection to its URL, unless it has closed. */
 export function withEarlySocket(web: Web): Web {
   const openSocket = (url: string): WebSocket => {
     const early = Reflect.get(globalThis, EARLY_SOCKET) as WebSocket | undefined;

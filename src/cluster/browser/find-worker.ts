@@ -9,7 +9,7 @@ export type WorkerSource = string | URL | (() => Worker);
 
 const OPTIONS = { type: 'module', name: 'tabraft' } as const;
 
-/** The classic script that holds the library, if there is one. The browser names it only during its first run. */
+/** The classic script that contains the library, if any. `currentScript` is set only while the script first runs. */
 const CLASSIC_SCRIPT = typeof document === 'undefined' ? null : document.currentScript;
 
 /**

@@ -4,14 +4,14 @@
 const scripts = new Map<string, string>();
 
 export function isForeign({ protocol, origin }: URL): boolean {
-  // A frame without an address of its own has its origin only in the global, which an app's variable may replace.
+  // In a frame without its own URL, only the global `origin` is correct, but an app's variable may overwrite it.
   return protocol.startsWith('http') && origin !== location.origin && origin !== globalThis.origin;
 }
 
 /** Returns the URL of a script of this origin that loads a worker's file. Some bundlers make it a classic worker. */
 export function loaderOf(file: URL, type: WorkerType = 'classic'): string {
   const href = JSON.stringify(file.href);
-  // A bundler's code in the worker finds further files by `location`.
+  // Bundler code in the worker resolves other files relative to `location`.
   const relocate = `Object.defineProperty(self, 'location', { value: new URL(${href}) });`;
   if (type === 'classic') return urlOf(`${relocate} importScripts(${href});`);
   // Imports run before statements. With `import()`, the worker would miss the page's first messages.

@@ -1,6 +1,6 @@
 import type { HintStorage } from '../supervisor/platform.ts';
 
-/** What an app can notice if a storage keeps nothing. */
+/** The visible effects of each storage being full or blocked. */
 const CONSEQUENCES = {
   localStorage:
     'a guest’s self.id may differ in other tabs and after a reload, and a member may start more slowly',

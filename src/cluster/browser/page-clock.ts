@@ -5,14 +5,14 @@ interface TaskScheduler {
   postTask(task: () => void, options: { delay: number; signal: AbortSignal }): Promise<void>;
 }
 
-/** How much time the library's timers have taken while a fake clock was paused. */
+/** The time that the library's timers have waited while a fake clock was paused. */
 let pausedMs = 0;
 const taskTime = withoutStepsBack(() => deviceClock.now());
 
 /**
- * The clock of a page, which an app's test may fake (docs/decisions/leases.md). Timers and `now` follow a fake clock forward, but
- * they do not pause with it, because the worker and the other tabs go on. `exactNow` and the date do pause, and so does the
- * time that the app sees.
+ * The page's clock, which an app's tests may fake (docs/decisions/leases.md). Timers and `now` advance with a fake
+ * clock, but do not pause with it, because the worker and the other tabs keep running. `exactNow`, the date and the
+ * time that the app sees do pause.
  */
 export const pageClock: DeviceClock = {
   ...deviceClock,
@@ -46,7 +46,7 @@ function afterEither(scheduler: TaskScheduler, delayMs: number, callback: () => 
   return cancel;
 }
 
-/** A fake clock starts at 0, also in a page that has been open for a while. */
+/** Makes a clock monotonic. A fake clock starts at 0, even in a page that has been open for a while. */
 function withoutStepsBack(read: () => number): () => number {
   let last = 0;
   let steppedMs = 0;

@@ -20,12 +20,12 @@ export function hasServiceWorker(): boolean {
   try {
     return navigator.serviceWorker.controller !== null;
   } catch {
-    // Some private windows have no service workers, and a sandboxed frame may not ask.
+    // Some private windows have no service workers, and access throws in a sandboxed frame.
     return false;
   }
 }
 
-/** iOS suspends a hidden page without a `freeze` event. No feature shows that, so this looks at the device. */
+/** iOS suspends hidden pages without a `freeze` event. That cannot be feature-detected, so check the user agent. */
 function suspendsHiddenPages(): boolean {
   if ('onfreeze' in document) return false;
   const { userAgent, maxTouchPoints } = navigator;

@@ -14,7 +14,7 @@ import { hasServiceWorker, onPageEvent } from './page.ts';
 import { claimSelfId } from './self-ids.ts';
 import { usedKeys } from './used-keys.ts';
 
-/** `warn` learns that Web Storage is full or blocked. */
+/** `warn` is called if Web Storage is full or blocked. */
 export function browserPlatform(
   startWorker: () => NodeWorker,
   warn: (text: string) => void = () => undefined,

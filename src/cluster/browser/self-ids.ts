@@ -1,6 +1,9 @@
 import { withStore, type Store } from './database.ts';
 
-/** `self.id` by the cluster's id. It is in `localStorage` too, which earlier releases read, but which an app may fill or clear. */
+/**
+ * Maps cluster ids to `self.id`. `localStorage` also has the id, for earlier releases, but an app may fill or clear
+ * that storage.
+ */
 const IDS = { database: 'tabraft-self', store: 'ids' };
 
 /** See `Platform.claimSelfId`. */

@@ -32,7 +32,7 @@ function tableOf(owner: Window): Table {
   return table;
 }
 
-/** A frame that is removed or loads another page does not close its clusters. */
+/** Whether the document is still loaded. A frame that is removed or navigates away does not close its clusters. */
 function isShown(user: Document | undefined): boolean {
   return user !== undefined && ifSameOrigin(() => user.defaultView?.document) === user;
 }

@@ -26,14 +26,14 @@ function trustedTypesRemedyFor(file: URL): string {
   return `${remedy} that address. Or let a function in the option "worker" start it from a TrustedScriptURL.`;
 }
 
-/** The browser gives no reason, so this names each one that fits the address. */
+/** The browser gives no reason for the failure, so this lists the likely causes for the URL. */
 function remedyFor(file: URL): string {
   // The dev server of Vite 6 and 7 moves the library into this folder.
   if (file.pathname.includes('/.vite/deps/'))
     return "Vite has moved tabraft away from its worker. Add the plugin of tabraft/vite, or set optimizeDeps.exclude to ['tabraft'].";
   if (file.pathname.includes('/@fs/'))
     return 'Vite does not serve workers from outside the project. Add the plugin of tabraft/vite, or add the folder of tabraft to server.fs.allow.';
-  // Electron starts a worker there, and Chrome does not.
+  // Electron starts workers on `file:` pages, but Chrome does not.
   if (location.protocol === 'file:')
     return `${GENERAL} Browsers may block workers on file: pages, so serve the folder, for example with npx tabraft --serve.`;
   const policy = 'A Content-Security-Policy must allow it, with';

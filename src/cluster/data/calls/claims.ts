@@ -5,12 +5,12 @@ import type { Topics } from '../../topics/topics.ts';
 
 /** A claim ends this long after its last renewal, because its tab may be gone, or its callback may hang. */
 const CLAIM_MS = 5000;
-/** A claim is renewed this often: while it waits for its turn, and then for the round trips of its attempt. */
+/** The renewal interval. A claim is renewed while it waits for its turn, and then for `ATTEMPT_ROUND_TRIPS`. */
 const RENEW_MS = 1000;
-/** A follower's read takes two round trips, and so does its commit. The others allow for lost packets. */
+/** A follower's read takes two round trips, and so does its commit. Two more allow for packet loss. */
 const ATTEMPT_ROUND_TRIPS = 6;
 
-/** A claim, as pages send it. No keys: it has ended. Tabs of 0.5.0 name no round trip. */
+/** A claim's wire format. An empty key list releases the claim. Tabs of 0.5.0 omit the round trip. */
 type Message = readonly [id: string, ticket: number, keys: readonly Bounds[], roundTripMs?: number];
 
 interface Known {
@@ -21,7 +21,7 @@ interface Known {
   readonly cancel: () => void;
 }
 
-/** What a transaction that has lost a conflict uses to get its turn. */
+/** Gives a transaction priority over later writes after a conflict. */
 export interface Claim {
   /** Claims the keys that the conditions cover. Resolves once no earlier claim covers a key that the changes write. */
   turn(instructions: readonly Instruction[]): Promise<void>;
@@ -54,7 +54,10 @@ export class Claims {
     return slowestMs;
   }
 
-  /** Returns a function that says whether a write must still wait for a claim from before this call. Null: it need not. */
+  /**
+   * Returns a function that tells whether the write is still blocked by a claim made before this call, or null if no
+   * claim blocks it.
+   */
   holding(instructions: readonly Instruction[]): (() => boolean) | null {
     if (this.#known.size === 0) return null;
     const ticket = this.#lastTicket + 1;
@@ -119,7 +122,7 @@ export class Claims {
     return { turn, release };
   }
 
-  /** The tab closes, so it sends the writes that it holds. */
+  /** Drops all claims, so that a closing tab sends its delayed writes. */
   close(): void {
     for (const id of [...this.#known.keys()]) this.#note([id, 0, []]);
   }

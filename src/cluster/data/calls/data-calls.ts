@@ -48,13 +48,13 @@ export type QueuePlace = 'last' | 'first' | 'apart';
  * waits for a claim.
  */
 export class DataCalls {
-  /** Why calls fail without waiting. Null: a node runs, or will run. */
+  /** The failure with which calls are rejected immediately. Null if a node is running or will start. */
   stop: Failure | null = null;
   readonly claims: Claims;
   /** How often this tab has moved to another history, where the same revision may name another write. */
   historyChanges = 0;
   #node: OperationCalls | null = null;
-  /** How many writes could not wait for a claim any longer. */
+  /** How many writes have timed out waiting for a claim. */
   #overdueWrites = 0;
   readonly #queue: CallQueue;
   /** The calls that a replaced member has handed back. They are older than all in `#queue`. */
@@ -116,8 +116,8 @@ export class DataCalls {
     } as const;
     const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
     if (isHeld === null) return this.call(call, timeout, place);
-    // The write keeps half of its time for itself. It then takes all held writes along, so that another pause follows. If
-    // each left at its own time, a steady writer would never pause again.
+    // Wait for at most half of the timeout, then release all delayed writes together, so that another pause follows. If
+    // each were released at its own deadline, a steady writer would never pause again.
     const overdueBefore = this.#overdueWrites;
     const cancel = this.clock.after(Math.min(leftMsOf(timeout, this.clock.now()) / 2, maxHoldMs), () => {
       if (mayStart()) return;

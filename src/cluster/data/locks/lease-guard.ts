@@ -5,9 +5,9 @@ import type { LeaseTerm } from '../../../runtime/session/lease.ts';
 const MARGIN_MS = 1000;
 /** Timers may stop while the device sleeps, so only polling notices the sleep soon. */
 const POLL_MS = 200;
-/** A term that seems older than this has waited for the page, or the page's date is ahead of the worker's. */
+/** A lease term that seems older than this was delivered late, or the page's date is ahead of the worker's. */
 const LATE_MS = 1000;
-/** A new holder starts only with this much of a term left. */
+/** A lock's callback starts only if at least this much of the lease term remains. */
 const FRESH_MS = 2500;
 
 /**
@@ -16,16 +16,19 @@ const FRESH_MS = 2500;
  */
 export class LeaseGuard {
   #endsAt = -Infinity;
-  /** By the worker's date. */
+  /** The end of the lease term, on the worker's wall clock. */
   #endsOnDate = -Infinity;
   /** The page's date is at least this far ahead of the worker's. It is 0 unless a test fakes the page's clock. */
   #aheadMs = 0;
-  /** `dateLeadOf` the page's clock, when the guard last looked. */
+  /** The result of `dateLeadOf(clock)` at the last check. */
   #leadMs: number;
-  /** The date when the clocks have parted. Terms may be from before that, until the worker responds to it. Null: it has. */
+  /**
+   * The date at which the wall clock and the monotonic clock diverged. Lease terms may predate that, so they are
+   * ignored until the worker answers the date request, which resets this to null.
+   */
   #partedOn: number | null = null;
 
-  /** `askForDate` asks the worker, whose response goes to `compareDates`. */
+  /** `askForDate` requests the worker's date. Pass the response to `compareDates`. */
   constructor(
     private readonly clock: DeviceClock,
     private readonly askForDate: (askedOn: number) => void,
@@ -38,12 +41,15 @@ export class LeaseGuard {
     return this.clock.now() < this.#endsAt && this.clock.deviceNow() - this.#aheadMs < this.#endsOnDate;
   }
 
-  /** After an outage, the first term may be nearly over when it arrives. A lock that starts with it would be lost again. */
+  /** After an outage, the first lease term may arrive almost expired. A lock granted with it would soon be lost. */
   get isFresh(): boolean {
     return this.isValid && this.#endsAt - this.clock.now() >= FRESH_MS;
   }
 
-  /** Ends the term if the clocks have parted. A date that was set back may hide a sleep of any length (docs/decisions/leases.md). */
+  /**
+   * Ends the lease term if the wall clock and the monotonic clock have diverged. A date that was set back may hide a
+   * sleep of any length (docs/decisions/leases.md).
+   */
   compareClocks(): void {
     const { clock } = this;
     const formerLeadMs = this.#leadMs;
@@ -54,11 +60,11 @@ export class LeaseGuard {
     this.askForDate(this.#partedOn);
   }
 
-  /** The date shows how long the message was in flight. */
+  /** Accepts a new lease term. Its end date reveals how long the message was in flight. */
   extend({ leftMs, endsAt }: LeaseTerm): void {
     this.compareClocks();
     if (this.#partedOn !== null) {
-      // The question may have gone to a node that has ended.
+      // Ask again, because the node that received the request may have stopped.
       this.askForDate(this.#partedOn);
       return;
     }
@@ -71,8 +77,8 @@ export class LeaseGuard {
   }
 
   /**
-   * The worker has read its date between the page's question and now. If both have one clock, the earlier of the page's
-   * two dates is not after the worker's. So neither a sleep nor a slow message counts as a difference.
+   * The worker read its date between the page's request and now. If both share a clock, the earlier of the page's two
+   * dates cannot be after the worker's, so neither a sleep nor a slow message is mistaken for an offset.
    */
   compareDates(askedOn: number, workerDate: number): void {
     if (askedOn === this.#partedOn) this.#partedOn = null;

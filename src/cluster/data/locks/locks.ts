@@ -20,20 +20,23 @@ export interface LockDeps {
   errorOf(failure: Failure): Error;
 }
 
-/** A request as one node knows it. A request that loses its place gets a new attempt. */
+/** A lock request as sent to one node. A request that loses its place in the queue gets a new attempt. */
 interface Attempt {
   readonly id: number;
   readonly request: PageLockRequest;
   readonly withdraw: () => boolean;
   /** The node has granted the lock with this token. The callback starts once the page knows that the lease is valid. */
   token: number | null;
-  /** Null: the request holds the lock, or waits for another holder. Neither is a wait that the status must explain. */
+  /**
+   * Ends the wait that the status reports. Null while the request holds the lock or is queued behind a holder, because
+   * neither is a problem.
+   */
   endWait: (() => void) | null;
 }
 
 /** Keeps a page's lock requests in the cluster's queues, in their order, even when the node or the lease changes. */
 export class ClusterLocks implements LockManager {
-  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  /** Stops Vue from wrapping this object in a proxy, which could not access the private fields. */
   readonly [Symbol.toStringTag] = 'ClusterLocks';
   /** In the order of the calls. */
   readonly #attempts = new Map<PageLockRequest, Attempt>();
@@ -52,7 +55,7 @@ export class ClusterLocks implements LockManager {
     const given = parseLockArguments(name, second, third);
     if (calls.stop !== null) throw this.#errorOf(calls.stop);
     given.signal?.throwIfAborted();
-    // A sleep before this call must not void the term that the call brings.
+    // Detect any earlier device sleep now, so that it does not invalidate the lease term for this request.
     this.#lease.compareClocks();
     const request = new PageLockRequest(given, {
       clock,
@@ -182,7 +185,7 @@ export class ClusterLocks implements LockManager {
     });
   }
 
-  /** A request that fails leaves no lock behind, and a query changes nothing. */
+  /** The outcome is always `failed`: a failed request leaves no lock behind, and a query changes nothing. */
   #errorOf(failure: Failure): Error {
     return this.deps.errorOf({ ...failure, outcome: 'failed' });
   }

@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { leaseTtlOf } from '../../../runtime/session/lease.ts';
 import type { Entry } from '../../api/types.ts';
 
-/** A cluster that has regained its quorum deletes the keys of absent tabs within a lease and this time. */
+/** After regaining its quorum, a cluster deletes the keys of absent tabs within one lease period plus this time. */
 const CLEAN_UP_MS = 5000;
 
 /** `unknown`: the tab's node is starting, or an election is in progress. */

@@ -2,7 +2,7 @@ import { sleep, type Clock } from '../../../base/clock.ts';
 
 const RETRY_MS = 1000;
 
-/** Where the own entry of a presence is stored: through the tab's node, or through a guest's member. */
+/** Stores a tab's own presence entry, through its node or, for a guest, through the serving member. */
 export interface EntryStore {
   /** Stores the newest value. */
   write(): Promise<void>;
@@ -21,9 +21,9 @@ interface WaitingCall {
   readonly reject: (error: unknown) => void;
 }
 
-/** Keeps a tab's entry of a presence stored. One write is in flight at a time, and it has the newest value. */
+/** Keeps a tab's presence entry stored. At most one write is in flight, and each uses the newest value. */
 export class EntryWriter {
-  /** The calls whose value no write has taken yet, oldest first. */
+  /** The calls whose value has not been sent yet, oldest first. */
   readonly #waiting: WaitingCall[] = [];
   /** The stored entry may differ from the newest value, even after the write in flight. */
   #isDirty = false;
@@ -32,7 +32,7 @@ export class EntryWriter {
   constructor(
     private readonly clock: Clock,
     private readonly store: EntryStore,
-    /** The least time between the starts of two writes. */
+    /** The minimum time between the starts of two writes. */
     private readonly intervalMs = 0,
   ) {}
 
@@ -40,7 +40,7 @@ export class EntryWriter {
     return this.#isWriting;
   }
 
-  /** Resolves once the value of this moment or a later one is stored, or once the store has stopped. */
+  /** Resolves once the current value or a later one is stored, or once the store has stopped. */
   write(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
@@ -48,7 +48,7 @@ export class EntryWriter {
     });
   }
 
-  /** Like `write`, for a change that nobody awaits. */
+  /** Like `write`, without waiting for the result. */
   markDirty(): void {
     this.#isDirty = true;
     if (!this.#isWriting) void this.#writeUntilClean();

@@ -15,7 +15,7 @@ interface OwnEntryDeps<V> {
   onIdle(): void;
 }
 
-/** A member's own entry of a presence. It is an ephemeral key. */
+/** A member's own presence entry, stored as an ephemeral key. */
 export class OwnEntry<V> {
   /** The newest value, encoded. Null: the tab has no entry. */
   #text: string | null = null;

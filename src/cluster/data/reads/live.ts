@@ -9,7 +9,7 @@ import type { ViewCache } from './view-cache.ts';
 import { ViewEntries } from './view-entries.ts';
 import { createViewStore } from './view-store.ts';
 
-/** A view that shows this tab's own copy until it has loaded. A guest's copy is its cache. */
+/** Creates a view that shows the local replica, or a guest's cache, until it has loaded. */
 export function createLiveView<V>(
   data: ReadableData<V>,
   options: LiveOptions,
@@ -18,12 +18,12 @@ export function createLiveView<V>(
   return createView(data, { ...liveScopeOf(data, options), standing: 'early' }, cache, options.predict);
 }
 
-/** It shows nothing until it has loaded, because an old copy has the tabs of another day. */
+/** A presence view is empty until it has loaded, because a stale replica may list tabs that closed long ago. */
 export function createPresenceView<V>(data: ReadableData<V>, name: string): LiveView<V> {
   return createView(data, { prefix: `${name}/`, standing: 'unconfirmed' }, null);
 }
 
-/** `predict`: a guest has asked for that. It has no writes of its own, so nothing is ever pending. */
+/** Only guests pass `predict`. They cannot write directly, so nothing is ever pending. */
 function createView<V>(
   data: ReadableData<V>,
   scope: WatchScope,

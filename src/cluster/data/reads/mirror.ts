@@ -13,7 +13,7 @@ type MirroredData = Pick<ReadableData<unknown>, 'open' | 'failure' | 'views'> & 
   readonly deps: Pick<ReadableData<unknown>['deps'], 'platform'>;
 };
 
-/** Takes the keys under a prefix, which are then not among the mirror's items. */
+/** Receives the keys under a prefix, which the mirror then omits from its `items`. */
 export interface MirrorTable {
   readonly prefix: string;
   clear(): void;
@@ -37,15 +37,15 @@ export class Mirror {
   readonly changed = new Map<string, ItemView | undefined>();
   /** The scopes whose keys are all here. It is empty before the first message. */
   scopes: readonly KeyScope[] = [];
-  /** It has `scopes`, once a message has brought further ones. */
+  /** An index of `scopes`. It is empty until a message reports additional scopes. */
   index = ScopeIndex.of([]);
   /** `changedKeys` of the last message. */
   changedInRoom: readonly string[] | undefined;
   revision = 0;
-  /** It is also `early` before the first message. Only a scope with `standing` gets messages that are not `confirmed`. */
+  /** Starts as `early`. Only a scope that sets `standing` receives messages that are not `confirmed`. */
   standing: CopyStanding = 'early';
   readonly watch: Pick<Watch<WatchMessage>, 'ask' | 'reach' | 'watchAlso' | 'return'>;
-  /** Null: nobody has read a range yet. */
+  /** Null until the first range read. */
   #sorted: SortedList<ItemView> | null = null;
   /** The revision that the listener has shown. */
   #shown = 0;
@@ -83,7 +83,7 @@ export class Mirror {
     return { revision, items: item === undefined ? [] : [item] };
   }
 
-  /** Takes keys that the first message will replace. */
+  /** Loads cached items, which the first message replaces. */
   startWith({ revision, items }: CachedView): void {
     void this.listener.onMessage(this.#apply({ type: 'state', revision, items, standing: 'early' }));
   }
@@ -150,7 +150,10 @@ export class Mirror {
     return hasRisen || also !== undefined || message.type === 'state' || message.changes.length > 0;
   }
 
-  /** Deletes the keys that no scope covers. The message itself may have brought some, from a scope that came and went. */
+  /**
+   * Also deletes the keys that no scope covers. The current message may contain such keys, if a scope was added and
+   * then removed.
+   */
   #setScopes(scopes: readonly KeyScope[]): void {
     const { views } = this.data;
     const index = ScopeIndex.of(scopes);

@@ -55,7 +55,7 @@ function predictedItem(key: string, value: string | null): ShownItem | undefined
   return { key, value, revision: 0, createdRevision: 0, version: 0, pending: true };
 }
 
-/** An item from a guest's cache is another object than the mirror's. */
+/** Compares by value, because a guest's cache and the mirror hold different objects for the same item. */
 function looksSame(one: ShownItem | undefined, other: ShownItem | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
   return one.pending === other.pending && isSameItem(one, other);

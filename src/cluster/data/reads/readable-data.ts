@@ -37,16 +37,16 @@ import { Watch, type Unpack } from './watch.ts';
 const SHOWN_WITHIN_MS = 5000;
 
 /**
- * A default timeout lasts at least so many round trips. A write may wait for a claim during half of them, and the claim's
- * attempt must fit into that pause (docs/decisions/views.md).
+ * The minimum default timeout, in round trips. A write may spend half of them waiting for a claim, and the claiming
+ * transaction's attempt must fit into that pause (docs/decisions/views.md).
  */
 const TIMEOUT_ROUND_TRIPS = 20;
-/** A longer round trip lengthens no timeout further. */
+/** Caps the round trip from which timeouts are derived. */
 const MAX_ROUND_TRIP_MS = 8000;
-/** The default timeout of a call with several steps is at least this, and twice that of a single call. */
+/** The minimum default timeout of a multi-step call, which also gets at least twice the timeout of a single call. */
 const LONG_TIMEOUT_MS = 30_000;
 
-/** Returns what a write must wait for, so that a view shows its revision. Null: the view shows it already. */
+/** Resolves once the view shows a write's revision, or after `withinMs`. Returns null if it already does. */
 export type UntilShown = (revision: number, withinMs: number) => Promise<void> | null;
 
 export interface ReadDeps<V> {
@@ -104,13 +104,13 @@ export abstract class ReadableData<V> {
     else console.warn(`tabraft: ${problem} ${details}`);
   }
 
-  /** The timeout of a read or write that is called now, and names none. */
+  /** The current default timeout for reads and writes. */
   get defaultTimeoutMs(): number {
     const slowMs = TIMEOUT_ROUND_TRIPS * Math.min(this.callRoundTripMs, MAX_ROUND_TRIP_MS);
     return Math.max(this.deps.config.timing.requestTimeoutMs, Math.ceil(slowMs));
   }
 
-  /** The timeout of a transaction or an action that is called now, and names none. */
+  /** The current default timeout for transactions and actions. */
   get longTimeoutMs(): number {
     return Math.max(LONG_TIMEOUT_MS, 2 * this.defaultTimeoutMs);
   }
@@ -124,7 +124,7 @@ export abstract class ReadableData<V> {
   /** The longest round trip that a call may have to wait for. 0: it is not known. */
   protected abstract get callRoundTripMs(): number;
 
-  /** Why all calls fail from now on. Null: they are served, or wait. */
+  /** The error with which all calls now fail. Null while calls are served or queued. */
   abstract get failure(): ClusterError | null;
 
   /** Reads several keys at one revision, without decoding them. */
@@ -196,7 +196,7 @@ export abstract class ReadableData<V> {
     return this.open(scope, unpack, signal);
   }
 
-  /** Starts a watch whose reader gets what `unpack` makes of the node's messages. */
+  /** Starts a watch. `unpack` converts the node's messages into the reader's values. */
   open<T>(scope: WatchScope, unpack: Unpack<T>, signal?: AbortSignal): Watch<T> {
     const end = (): void => watch.end(null);
     const watch = new Watch(scope, unpack, () => {
@@ -210,7 +210,7 @@ export abstract class ReadableData<V> {
     return watch;
   }
 
-  /** The next source is of another cluster. Its log may differ from what the watches have seen. */
+  /** Restarts the watches after a move to another cluster, whose log may differ from what they have seen. */
   forgetRevisions(): void {
     for (const watch of this.#watches) {
       watch.forgetRevision();

@@ -4,7 +4,7 @@ import { isWithin, type KeyRange } from '../../../core/kv/range.ts';
 /** Each insertion and deletion moves the later elements. For more changes than this, sorting once is faster. */
 const MAX_SINGLE_CHANGES = 256;
 
-/** Elements in the order of their keys. A few changes visit no other elements than those of a binary search. */
+/** A list sorted by key. Small updates use binary search instead of visiting every element. */
 export class SortedList<T> {
   #elements: T[] = [];
 
@@ -52,7 +52,7 @@ export class SortedList<T> {
   }
 }
 
-/** A key that orders by the whole part of a number that is not negative, and then by the id. */
+/** A key that sorts by the integer part of a non-negative number, and then by id. */
 export function sortKeyOf(number: number, id: string): string {
   return String(Math.min(Math.floor(number), Number.MAX_SAFE_INTEGER)).padStart(16, '0') + id;
 }

@@ -12,11 +12,11 @@ interface Undecodable {
   readonly error: ClusterError;
 }
 
-/** The decoded entries of a view. A new snapshot costs its changes, and one copy of the array. */
+/** A view's decoded entries. Each new snapshot decodes only the changed items, and copies the array once. */
 export class ViewEntries<V> {
   readonly #entries = new SortedList<Entry<V>>(({ key }) => key);
   readonly #undecodable = new SortedList<Undecodable>(({ key }) => key);
-  /** An item that a prediction has hidden for a while gets the same entry again. */
+  /** Caches entries, so that an item keeps its entry object after a prediction has temporarily hidden it. */
   #known = new WeakMap<ItemView, Entry<V>>();
 
   constructor(private readonly data: ReadableData<V>) {}

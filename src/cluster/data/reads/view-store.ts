@@ -17,7 +17,7 @@ export const LOADING: Snapshot<never> = Object.freeze({
 
 /** The snapshot of a view, and its listeners. */
 export interface ViewStore<V, T = Snapshot<V>> extends SnapshotStore<T> {
-  /** Publishes why the view has ended. Entries from a guest's cache go with the guest's right. */
+  /** Publishes the error that ended the view. A guest that has lost its permission also loses the cached entries. */
   readonly fail: (error: ClusterError) => void;
 }
 
@@ -32,7 +32,7 @@ interface SnapshotStore<T> {
   readonly invalidate: (refresh: () => void, isUrgent: boolean) => void;
 }
 
-/** A view with further fields must publish them first. */
+/** If `T` adds fields to `Snapshot`, the caller must publish their initial values first. */
 export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(clock: Clock): ViewStore<V, T> {
   const store = createStore(clock, LOADING as Snapshot<V> as T);
   const fail = (error: ClusterError): void => {

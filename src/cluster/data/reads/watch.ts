@@ -20,7 +20,7 @@ const DONE = { done: true, value: undefined } as const;
 
 /** The reader's end of a watch. It requests a message when the reader has taken the last one, and outlives its node. */
 export class Watch<T> implements AsyncIterableIterator<T, undefined> {
-  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  /** Stops Vue from wrapping this object in a proxy, which could not access the private fields. */
   readonly [Symbol.toStringTag] = 'Watch';
   #unread: Iterator<T, void>[] = [];
   readonly #readers: { resolve(result: Result<T>): void; reject(reason: unknown): void }[] = [];
@@ -45,7 +45,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     node(this.scope, port2, this.#isResumed);
   }
 
-  /** The next node starts with the state. Messages of the current node are ignored from now on. */
+  /** Makes the next node start with a full state, and ignores further messages from the current node. */
   forgetRevision(): void {
     this.#disconnect();
     const scope = { ...this.scope };
@@ -64,7 +64,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     this.#port?.postMessage({ reach: revision });
   }
 
-  /** Replaces the further scopes. */
+  /** Replaces the additional scopes. */
   watchAlso(also: readonly KeyScope[]): void {
     this.scope = { ...this.scope, also };
     this.#port?.postMessage(also);

@@ -12,7 +12,7 @@ import { Layer, type Source, type Write } from './layer.ts';
 export class ReadSet implements Source {
   readonly conditions: Instruction[] = [];
   readonly #items = new Map<string, Promise<ItemView | undefined>>();
-  /** By their JSON. */
+  /** Keyed by the range's JSON. */
   readonly #ranges = new Map<string, Promise<readonly ItemView[]>>();
   readonly #copy: Source;
 

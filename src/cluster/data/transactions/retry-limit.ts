@@ -88,7 +88,10 @@ export class RetryLimit {
   }
 }
 
-/** Whether a node has refused a call without any effect. After a move to another history, that counts as a conflict. */
+/**
+ * Whether the node rejected a call without any effect. After a switch to another history, callers treat that as a
+ * conflict.
+ */
 export function isRefusal(error: unknown): boolean {
   return error instanceof ClusterError && error.code === 'not-running' && error.outcome === 'failed';
 }

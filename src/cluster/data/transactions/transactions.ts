@@ -127,7 +127,7 @@ class Attempt<V> {
       return applied ? ended : null;
     }
     this.instructions = conditions;
-    // A result or an error counts only if the reads were all true at one moment of this call.
+    // A result or an error is valid only if all reads were current at a single moment during this call.
     if (!(await limit.race(this.#holdTogether(conditions)))) return null;
     if ('error' in ended) throw ended.error;
     return ended;

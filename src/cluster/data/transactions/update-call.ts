@@ -21,7 +21,7 @@ export class UpdateCall<V> {
   readonly pending: PendingWrite;
   /** The run whose commit is in flight, if any. */
   #sent: Prediction | null = null;
-  /** The last prediction. It stays while the key does, even if the function draws random numbers. */
+  /** The last prediction. It is reused until the key's value changes, even if the function is nondeterministic. */
   #last: Prediction | null = null;
 
   constructor(

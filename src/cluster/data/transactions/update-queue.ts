@@ -33,7 +33,7 @@ type Batch<V> = Map<UpdateCall<V>, UpdateRun<V>>;
 export class UpdateQueue<V> {
   readonly #calls = new Map<UpdateCall<V>, Resolvers<V>>();
   #isWorking = false;
-  /** Taken after a conflict, until no call that has lost one is left. */
+  /** Taken after a conflict, and released once all calls that conflicted have ended. */
   #claim: Claim | null = null;
 
   constructor(
@@ -49,7 +49,7 @@ export class UpdateQueue<V> {
         if (!call.isSent) this.#remove(call)?.reject(reason);
       });
       if (!this.#isWorking) void this.#work();
-      // A view's listener may write too, so this call must have its place before the views learn of it.
+      // A view's listener may write too, so queue this call before notifying the views.
       this.data.pendingWrites.add(call.pending);
     });
   }
@@ -92,7 +92,7 @@ export class UpdateQueue<V> {
       }
       const item = await this.#read(first, isRetry ? 'linearizable' : 'local');
       const batch = await this.#runCalls(first, item?.value ?? null);
-      // The change of a call that has been stopped must not reach the log through a later one.
+      // Later calls build on earlier results, so discard the batch if one of its calls timed out or was aborted.
       if (!this.#dropStopped(batch) || historyChanges !== calls.historyChanges) return;
       const text = [...batch.values()].findLast(({ after }) => after !== undefined)?.after;
       if (text === undefined) await this.#confirmErrors(first, batch, item);

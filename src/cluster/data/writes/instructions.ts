@@ -113,7 +113,7 @@ function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas |
   return ephemeral === true ? { op: 'OWN', key, val, owner: PENDING_OWNER } : { op: 'SET', key, val };
 }
 
-/** These codecs decode all that they encode, so a write need not spend time on trying it. */
+/** These codecs can decode everything that they encode, so writes skip the round-trip check. */
 const BUILT_IN_CODECS: ReadonlySet<unknown> = new Set([TEXT, JSON_CODEC, BYTES]);
 
 /** The string that a write stores. A reader with the same codec and schemas can decode it. */

@@ -4,12 +4,12 @@ import { ScopeIndex } from '../../../node/contract/scope-index.ts';
 /** Null: the key will not exist. Undefined: there is no prediction. */
 export type PredictedText = string | null | undefined;
 
-/** The text that a call makes of a key's text. `stored` is the view's stored text, unless an earlier write hides it. */
+/** Computes a key's text after a call. `stored` is the view's stored text, unless an earlier write hides it. */
 type TextAfter = (text: string | null, stored: PredictedText) => PredictedText;
 
 /** A call of `put`, `delete` or `update`, until it has ended. */
 export interface PendingWrite {
-  /** A prefix is always deleted. */
+  /** A prefix scope always means a deletion. */
   readonly scope: KeyScope;
   readonly textAfter: TextAfter;
   /** Its position among this tab's writes and actions. */
@@ -26,7 +26,7 @@ export interface ActionWrite {
   readonly val: string | null;
 }
 
-/** Is told a scope whose prediction may have changed. `isNew`: the app is calling the write right now. */
+/** Receives a scope whose prediction may have changed. `isNew` is true during the app's call of the write. */
 type Listener = (scope: KeyScope, change: { readonly order: number; readonly isNew: boolean }) => void;
 
 /** This tab's pending writes, for the views that predict them. */
@@ -93,8 +93,8 @@ export class PendingWrites {
   }
 
   /**
-   * Applies the pending writes in call order to a key whose `stored` text is of `revision`. `action` is the last pending
-   * action that writes the key. Writes whose order is above `upTo` are left out.
+   * Applies the pending writes, in call order, to a key's `stored` text at `revision`. `action` is the last pending
+   * action that writes the key. Writes whose order is above `upTo` are skipped.
    */
   predict(
     key: string,

@@ -32,7 +32,7 @@ export interface DataDeps<V> extends ReadDeps<V> {
   readonly topics?: Topics;
   readonly platform: Pick<Platform, 'clock' | 'createChannel'>;
   readonly errorOf: (failure: Failure) => ClusterError;
-  /** The shortest election timeout, which follows the round trips. */
+  /** The minimum election timeout, which adapts to the round-trip time. */
   readonly electionTimeoutMs?: () => number;
   /** A write of this tab takes at most two of these round trips. */
   readonly roundTripMs?: () => number;
@@ -45,7 +45,7 @@ interface CommitOptions {
   readonly maxHoldMs?: number;
 }
 
-/** A call that the library makes by itself may take so many election timeouts. */
+/** The minimum timeout of the library's internal calls, in election timeouts. */
 const OWN_TIMEOUTS = 5;
 
 /** The keys and locks of a cluster, as this tab's node serves them. They outlive its restarts. */
@@ -84,7 +84,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     return Math.max(this.roundTripMs, this.calls.claims.slowestRoundTripMs);
   }
 
-  /** The timeout of a call that the library makes by itself. It grows on a slow network. */
+  /** The timeout of the library's internal calls. It grows on a slow network. */
   get ownTimeoutMs(): number {
     return Math.max(this.defaultTimeoutMs, OWN_TIMEOUTS * (this.deps.electionTimeoutMs?.() ?? 0));
   }
@@ -94,8 +94,8 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   }
 
   /**
-   * Makes a call that may be repeated. It gets another attempt if the round trips have risen while it timed out, or if its
-   * lease has ended.
+   * Runs a call that is safe to repeat. Retries if the call timed out and the timeout has grown since it started, or if
+   * its lease expired.
    */
   async withOwnTimeout<T>(call: (timeout: Timeout) => Promise<T>): Promise<T> {
     const timeoutMs = this.ownTimeoutMs;
@@ -121,7 +121,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       ...(place === 'apart' && { isUnordered: true }),
     } as const;
     const result = await this.calls.call(call, options?.timeout ?? this.startTimeout(options), place);
-    // A read changes nothing, so there is nothing that may have happened.
+    // A read changes nothing, so its outcome is never `unknown`.
     if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
     return result.items;
   }
@@ -138,7 +138,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     return this.#change(change, options, ['timeoutMs']);
   }
 
-  /** Views predict such a single change. */
+  /** Commits a single `put` or `delete`, which views can predict. */
   async #change(
     change: Change<V>,
     options: CallOptions | undefined,
@@ -154,7 +154,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     const pending = this.pendingWrites.create(scopeOf(instruction), () => text);
     const endWrite = this.openWrites.begin();
     try {
-      // A view's listener may write too, so this call must have its place before the views learn of it.
+      // A view's listener may write too, so queue this call before notifying the views.
       const written = this.calls.write(instructions, timeout);
       this.pendingWrites.add(pending);
       const result = await written;
@@ -235,7 +235,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   }
 }
 
-/** An instruction without a key has the empty one, which is never stored. */
+/** An instruction without a key uses the empty key, which is never stored. */
 function scopeOf({ op, key }: Instruction): KeyScope {
   return op === 'DELETE_PREFIX' ? { prefix: key } : { key };
 }

@@ -12,7 +12,7 @@ const MAX_RECORD_CHARS = 256 * 1024;
 const CHECKSUM_CHARS = 8;
 
 export interface StoredView extends CachedView {
-  /** As `scopeId` names it. */
+  /** The view's `scopeId`. */
   readonly scope: string;
 }
 
@@ -21,12 +21,12 @@ export interface CacheRecord {
   readonly terms: InvitationTerms;
   /** The invitation's expiry, by the device's date. Null: it has none. */
   readonly expiresOn: number | null;
-  /** The last saved one is first. */
+  /** Most recently saved first. */
   readonly views: readonly StoredView[];
 }
 
 export interface CacheStoreDeps {
-  /** This and each call of the storage may throw. */
+  /** Both this function and the storage's methods may throw. */
   storage(): HintStorage<BrowserKey>;
   readonly app: string;
   readonly grant: Grant;
@@ -55,7 +55,7 @@ export class CacheStore {
 
   write(record: CacheRecord): void {
     if (this.#tryToWrite(withinLimit(record))) return;
-    // The older entries would stay for as long as the storage is full.
+    // Drop the cached views, which would otherwise stay outdated for as long as the storage is full.
     if (!this.#tryToWrite({ ...record, views: [] })) this.erase();
     if (!this.#hasWarned)
       this.deps.warn('localStorage is full or blocked, so this guest’s views are not cached.');

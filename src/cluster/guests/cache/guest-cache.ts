@@ -4,15 +4,15 @@ import type { InvitationTerms } from '../../api/types.ts';
 import type { CachedView, ViewCache } from '../../data/reads/view-cache.ts';
 import type { CacheRecord, CacheStore, StoredView } from './cache-store.ts';
 
-/** The changes of this time share one write. */
+/** Changes within this interval are batched into one write. */
 const WRITE_DELAY_MS = 250;
 
 /**
- * The cache of one tab of a guest (docs/decisions/guests.md). Only a welcome creates a record. So a tab that has not heard of a
- * revocation cannot bring back what another tab has erased.
+ * A guest tab's cache (docs/decisions/guests.md). Only a member's `welcome` creates a record, so a tab that is unaware
+ * of a revocation cannot restore what another tab has erased.
  */
 export class GuestCache implements ViewCache {
-  /** What a member has told an earlier page. Null: nothing is cached. */
+  /** The terms that an earlier page cached, if any. */
   readonly terms: InvitationTerms | null;
   /** By `scopeId`. */
   readonly #unwritten = new Map<string, StoredView>();
@@ -38,7 +38,7 @@ export class GuestCache implements ViewCache {
     this.#cancelWrite ??= this.clock.after(WRITE_DELAY_MS, () => this.flush());
   }
 
-  /** A member has confirmed the guest's right at this time of the cluster. */
+  /** Called when a member has confirmed the guest's permissions. `time` is the cluster time. */
   onWelcome(terms: InvitationTerms, time: number): void {
     const expiresOn = terms.expiresAt === null ? null : this.clock.deviceNow() + terms.expiresAt - time;
     this.store.write({ terms, expiresOn, views: this.store.read()?.views ?? [] });
@@ -57,7 +57,7 @@ export class GuestCache implements ViewCache {
     this.#unwritten.clear();
   }
 
-  /** A guest needs no member to learn that its invitation has expired. */
+  /** Erases the record if the invitation has expired, which a guest can detect without a member. */
   #read(): CacheRecord | null {
     const record = this.store.read();
     if (this.clock.deviceNow() < (record?.expiresOn ?? Infinity)) return record;

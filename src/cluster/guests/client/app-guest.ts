@@ -58,16 +58,16 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   /** Defined only where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
   #status: GuestStatus;
-  /** Null: no member has welcomed the guest yet. They never change afterwards. */
+  /** Null until the first `welcome`. The terms never change afterwards. */
   #terms: T.InvitationTerms | null = null;
   #ending: GuestEnding | null = null;
-  /** As the last member has reported them. */
+  /** The problems reported by the most recent serving member. */
   #problems: readonly RoomProblem[] = [];
   /** Null: the guest's actions are not outdated. */
   #outdated: Remedy | null = null;
   /** Null: no member has welcomed the guest yet. */
   #lastWelcome: Welcome | null = null;
-  /** As `tabOf` names it. */
+  /** This tab's id, from `tabOf`. */
   readonly #tab: string;
   readonly #clock: DeviceClock;
   readonly #data: GuestData<V>;
@@ -109,7 +109,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       onMessage: (message) => this.#onMessage(message),
       onProgress: () => this.#data.progress.onAdvanced(),
       onLockedOut: (how) => {
-        // A page without the option also erases what an earlier one has kept.
+        // Erase the cache even without the `cache` option, because an earlier page may have filled it.
         setup.cacheStore.erase();
         this.#end(how);
       },
@@ -212,7 +212,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     return Promise.resolve();
   }
 
-  /** The guest closes last, because a listener of that may reload the page or open the next guest. */
+  /** Closes the guest last, because a `change` listener may reload the page or open another guest. */
   #signOut(): void {
     this.#setup.forgetSecret();
     this.#setup.cacheStore.eraseAll();
@@ -231,7 +231,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       remedyForMembers: () => remedyForHosts(this.#problems.includes('needs-deploy')).text,
       noteVersion: (highest, isOutdated) => {
         const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
-        // The add-on is in the middle of its work, and the app's listeners may make new calls.
+        // Deferred, because the app's listeners may make new calls while the add-on is still running.
         if (remedy !== this.#outdated) this.#clock.soon(() => this.#onChange());
         this.#outdated = remedy;
         return remedy?.text ?? null;
@@ -240,7 +240,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     };
   }
 
-  /** Until the member has told the time, the length of the admission stands for the round trip to it. */
+  /** Until the first clock synchronization, the admission time approximates the round trip to the member. */
   #roundTripMs(): number {
     const { admissionMs = 0, clusterTripMs = 0 } = this.#dialer.serving ?? {};
     return Math.max(this.#sharedClock.roundTripMs ?? admissionMs, clusterTripMs);
@@ -269,7 +269,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.#problems = problems;
     this.#terms ??= completeTerms(terms);
     this.#cache?.onWelcome(this.#terms, time);
-    // This is late by the message's way. The response to `ask` corrects it.
+    // `time` is behind by the message's latency. The response to `ask` corrects that.
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
     this.#sharedClock.ask();
     const rights = grantsOwnKeys ? terms : { ...terms, readOwn: [] };
@@ -280,7 +280,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     return Promise.allSettled(writes);
   }
 
-  /** A guest may be closed after its revocation. */
+  /** Can run twice, because a revoked guest may be closed later. */
   #end(ending: GuestEnding): void {
     const isFirst = this.#ending === null;
     this.#ending = ending;
@@ -303,7 +303,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       isSlow: this.#data.waits.awaited !== null,
       problems: this.#problems,
       outdated: this.#outdated,
-      // A refusal does not name the member's protocol, so it counts as the next one.
+      // A refusal does not include the member's protocol version, so assume the next version.
       remedyForProtocol: () =>
         remedyFor(platform, `protocol/${app}`, { highest: GUEST_PROTOCOL + 1, isOutdated: true }),
       invitation: this.#terms ?? this.#cache?.terms ?? null,

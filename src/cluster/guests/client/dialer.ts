@@ -13,24 +13,24 @@ import type {
 } from '../protocol/messages.ts';
 import { isBetter, isSlow, mayBeBetter, type MeasuredMember } from './preference.ts';
 
-/** A further member is dialled if the last one has not responded within this time. */
+/** Another member is dialled if the previous one has not responded within this time. */
 const STAGGER_MS = 1500;
 const MAX_ATTEMPTS = 3;
-/** An older attempt holds no other one back. It stays open, because its member may only be slow. */
+/** An attempt older than this no longer blocks new ones. It stays open, because its member may just be slow. */
 const ATTEMPT_MS = 7000;
 /** If the date moves this far between two ticks and the monotonic clock does not, the device has slept. */
 const SLEPT_MS = 7000;
 /** The pause before a member is dialled again doubles with each failure. */
 const RETRY_MS = { first: 1000, most: 8000 };
-/** While another member serves the guest, that pause is so many times as long. */
+/** Multiplies the retry delay while another member is serving the guest. */
 const SERVED_FACTOR = 8;
-/** A member that was lost after this long counts as having worked. */
+/** A connection that lasted this long resets the member's backoff when it is lost. */
 const STABLE_MS = 10_000;
-/** A guest moves to a member that it prefers only after a random part of this time, so that a crowd does not move at once. */
+/** The maximum random delay before moving to a preferred member, so that guests do not all move at once. */
 const REBALANCE_MS = 8000;
 /** A member that was no better is tried again after this time, because it may have been busy. The pause doubles each time. */
 const RECONSIDER_MS = 30_000;
-/** After a change of the network, the member has this long to respond, or as long as the admission took. */
+/** After a network change, the member must respond within this time or its admission time, whichever is longer. */
 const PROBE_MS = 1500;
 
 /** A member that may serve this guest. */
@@ -40,7 +40,7 @@ interface Candidate extends MeasuredMember {
   stream: MessageStream | null;
   /** When it was last dialled, lost, or first seen. */
   changedAt: number;
-  /** The attempts in a row that have failed. */
+  /** The number of consecutive failed attempts. */
   failures: number;
   /** How often the guest has preferred another member after this one's welcome. */
   rejections: number;
@@ -56,9 +56,12 @@ interface DialerDeps {
   search(onChange: () => void): MemberSearch;
   /** The requests that follow the `hello` at once. */
   earlyRequests(): readonly EarlyRequest[];
-  /** Another member serves this guest from now on, and has got `early`. Resolves once that member has written the guest's presences. */
+  /**
+   * Called when a new member starts serving this guest. It has already received the `early` requests. Resolves once it
+   * has written the guest's presences.
+   */
   onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown>;
-  /** The further messages of that member. */
+  /** Receives the serving member's messages after its `welcome`. */
   onMessage(message: DataMessage | TopicDelivery): void;
   /** A long message is still arriving. */
   onProgress(): void;
@@ -67,10 +70,10 @@ interface DialerDeps {
   onChange(): void;
 }
 
-/** Keeps a guest connected to one member. It lets go of that one only once the next serves the guest. */
+/** Keeps a guest connected to one member. When switching, it disconnects only after the next member has taken over. */
 export class Dialer {
   readonly search: MemberSearch;
-  /** When the guest was last served, or has started. */
+  /** When the guest lost its last member or, initially, when it started. */
   aloneSince: number;
   /** By the member's id. */
   readonly #candidates = new Map<string, Candidate>();
@@ -79,8 +82,9 @@ export class Dialer {
   /** From the last welcome. Null: no member has served the guest yet. */
   #history: string | null = null;
   /**
-   * The stream to the former member, whose messages are ignored. That member deletes the guest's presences when the stream
-   * closes. So it stays open until the new member has written them, and has sent all that waits. It may be closed by now.
+   * The stream to the previous member, whose messages are ignored. That member deletes the guest's presences when the
+   * stream closes, so it stays open until the new member has written them and its own send queue has drained. It may
+   * already be closed.
    */
   #formerStream: MessageStream | null = null;
   #cancelTick: () => void;
@@ -128,14 +132,14 @@ export class Dialer {
     const wasSlow = isSlow(serving);
     serving.clusterTripMs = tripMs;
     if (wasSlow || !isSlow(serving)) return;
-    // The earlier comparisons no longer hold. The random pauses start again, so that a crowd does not move at once.
+    // The earlier comparisons are outdated. Restart the random delays, so that guests do not all move at once.
     for (const other of this.#candidates.values()) {
       other.rejections = 0;
       if (other.stream === null) other.changedAt = this.deps.clock.now();
     }
   }
 
-  /** The page is unloaded or frozen, so the members need not wait for its silence. */
+  /** Disconnects when the page is unloaded or frozen, so that members need not wait for a timeout. */
   hangUp(): void {
     this.#dropAll();
     this.deps.onChange();
@@ -161,7 +165,7 @@ export class Dialer {
     const formerLeadMs = this.#dateLeadMs;
     this.#dateLeadMs = clock.deviceNow() - clock.now();
     this.#cancelTick = clock.after(TICK_MS, () => this.#tick());
-    // The members have given this guest up meanwhile.
+    // The device has slept, so the members have already timed this guest out.
     if (this.#dateLeadMs - formerLeadMs > SLEPT_MS) this.hangUp();
     for (const { stream } of this.#candidates.values()) stream?.tick();
     this.#review();
@@ -178,14 +182,15 @@ export class Dialer {
   #updateCandidates(): void {
     const { members } = this.search;
     const candidates = this.#candidates;
-    // The server may list a member before this browser does. That member gets a new candidate, and its old stream stays meanwhile.
+    // The server may list a member before it is discovered in this browser. Create a local candidate for it, and keep
+    // the existing stream in the meantime.
     for (const { id, isLocal } of members) {
       const known = candidates.get(id);
       if (known === undefined || known.member.isLocal || !isLocal) continue;
       candidates.delete(id);
       candidates.set(`${id} by the server`, known);
     }
-    // A stream may outlive the member's place in the list, because it needs no server once it is direct.
+    // Keep unlisted members that have a stream, because a direct connection does not need the server.
     for (const [id, { stream }] of candidates)
       if (stream === null && !members.some((member) => member.id === id)) candidates.delete(id);
     for (const member of members) {
@@ -234,7 +239,7 @@ export class Dialer {
     let early: readonly EarlyRequest[] = [];
     wire.onPath = () => this.#review();
     wire.onEarlyData = () => {
-      // The watches of a served guest move on until the welcome.
+      // While another member serves the guest, its watches keep advancing, so early requests would be outdated.
       if (this.#serving === null) early = this.deps.earlyRequests();
       for (const request of early) stream.send(request);
     };
@@ -263,10 +268,10 @@ export class Dialer {
   }
 
   #onWelcome(candidate: Candidate, welcome: Welcome, early: readonly EarlyRequest[]): void {
-    // Two copies of one cluster give their histories the same name, even after those have parted.
+    // Both sides of a fork use the same history id, even after they have diverged.
     const isForked = welcome.problems?.includes('forked') === true;
     const mayDiffer = isForked || welcome.history !== this.#history;
-    // An even load is no reason to change to the other side of a fork.
+    // Never switch to the other side of a fork just to balance the load.
     if (this.#serving !== null && mayDiffer) {
       this.#onLost(candidate, null);
       return;

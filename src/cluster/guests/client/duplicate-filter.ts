@@ -1,11 +1,11 @@
 import type { ChannelPacket } from '../../topics/channel-packet.ts';
 
-/** A guest forgets the senders that it has not heard for longest. */
+/** Beyond this limit, the least recently active sender is evicted. */
 const MAX_SENDERS = 1024;
 
-/** A guest that moves may get a channel's value from both members. This finds the second copy. */
+/** Detects duplicate channel messages. A guest that switches members may receive a message from both. */
 export class DuplicateFilter {
-  /** The `count` of each tab's last value. The tab that was heard longest ago is first. */
+  /** The `count` of each tab's last message, least recently active tab first. */
   readonly #lastCounts = new Map<string, number>();
 
   isNew({ tab, count }: ChannelPacket): boolean {

@@ -29,7 +29,7 @@ import { keyScopeOf, type Permit, type Want } from '../protocol/rights.ts';
  */
 const FAILOVER_MS = 10_000;
 
-/** A request that has one response, before it has got its id. */
+/** A request that expects a single response, before its id is assigned. */
 type SingleRequest = Omit<ReadRequest, 'id'> | Omit<PresenceRequest, 'id'>;
 
 interface PendingRequest {
@@ -40,10 +40,10 @@ interface PendingRequest {
 
 interface FedWatch {
   readonly watch: Watch<unknown>;
-  /** The watch takes it for a port to its node. */
+  /** Acts as the watch's port to a node. */
   readonly port: ReaderPort;
   readonly request: WatchRequest;
-  /** A message has passed the port, so `request` no longer says what the watch needs. */
+  /** A message has passed through the port, so `request` is outdated. */
   hasMovedOn: boolean;
 }
 
@@ -64,7 +64,7 @@ export class GuestData<V> extends ReadableData<V> {
   #lastId = 0;
   readonly #pending = new Map<number, PendingRequest>();
   readonly #fed = new Map<number, FedWatch>();
-  /** The history from which the watches have their revisions. Null: no member has served the guest yet. */
+  /** The history that the watches' revisions refer to. Null until a member first serves the guest. */
   #history: string | null = null;
 
   constructor(
@@ -130,14 +130,14 @@ export class GuestData<V> extends ReadableData<V> {
       .slice(0, MAX_EARLY_REQUESTS);
   }
 
-  /** Another member serves the guest from now on. It has got the `early` requests, and needs what has changed since. */
+  /** Switches to a new serving member. It already has the `early` requests, so only the differences are sent. */
   onWelcome(permit: Permit, history: string, early: readonly EarlyRequest[]): void {
     this.permit = permit;
     const sent = new Set(early.map(({ id }) => id));
     for (const { type, id } of early)
       if (type === 'watch' && !this.#fed.has(id)) this.connection.send(feedRequestOf(id, 'end'));
     for (const [id, pending] of this.#pending) if (!sent.has(id)) this.#send(id, pending);
-    // The member rejects a whole watch for one forbidden further scope.
+    // The member rejects the whole watch if any additional scope is forbidden.
     const isServed = ({ request: { id, also = [] }, hasMovedOn }: FedWatch): boolean =>
       sent.has(id) && !hasMovedOn && also.every((scope) => permit.allows(scope));
     const isStartedAnew = this.#history !== null && this.#history !== history;
@@ -239,7 +239,7 @@ export class GuestData<V> extends ReadableData<V> {
 function feedRequestOf(id: number, response: WatchResponse): FeedRequest {
   if (typeof response === 'object' && 'reach' in response)
     return { type: 'feed', id, response: 'now', reach: response.reach };
-  // A guest's watches set no alarms, which a `WatchResponse` could also be.
+  // The cast is safe: a `WatchResponse` can also be a delay, but a guest's watches never send one.
   return { type: 'feed', id, response } as FeedRequest;
 }
 

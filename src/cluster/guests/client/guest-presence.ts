@@ -58,7 +58,7 @@ export class GuestPresence<V> {
     return this.#holding.presence;
   }
 
-  /** The former member removes its entry, so the next one has to own it. */
+  /** Rewrites the entry through the new member, because the previous member deletes the entry that it owns. */
   async writeAgain(): Promise<void> {
     if (this.#text !== null) await this.#writer.write();
   }
@@ -123,7 +123,7 @@ export class GuestPresence<V> {
   }
 }
 
-/** The cluster may have room later, so the value is written again. */
+/** The cluster may have free space later, so such a write is retried. */
 function isFull(error: unknown): boolean {
   return error instanceof ClusterError && error.code === 'too-large';
 }

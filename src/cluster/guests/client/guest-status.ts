@@ -4,10 +4,10 @@ import { remedyForHosts, type Remedy } from '../../status/remedy.ts';
 import type { RefusalReason, RoomProblem } from '../protocol/messages.ts';
 import type { Dialer } from './dialer.ts';
 
-/** A guest may take this long to find a member. Until then, users need not be told. */
+/** How long a guest may search for a member before the status reports a problem. */
 const SETTLING_MS = 2000;
 
-/** Guests are not expected to know how the app works, so no message names a part of it. */
+/** Guests are not expected to know how the app works, so these messages avoid technical terms. */
 export const PROBLEMS: Readonly<Record<GuestCode, Problem & { readonly phase: GuestPhase }>> = {
   offline: {
     phase: 'waiting',
@@ -77,13 +77,13 @@ interface GuestFacts {
   readonly now: number;
   /** Null: the guest has not ended. */
   readonly ending: GuestEnding | null;
-  /** A call has waited for long. */
+  /** A call has been waiting for a long time. */
   readonly isSlow: boolean;
   /** What the member that serves the guest has reported. */
   readonly problems: readonly RoomProblem[];
   /** Null: the guest's actions are not outdated. */
   readonly outdated: Remedy | null;
-  /** Call this only for a status that shows the result, because the next page then gives other advice. */
+  /** Call this only if the result will be shown, because the call changes the advice given after a reload. */
   remedyForProtocol(): Remedy | null;
   readonly invitation: GuestStatus['invitation'];
 }

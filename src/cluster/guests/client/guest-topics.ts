@@ -6,7 +6,7 @@ import { DuplicateFilter } from './duplicate-filter.ts';
 
 /** The name by which a guest knows its only peer. */
 export const MEMBER = 'member';
-/** A guest whose stream is this far behind drops these messages. Each may be lost, or is sent again anyway. */
+/** Topic messages are dropped once this much is queued. They all either tolerate loss or are retried. */
 const MAX_QUEUED_CHARS = 256 * 1024;
 
 /** Lets a guest run a member's code for channels, the clock and actions. All its messages go to the member that serves it. */

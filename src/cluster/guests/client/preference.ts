@@ -1,6 +1,9 @@
 /** Which member a guest prefers (docs/decisions/guests.md). */
 
-/** An admission is clearly slower than another if it exceeds this multiple of it by `CLEAR_MS`. A follower's has a third round trip. */
+/**
+ * An admission is clearly slower than another if it exceeds this multiple of it by `CLEAR_MS`. The factor allows for a
+ * follower, which needs three round trips instead of two.
+ */
 const SLOWER_FACTOR = 1.5;
 /** A smaller difference may be noise. */
 const CLEAR_MS = 500;
@@ -12,11 +15,11 @@ export interface RankedMember {
   readonly rank: number;
 }
 
-/** What it knows after a welcome. */
+/** What a guest knows about a member after its `welcome`. */
 export interface MeasuredMember extends RankedMember {
   /** From the dial to the welcome: two round trips to the member, and its linearizable read. */
   admissionMs: number;
-  /** From the member to its cluster, as it has reported. A crowd that arrives does not inflate it. */
+  /** The round trip to the cluster, as reported by the member. A burst of joining guests does not inflate it. */
   clusterTripMs: number;
 }
 

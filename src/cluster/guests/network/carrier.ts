@@ -5,7 +5,7 @@ export interface PayloadCarrier {
   readonly kind: 'server' | 'local';
   /** False: the carrier is only for a wire's first texts and its signals. */
   readonly allowsData: boolean;
-  /** False: the payload is lost, because too much waits for this peer. */
+  /** Returns false if the payload was dropped because this peer's queue is full. */
   send(peer: string, payload: Bytes): boolean;
   close(): void;
 }
