@@ -32,9 +32,9 @@ export interface ServerOptions {
   configFile: string | null;
   /** Origins of pages that may use signaling, besides the server's own pages and those that the configuration lists. */
   origins?: readonly string[];
-  /** The secret that the server shares with the TURN servers. Null: the configuration's. */
+  /** The secret shared with the TURN servers. If null, the configuration file's value applies. */
   turnSecret?: string | null;
-  /** The Redis over which several servers share their rooms. Null: the configuration's. */
+  /** The Redis URL through which servers share their rooms. If null, the configuration file's value applies. */
   redis?: string | null;
   /** False: the relay is off, whatever the configuration says. */
   relay?: boolean;
@@ -186,7 +186,7 @@ function checkApp(appDir: string, configFile: string | null): void {
     const wayOut = existsSync(join('dist', 'index.html')) ? '--serve dist' : null;
     throw new StartProblem(`${appDir} has no index.html: specify the app's build folder`, wayOut);
   }
-  // Only the native call resolves another case of a name on macOS, and a short name on Windows.
+  // Only the native call normalizes letter case on macOS and expands short names on Windows.
   if (configFile !== null && isInside(realpathSync.native(appDir), realpathSync.native(configFile))) {
     throw new StartProblem(`${configFile} is in ${appDir}, where every visitor could read it: move it out`);
   }
@@ -222,7 +222,7 @@ async function servePage(
   try {
     await files.answer(request, response);
   } catch (error) {
-    // A query may hold a link with its secret.
+    // Log only the path, because the query may contain a link's secret.
     log.error(`${parseTarget(request.url).path} cannot be read: ${messageOf(error)}`);
     if (response.headersSent) response.destroy();
     else respond(response, 500, 'The file cannot be read\n');

@@ -17,9 +17,9 @@ export interface CommandOptions {
   origins: string[];
   /** The file given with `--config`. Null: there was none. */
   config: string | null;
-  /** The secret that the server shares with the TURN servers. Null: the configuration's. */
+  /** The secret shared with the TURN servers. If null, the configuration file's value applies. */
   turnSecret: string | null;
-  /** The Redis over which several servers share their rooms. Null: the configuration's. */
+  /** The Redis URL through which servers share their rooms. If null, the configuration file's value applies. */
   redis: string | null;
   /** The folder given with `--serve`. Null: the server serves the lab. */
   appDir: string | null;
@@ -90,7 +90,10 @@ function adviceOn({ message, wayOut }: StartProblem, commandLine: ServeOptions['
   return wayOut === null ? message : `${message}, as in ${commandLine(wayOut)}`;
 }
 
-/** A second Ctrl-C ends the process at once. A second SIGTERM does not: npm repeats one that its whole group has got. */
+/**
+ * A second Ctrl-C ends the process immediately. A second SIGTERM does not, because npm forwards the signal even when
+ * the whole process group has already received it.
+ */
 function stopOnSignals(server: RunningServer, log: ServerLog): void {
   let isStopping = false;
   const onSignal = (): void => {

@@ -61,7 +61,7 @@ export interface SignalingOptions {
   stun?: boolean | { readonly port?: number; readonly host?: string };
 }
 
-/** Limits on what the clients of a signaling server may use. */
+/** The resource limits that a signaling server enforces on its clients. */
 export interface SignalingLimits {
   /** The largest text frame. A larger one is rejected as `too-large` and its connection is closed. Default: 65536. */
   frameBytes: number;
@@ -71,13 +71,14 @@ export interface SignalingLimits {
   peersPerRoom: number;
   /** The number of guests of one cluster. They do not count for `peersPerRoom`. Default: 500. */
   guestsPerRoom: number;
-  /** The byte rate at which the server reads one guest. A message counts 512 bytes more than its length. Default: 262144. */
+  /** The maximum byte rate from one guest. Each message counts as its length plus 512 bytes. Default: 262144. */
   guestBytesPerSecond: number;
   /** The byte rate at which the server reads all guests of one cluster. Default: 4194304. */
   roomGuestsBytesPerSecond: number;
   /**
-   * The number of connections from one address. All tabs of a machine share an address, and so do all machines behind
-   * one router, such as a school, or in one /64 of IPv6. Guests may join while a quarter is free. Default: 1000.
+   * The maximum number of connections from one address. All tabs on a machine share an address, as do all machines
+   * behind one router (a school, for example) or in one IPv6 /64. Guests can join only while at least a quarter of
+   * these connections remain free. Default: 1000.
    */
   connectionsPerAddress: number;
   /** The rate at which each connection's token bucket refills, up to `messagesBurst`. Default: 50. */
@@ -89,10 +90,7 @@ export interface SignalingLimits {
   messagesBurst: number;
   /** A connection that is in no room for this long is closed. Default: 10000. */
   joinTimeoutMs: number;
-  /**
-   * How many messages that a correct client never sends are accepted over a connection's life. One more closes the
-   * connection. Default: 20.
-   */
+  /** The number of protocol violations tolerated per connection. One more closes it. Default: 20. */
   violations: number;
   /**
    * The number of bytes of messages queued for one receiver. Further ones are rejected as `peer-busy`. Default:
@@ -121,9 +119,9 @@ export interface SignalingLimits {
   relayServerBufferBytes: number;
   /** The bytes of frames that the relay queues for Redis. Further frames are dropped. Default: 33554432. */
   relayRedisBufferBytes: number;
-  /** The STUN responses a second for one address. Default: 500. */
+  /** The maximum number of STUN responses per second to one address. Default: 500. */
   stunAddressRequestsPerSecond: number;
-  /** The STUN responses a second for all addresses. Default: 10000. */
+  /** The maximum number of STUN responses per second in total. Default: 10000. */
   stunServerRequestsPerSecond: number;
 }
 
@@ -238,7 +236,7 @@ function checkAllowedHosts(hosts: unknown): readonly string[] | null {
   );
 }
 
-/** It rejects `true`, with which other servers believe any header that a client has forged. */
+/** Rejects `true`, which in other servers means trusting every header, including one forged by a client. */
 function checkTrust(proxies: unknown): ProxyTrust | null {
   if (proxies === false) return null;
   const trust = parseTrust(proxies);
@@ -247,7 +245,7 @@ function checkTrust(proxies: unknown): ProxyTrust | null {
   throw problem('trustProxy', `${expected}, received ${shown(proxies)}`);
 }
 
-/** No message repeats the secret or a credential. */
+/** Error messages must not include the secret or a credential. */
 function checkIce(iceServers: unknown, turnSecret: unknown): IceSettings {
   if (turnSecret !== null && (typeof turnSecret !== 'string' || turnSecret === '')) {
     throw problem('turnSecret', 'expected the secret of the TURN servers');
@@ -275,7 +273,7 @@ function checkStun(stun: unknown): StunAddress | null {
   return { port, host };
 }
 
-/** The address may hold a password, so no message repeats it. */
+/** The URL may contain a password, so error messages must not include it. */
 function checkRedis(redis: unknown): string | null {
   if (redis === null || (typeof redis === 'string' && isRedisUrl(redis))) return redis;
   throw problem('redis', 'expected an address such as redis://10.0.0.5:6379');

@@ -15,7 +15,7 @@ export interface TurnCredentials {
  * `use-auth-secret` (draft-uberti-behave-turn-rest).
  */
 export function createTurnCredentials(secret: string): TurnCredentials {
-  // An app may have forgotten to set the variable that holds it.
+  // The secret may come from an environment variable that is not set.
   if (typeof secret !== 'string' || secret === '') {
     throw new TypeError('createTurnCredentials: expected the secret of the TURN server');
   }

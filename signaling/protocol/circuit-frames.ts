@@ -6,7 +6,7 @@
  * An empty payload closes the circuit between the two pages. The server responds with one if it drops a frame.
  */
 
-/** A frame of a link has up to 64 KiB. The rest is room for the id, the headers and the authentication tag. */
+/** A peer link's frame has up to 64 KiB. The extra bytes are for the id, headers and authentication tag. */
 export const MAX_CIRCUIT_FRAME_BYTES = 64 * 1024 + 256;
 
 export function writeCircuitFrame(peer: string, payload: Uint8Array): Uint8Array<ArrayBuffer> {

@@ -1,7 +1,7 @@
 /**
- * The rule of fair shares, for a full room of the server and for a full member. It returns who loses a place to the newcomer:
- * the newest one of the group with the most places. So one group cannot lock out the others. That group must keep as many
- * places as the newcomer's gets, or the two would take turns. Null: nobody does. `holders` has the oldest first.
+ * Chooses which holder to evict for a newcomer when a signaling room or a member is at capacity. It picks the newest
+ * holder in the largest group, so that one group cannot lock out the others. Returns null if that group would end up
+ * smaller than the newcomer's, because the two would then keep evicting each other. `holders` is sorted oldest first.
  */
 export function whoMakesRoom<T, Group>(
   holders: readonly T[],

@@ -11,7 +11,7 @@ import * as v from 'valibot';
 
 export const SIGNALING_PATH = '/signaling';
 
-/** The start of the name of a room for guests, and of the id of a member in such a room (`guests.ts`). */
+/** The prefixes of a guest room's name, and of a member's peer id in that room (see `guests.ts`). */
 export const GUEST_ROOM_PREFIX = 'guests-';
 export const HOST_PREFIX = 'host-';
 
@@ -79,7 +79,7 @@ export const Payload = v.pipe(
 );
 
 const ClientMessageSchema = v.variant('type', [
-  /** `circuits`: the page sends and reads binary frames. No other page ever gets one. `key`: that of a room for guests. */
+  /** `circuits`: the page supports binary frames. Other pages never receive them. `key`: the guest room's key. */
   v.object({
     type: v.literal('join'),
     room: Id,

@@ -28,7 +28,7 @@ export type DropReason = (typeof DROP_REASONS)[number];
 const FleetMessageSchema = v.variant('type', [
   /** A periodic heartbeat to all servers. `count`: how many changes the sender has announced. */
   v.object({ type: v.literal('alive'), from: Id, count: Count }),
-  /** Asks for all places of a server. */
+  /** Asks a server to list all its peers and their rooms. */
   v.object({ type: v.literal('ask'), from: Id }),
   /** A part of the response to `ask`. */
   v.object({

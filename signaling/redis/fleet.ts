@@ -18,7 +18,7 @@ export interface OwnRooms {
   onLeftElsewhere(room: string, peer: string): void;
   /** Passes a message on to a peer of this server, or says why not. */
   deliver(room: string, from: string, to: string, payload: string): JoinRejection | null;
-  /** A message of a peer of this server did not arrive. */
+  /** Reports that a message sent by one of this server's peers was not delivered. */
   onUndelivered(room: string, peer: string, rejection: JoinRejection): void;
 }
 
@@ -26,7 +26,7 @@ export interface OwnRooms {
 export interface OwnRelay {
   /** Queues a frame that names its sender for a peer of this server. Returns the reason if it drops the frame. */
   deliver(route: FleetRoute, frame: Buffer): DropReason | null;
-  /** A frame of a peer of this server did not arrive. */
+  /** Reports that a frame sent by one of this server's peers was not delivered. */
   onDropped(route: FleetRoute, reason: DropReason): void;
 }
 
@@ -103,7 +103,7 @@ export class Fleet {
     return peers;
   }
 
-  /** The time for a new place. It is later than every time that this server has seen, even if the clocks differ. */
+  /** Returns a join timestamp later than any that this server has seen, even if the servers' clocks differ. */
   now(): number {
     this.#lastTime = Math.max(Date.now(), this.#lastTime + 1);
     return this.#lastTime;
@@ -148,7 +148,7 @@ export class Fleet {
     this.#bus.close();
   }
 
-  /** The newest place of a peer at another server. */
+  /** Finds the peer's most recent connection to another server. */
   #find(room: string, peer: string): { server: string; place: PeerPlace } | undefined {
     let newest: { server: string; place: PeerPlace } | undefined;
     for (const [server, { rooms }] of this.#servers) {
@@ -167,7 +167,7 @@ export class Fleet {
     this.#publish(server, message).catch(() => undefined);
   }
 
-  /** Counts in ticks: after a pause of this process, messages of the others may still wait to be read. */
+  /** Silence is counted in ticks, not time, because messages may still be unread after this process was paused. */
   #onTick(): void {
     this.#send(ALL, { type: 'alive', from: this.#id, count: this.#count });
     for (const server of this.#servers.values()) server.silences += 1;

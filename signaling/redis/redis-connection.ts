@@ -7,7 +7,7 @@ const PING_MS = 5000;
 const MAX_PENDING_PINGS = 3;
 const SILENCE_MS = MAX_PENDING_PINGS * PING_MS;
 const RECONNECT_MS = { first: 100, most: 3000 };
-/** Commands that wait for a reply. Further ones fail. The relay's frames fill at most two thirds by default. */
+/** The limit on commands awaiting a reply; any more fail. By default, relay frames use at most two thirds. */
 const MAX_WAITING = 100_000;
 
 type Client = ReturnType<typeof createClient>;
@@ -63,7 +63,7 @@ export class RedisConnection {
 
   #onTick(): void {
     const client = this.#client;
-    // A client that connects has its own timeouts.
+    // A client that is still connecting has its own timeouts.
     if (!client.isReady) return;
     if (this.#pendingPings >= MAX_PENDING_PINGS) {
       this.#onError(client, new Error(`no reply for ${SILENCE_MS / 1000} seconds`));

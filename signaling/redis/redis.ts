@@ -5,7 +5,7 @@ import { RedisConnection } from './redis-connection.ts';
 
 /** Passes texts and frames between servers. */
 export interface Bus {
-  /** The bus can publish, and listens. */
+  /** Whether the bus can publish and is subscribed to its channels. */
   readonly isReady: boolean;
   /**
    * Rejects if the bus cannot be reached. It does not report whether a server listens: in Redis Cluster, the reply to
@@ -80,7 +80,7 @@ export function openRedis(
   };
 }
 
-/** Only servers with Redis load the client, and bundlers of apps do not look for it. */
+/** Loads the client on demand, so that only servers with Redis need it and app bundlers do not resolve it. */
 function loadClient(): typeof Redis {
   try {
     return createRequire(import.meta.url)('@redis/client') as typeof Redis;

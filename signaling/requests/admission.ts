@@ -62,7 +62,7 @@ export class Admission {
     const { advice } = this.options;
     const refusal = `pages from ${origin.slice(0, MAX_SHOWN)} may not use this server`;
     const forAll = `to allow all origins, ${advice('*')}`;
-    // Any site can make such a page, so an entry for `null` would only hide that it admits all.
+    // Any site can create a page with the origin `null`, so allowing that origin would in effect allow all sites.
     if (origin === 'null')
       return `pages without an origin, such as files and sandboxed frames, may not use this server; ${forAll}`;
     if (RANDOM_ORIGIN.test(origin))
@@ -103,7 +103,7 @@ export class Admission {
   }
 }
 
-/** Whether advice can repeat the origin whole, and an operator can paste it into a shell. */
+/** Whether the origin is valid, short enough to quote in full, and safe to paste into a shell. */
 function canBeListed(origin: string): boolean {
   return origin.length <= MAX_SHOWN && /^[\w+.:/[\]-]+$/.test(origin) && originOf(origin) !== null;
 }

@@ -1,18 +1,18 @@
-/** Tells the server's operator what happens. */
+/** The log for the server's operator. */
 export interface ServerLog {
   info(message: string, facts?: object): void;
   warn(message: string, facts?: object): void;
   error(message: string, facts?: object): void;
 }
 
-/** For people: messages alone. */
+/** Human-readable output, with only the messages. */
 export const textLog: ServerLog = {
   info: (message) => console.log(message),
   warn: (message) => console.warn(message),
   error: (message) => console.error(message),
 };
 
-/** For programs: one JSON object a line, on the same streams. */
+/** Machine-readable output, with one JSON object per line. It uses the same streams as `textLog`. */
 export const jsonLog: ServerLog = {
   info: (message, facts) => console.log(lineOf('info', message, facts)),
   warn: (message, facts) => console.warn(lineOf('warn', message, facts)),

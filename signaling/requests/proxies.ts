@@ -29,8 +29,8 @@ export function parseTrust(proxies: unknown): ProxyTrust | null {
 }
 
 /**
- * The IP address of a request's client. Each proxy appends its peer to `X-Forwarded-For`, and a client can write only
- * what comes before that. So the last untrusted entry is the client. Null: the socket has no address, as a Unix socket.
+ * Returns the client's IP address, or null if there is none, as on a Unix socket. Each proxy appends its peer to
+ * `X-Forwarded-For`, so a client can forge only earlier entries. The last untrusted entry is therefore the client.
  */
 export function clientAddressOf(request: IncomingMessage, trust: ProxyTrust | null): string | null {
   const named = trust === null ? undefined : proxyAddr(request, trust);
@@ -43,7 +43,7 @@ export function clientKeyOf(request: IncomingMessage, trust: ProxyTrust | null):
   return address === null ? 'unknown' : limitKeyOf(address);
 }
 
-/** A proxy that adds no header shows too: a page with HTTPS cannot open a plain WebSocket to another machine. */
+/** Also detects a TLS proxy that adds no header: an HTTPS page cannot open a plain WebSocket to another machine. */
 export function seemsProxied({ headers, socket }: IncomingMessage): boolean {
   if (PROXY_HEADERS.some((name) => name in headers)) return true;
   return headers.origin?.startsWith('https:') === true && !(socket instanceof TLSSocket);

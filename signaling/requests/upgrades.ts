@@ -46,7 +46,7 @@ export function offerUpgrades(server: HttpServer, take: TakeUpgrade): () => void
     isOver = true;
     server.off('upgrade', rejectRest);
     stopDeclining();
-    // Code that has replaced `emit` since then still calls this one, which from here on only passes events on.
+    // If other code has wrapped `emit` in the meantime, leave our wrapper in place. It now only forwards events.
     if (emitter.emit !== emitRest) return;
     if (hadOwnEmit) emitter.emit = emit;
     else Reflect.deleteProperty(server, 'emit');

@@ -23,7 +23,7 @@ export class ClientConnection {
   place: PeerPlace | null = null;
   /** The cost of the relay's frames that wait for this page. Only `RelayQueues` sets it. */
   relayQueueBytes = 0;
-  /** The part of that cost that each sender has caused, in a room for guests. */
+  /** Each sender's share of `relayQueueBytes`. Tracked only in guest rooms. */
   readonly relayQueueShares = new Map<string, number>();
   readonly throttle: Throttle;
   /** When the page last got the ICE servers, by the clock that their credentials use. Infinity: never. */
@@ -47,8 +47,7 @@ export class ClientConnection {
     private readonly counts: Counts,
   ) {
     this.#tokens = limits.messagesBurst;
-    // Neither end may take a pause for a dead connection. The page's ping may be unread, so this sends the pong in
-    // advance.
+    // Neither end must mistake a pause for a dead connection. The page's ping may be unread, so send a pong now.
     this.throttle = new Throttle(socket, () => {
       this.hear();
       this.send({ type: 'pong' });

@@ -109,7 +109,7 @@ function total(name: string, help: string, value: number): string[] {
   return [`# HELP ${name} ${help}`, `# TYPE ${name} counter`, `${name} ${value}`];
 }
 
-/** The values of `label` are words of the protocol, so none needs to be escaped. */
+/** The label values are fixed identifiers, so they need no escaping. */
 function counter(
   name: string,
   help: string,

@@ -4,8 +4,8 @@ import type { SignalingLimits } from '../options/options.ts';
 import { FRAME_COST_BYTES } from './relay-queues.ts';
 
 /**
- * Reads each guest within a byte rate, and the guests of one room within another. Texts count as frames do. So guests
- * cannot use up the rates of the relay, or the bandwidth of their hosts.
+ * Limits the byte rate of each guest, and of all guests in a room, counting both text and binary frames. This stops
+ * guests from exhausting the relay's rate limits or their hosts' bandwidth.
  */
 export class GuestRates {
   readonly #own: ByteRate<ClientConnection>;

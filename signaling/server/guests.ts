@@ -23,7 +23,7 @@ export function reaches(room: string, from: string, to: string): boolean {
   return role === 'member' || role !== roleOf(room, to);
 }
 
-/** Null: the peer is no host, or has the room's key. */
+/** Rejects a peer that joins as a host without the room's key. Returns null for any other peer. */
 export function judgeKey(room: string, peer: string, key = ''): JoinRejection | null {
   if (roleOf(room, peer) !== 'host') return null;
   const hash = createHash('sha256').update(key).digest().toString('base64url', 0, HASH_BYTES);

@@ -41,7 +41,7 @@ export class Relay implements OwnRelay {
     return this.#redisBytes;
   }
 
-  /** Takes a frame of a page that has joined with circuits. It may overwrite the frame. */
+  /** Forwards a frame from a page that joined with `circuits`. May modify `frame` in place. */
   forward(sender: ClientConnection, { room, peer: from }: PeerPlace, frame: Buffer): JoinRejection | null {
     if (frame.length > MAX_CIRCUIT_FRAME_BYTES) return TOO_LARGE;
     this.counts.frames += 1;

@@ -145,8 +145,8 @@ export class Rooms implements OwnRooms {
   }
 
   /**
-   * Two servers may give the last place away at the same time. All servers then see the same order, and remove the
-   * newest peers.
+   * Enforces the room's peer limit, which is exceeded if two servers fill the last slot at the same time. All servers
+   * see the same join order, and remove the newest peers.
    */
   #holdLimit(name: string, role: PeerRole): void {
     if (!this.#rooms.has(name)) return;
@@ -194,7 +194,9 @@ export class Rooms implements OwnRooms {
     this.fleet?.tellLeft(name, peer);
   }
 
-  /** Notifies this server's peers that reach the peer that the message is about. Hosts hear only that a guest has left. */
+  /**
+   * Notifies the local peers that can reach the peer `about`. Hosts are told when a guest leaves, not when it joins.
+   */
   #tell(room: string, about: string, message: ServerMessage): void {
     if (message.type === 'peer-joined' && roleOf(room, about) === 'guest') return;
     for (const [peer, connection] of this.#rooms.get(room) ?? [])
@@ -202,8 +204,8 @@ export class Rooms implements OwnRooms {
   }
 
   /**
-   * What a guest causes waits in the relay's queue, which drops what does not fit. The other queue would close the host's
-   * connection. Returns false if the message is dropped.
+   * Messages caused by a guest use the relay's queue, which drops them when it is full. Overflowing the ordinary send
+   * queue would close the host's connection. Returns false if the message is dropped.
    */
   #pass(room: string, from: string, receiver: ClientConnection, message: ServerMessage): boolean {
     if (roleOf(room, from) === 'guest') return this.queues.send(receiver, from, JSON.stringify(message));

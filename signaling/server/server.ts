@@ -38,7 +38,7 @@ const VIOLATIONS: ReadonlySet<RefusalCode> = new Set([
   'already-joined',
 ]);
 
-/** Credentials for TURN last a day, so a page always has some that last for most of one. */
+/** TURN credentials last a day, so hourly renewal always leaves a page most of that time. */
 const ICE_RENEWAL_MS = 60 * 60 * 1000;
 
 /** Guests may fill this part of the connections of an address. The rest stays for members behind the same router. */
@@ -197,7 +197,7 @@ export class Server implements SignalingServer {
     };
   }
 
-  /** What the server holds for its clients. Each level returns to 0 once they have gone, and the tests check that. */
+  /** The resources held for clients. Leak tests check that each count returns to 0 after all clients have left. */
   levels(): Record<string, number> {
     return {
       connections: this.#connections.size,
@@ -302,7 +302,7 @@ export class Server implements SignalingServer {
     if (place !== null && roleOf(place.room, place.peer) === 'guest' && Buffer.isBuffer(data)) {
       this.#guestRates.hold(connection, place.room, data.length);
     }
-    // The relay has byte rates in place of the rate of messages.
+    // Relay frames are limited by byte rate, not by message rate.
     if (isBinary && this.#relay !== null && place?.circuits === true && Buffer.isBuffer(data)) {
       return this.#relay.forward(connection, place, data);
     }

@@ -14,7 +14,7 @@ const ERROR_CODE = 0x0009;
 const UNKNOWN_ATTRIBUTES = 0x000a;
 const MESSAGE_INTEGRITY_SHA256 = 0x001c;
 const XOR_MAPPED_ADDRESS = 0x0020;
-/** A receiver must understand each attribute of a lower type (section 14). */
+/** Attribute types below this value are comprehension-required (section 14). */
 const FIRST_OPTIONAL = 0x8000;
 /** The required attributes that the RFC defines (section 18.3). The server expects none, so it ignores them. */
 const KNOWN = new Set([0x01, 0x06, 0x08, 0x09, 0x0a, 0x14, 0x15, 0x1c, 0x1d, 0x1e, 0x20]);
@@ -25,7 +25,7 @@ const UNKNOWN_ATTRIBUTE_ERROR = Buffer.from([0, 0, 4, 20]);
 export interface BindingRequest {
   /** The cookie and the transaction id. */
   readonly id: Buffer;
-  /** The types of the attributes that the server would have to understand, and does not. */
+  /** The comprehension-required attribute types that the server does not know. */
   readonly unknownTypes: readonly number[];
 }
 

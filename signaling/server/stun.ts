@@ -29,7 +29,7 @@ export class StunResponder {
   async listen({ port, host }: StunAddress): Promise<void> {
     try {
       await this.#bind(port, host ?? '::').catch(async (error: unknown) => {
-        // This machine may have no IPv6. Any other cause fails again.
+        // Fall back to IPv4, in case this machine has no IPv6. Any other error recurs in the second attempt.
         if (host !== null) throw error;
         await this.#bind(port, '0.0.0.0');
       });

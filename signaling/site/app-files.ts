@@ -70,7 +70,7 @@ export class AppFiles {
     try {
       const stats = await handle.stat();
       const file = { path, tag: tagOf(stats), mediaType, sizeBytes: stats.size, read: () => readFile(path) };
-      // A range counts the bytes of the file as it is.
+      // Range offsets refer to the uncompressed file.
       const copy = rangeOf(request) === undefined ? await this.#compressor.copyFor(request, file) : null;
       if (copy === null) await streamFile(handle, file, request, response);
       else sendContent(request, response, mediaType, copy);
@@ -119,7 +119,7 @@ function decode(path: string): string {
   }
 }
 
-/** Sends a file as it is, or the requested range of it. */
+/** Sends a file, or the requested range of it, without compression. */
 async function streamFile(
   handle: FileHandle,
   { tag, mediaType, sizeBytes }: FileVersion,
@@ -149,7 +149,7 @@ function rangeOf({ method, headers }: IncomingMessage): string | undefined {
   return method === 'GET' ? headers.range : undefined;
 }
 
-/** Some builders give all files one fixed `mtime`, and a new `index.html` often has the size of the old one. */
+/** Includes `ctime`, because some builds give all files a fixed `mtime`, and `index.html` often keeps its size. */
 function tagOf({ size, mtimeMs, ctimeMs }: Stats): string {
   return `"${size}-${mtimeMs}-${ctimeMs}"`;
 }

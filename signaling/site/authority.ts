@@ -83,7 +83,7 @@ export async function issueFor(
   return toPem(certificate, keys);
 }
 
-/** Loaded on demand, because most starts find a certificate. */
+/** Loads the library on demand, because the server usually has a certificate already. */
 async function load(): Promise<typeof X509> {
   const x509 = await import('@peculiar/x509');
   x509.cryptoProvider.set(webcrypto as Crypto);

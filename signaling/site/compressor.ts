@@ -38,7 +38,7 @@ const MIN_FILE_BYTES = 1024;
 /** A file is in memory while the server compresses it. */
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 const MAX_KEPT_BYTES = 128 * 1024 * 1024;
-/** What an entry counts besides its content, so that the number of entries has a bound too. */
+/** The overhead charged per entry, so that the byte limit also bounds the number of entries. */
 const ENTRY_BYTES = 1024;
 
 const OFFERED = [...ENCODINGS.map(({ name }) => name), 'identity'];
@@ -112,7 +112,7 @@ async function encode(file: FileVersion, encoding: Encoding): Promise<Buffer | n
   return encoding.compress(await file.read());
 }
 
-/** A prebuilt file may be incomplete, or left from an earlier build. Its date cannot tell, because copying changes dates. */
+/** Compares contents, because a precompressed file may be incomplete or stale, and copying changes timestamps. */
 async function isCopyOf(file: FileVersion, prebuilt: Buffer, encoding: Encoding): Promise<boolean> {
   const content = await encoding.decompress(prebuilt, { maxOutputLength: file.sizeBytes }).catch(() => null);
   return content?.equals(await file.read()) === true;

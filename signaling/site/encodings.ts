@@ -4,7 +4,7 @@ import { brotliCompress, brotliDecompress, constants, gunzip, gzip } from 'node:
 /** A content coding of HTTP. Its functions run outside the main thread. */
 export interface Encoding {
   readonly name: string;
-  /** What a build appends to the name of a file that it has compressed. */
+  /** The file extension of a precompressed file. */
   readonly extension: string;
   compress(content: Buffer): Promise<Buffer>;
   decompress(content: Buffer, options: { maxOutputLength: number }): Promise<Buffer>;
@@ -13,7 +13,7 @@ export interface Encoding {
 /** The first visitor waits for the compression. The highest quality, 11, saves another tenth, and is far slower. */
 const BROTLI_OPTIONS = { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } };
 
-/** The better one is first. */
+/** In order of preference. */
 export const ENCODINGS: readonly Encoding[] = [
   {
     name: 'br',

@@ -53,7 +53,7 @@ export function rejectRequest(response: ServerResponse, status: 412 | 416): void
   response.writeHead(status, { 'Cache-Control': 'no-store' }).end();
 }
 
-/** A request for HTML gets the app's page if the file is missing. */
+/** Excludes requests that accept HTML, because they get the app's page if the script is missing. */
 function isHashedScript({ url = '', headers }: IncomingMessage): boolean {
   return HASHED_SCRIPT.test(url) && headers.accept?.includes('text/html') !== true;
 }

@@ -1,7 +1,7 @@
 import { extname } from 'node:path';
 import { mimes } from 'mrmime';
 
-/** `mrmime` leaves out the types of vendors. */
+/** `mrmime` omits vendor-specific types. */
 const TYPES = new Map(
   Object.entries({
     ...mimes,

@@ -25,11 +25,14 @@ export interface ServiceOptions extends Pick<
   readonly origins?: readonly string[];
   /** The name under which the server listens, if it has one. */
   readonly host?: string | null;
-  /** The secret that the server shares with the TURN servers. Null: the configuration's. */
+  /** The secret shared with the TURN servers. If null, the configuration file's value applies. */
   readonly turnSecret?: string | null;
   /** False: the relay is off, whatever the configuration says. */
   readonly relay?: boolean;
-  /** The page is an app's. It has no use for the lab's `/config.json`, and its host chooses the server's name. */
+  /**
+   * Whether an app is served instead of the lab. If so, any host name is accepted, and the lab's `/config.json` is not
+   * served.
+   */
   readonly isApp?: boolean;
   readonly log?: ServerLog;
 }
@@ -40,7 +43,7 @@ export interface Services {
   serveData(request: IncomingMessage, response: ServerResponse, next: () => void): void;
 }
 
-/** Starts the services beside the page: signaling, configuration and health. The dev server uses it too. */
+/** Starts the signaling, configuration and health endpoints. The dev server uses them too. */
 export function startServices(services: ServiceOptions): Services {
   const {
     configFile,
@@ -53,7 +56,7 @@ export function startServices(services: ServiceOptions): Services {
   } = services;
   let lastValid: Config | null = null;
   let lastWarnings: readonly string[] = [];
-  /** Each request reads the file, so only an edit repeats a warning. */
+  /** The file is read on every request, so log only the warnings that are new since the previous read. */
   const readAndWarn = (): Checked<Config> => {
     const { warnings, ...checked } = readConfig(configFile, turnSecret);
     for (const warning of warnings) if (!lastWarnings.includes(warning)) log.warn(warning);
@@ -118,7 +121,7 @@ export function startServices(services: ServiceOptions): Services {
   };
 }
 
-/** A server that has no file reads none, whatever lies in its folder. */
+/** Mentions the configuration only if the server was given a file, because it never looks for one by itself. */
 function originAdvice(origin: string, hasFile: boolean): string {
   // A shell would expand a star or brackets.
   const flag = `start it with --origin ${/[*[]/.test(origin) ? `"${origin}"` : origin}`;
@@ -170,7 +173,7 @@ export function readConfig(file: string | null, turnSecret: string | null = null
     const text = decodeText(readFileSync(file));
     const checked = parseConfig(parseJson(text), turnSecret);
     const repeated = repeatedKeys(text);
-    // The dropped value may be the cause of a problem.
+    // Report duplicate keys too, because the overridden value may explain a problem.
     if (!checked.ok) return { ok: false, problems: [...checked.problems, ...repeated], warnings: [] };
     return { ...checked, warnings: repeated.map((key) => `${basename(file)}: ${key}`) };
   } catch (error) {

@@ -13,14 +13,14 @@ export class Budget {
     this.#credit = burst;
   }
 
-  /** Spends `cost`, if there is that much. */
+  /** Spends `cost` tokens, or returns false if there are too few. */
   take(cost = 1): boolean {
     if (cost > this.#refill()) return false;
     this.#credit -= cost;
     return true;
   }
 
-  /** Spends `cost`, even on credit. */
+  /** Spends `cost` tokens, even if that makes the balance negative. */
   charge(cost: number): void {
     this.#credit = this.#refill() - cost;
   }

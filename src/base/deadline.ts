@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts';
 
-/** When a bulk transfer last advanced that the tab's calls may be waiting for. The page and the worker each have one. */
+/** Tracks the last progress of the bulk transfers that calls may be waiting for. The page and worker each have one. */
 export class TransferProgress {
   #advancedAt = -Infinity;
   #newest: SlidingDeadline | null = null;
@@ -25,7 +25,7 @@ export class TransferProgress {
   }
 }
 
-/** The end of a default timeout. It moves while a transfer makes progress, so that a slow line fails no call. */
+/** A default timeout's deadline. Transfer progress extends it, so that calls do not time out on a slow network. */
 export class SlidingDeadline {
   constructor(
     private readonly progress: TransferProgress,
@@ -40,7 +40,7 @@ export class SlidingDeadline {
 
 /** A number is a fixed duration in milliseconds. */
 export type Timeout = number | SlidingDeadline;
-/** A number is a fixed time of the clock. */
+/** A number is a fixed timestamp, comparable with `clock.now()`. */
 export type Deadline = number | SlidingDeadline;
 
 export function deadlineOf(timeout: Timeout, now: number): Deadline {
@@ -51,12 +51,12 @@ export function timeoutUntil(deadline: Deadline, now: number): Timeout {
   return typeof deadline === 'number' ? Math.max(0, deadline - now) : deadline;
 }
 
-/** When the deadline passes, unless it moves before. */
+/** The deadline's current timestamp. A sliding deadline may still be extended. */
 export function dueAt(deadline: Deadline): number {
   return typeof deadline === 'number' ? deadline : deadline.at;
 }
 
-/** How long the timeout still lasts, unless it moves. */
+/** The time remaining. A sliding deadline may still be extended. */
 export function leftMsOf(timeout: Timeout, now: number): number {
   return typeof timeout === 'number' ? timeout : Math.max(0, Math.min(timeout.idleMs, timeout.at - now));
 }

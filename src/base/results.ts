@@ -1,24 +1,24 @@
 /**
- * What a client of a node is told. `failed`: it did not and will not happen. `unknown`: it may have.
- * `code` lets a program tell the reasons apart; `reason` is for people.
+ * A node's response to an unsuccessful call. A `failed` call has not taken effect and never will, whereas an `unknown`
+ * one may have. `code` is for programs, and `reason` is for people.
  */
 export interface Failure {
   outcome: 'failed' | 'unknown';
   reason: string;
   code: string;
-  /** Only with code `assertion`: the log entry that held the transaction and found a condition that does not hold. */
+  /** The log index of the transaction whose condition failed. Present only with the code `assertion`. */
   index?: number;
 }
 
 export type ReadResult = { outcome: 'ok'; value: string | null } | Failure;
-/** `index`, `term`: of the log entry that holds the write. */
+/** `index` and `term` identify the write's log entry. */
 export type WriteResult = { outcome: 'ok'; index: number; term: number } | Failure;
 export type SessionResult = { outcome: 'ok'; session: number } | Failure;
 
-/** `linearizable`: confirmed by a majority. `local`: this node's own copy, which may be behind. */
+/** `linearizable`: confirmed by a majority. `local`: read from this node's replica, which may be stale. */
 export type Consistency = 'linearizable' | 'local';
 
-/** Both the worker and the page notice this. The page must not import the worker's code for it. */
+/** Defined here because both the worker and the page report it, and the page must not import worker code. */
 export const OUT_OF_TOUCH: Failure = {
   outcome: 'failed',
   code: 'session-expired',

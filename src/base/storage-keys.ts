@@ -81,7 +81,9 @@ export const STORAGE_KEYS = {
   seenWrite: define('localStorage', 'member', ofMember('seen')),
   /** `stored` or `lost`: the browser has had the room's data. If lost, an eviction of that data causes no warning. */
   roomCopyFlag: define('localStorage', 'room', ofRoom('copy')),
-  /** That flag for an app's last room. If lost, an eviction that includes the list of rooms causes no warning. */
+  /**
+   * Like `roomCopyFlag`, for an app's last room. If lost, an eviction that includes the room list causes no warning.
+   */
   appCopyFlag: define('localStorage', 'room', (app: string) => `tabraft/copy/${app}`),
 
   // ── Successors and forks (`Lineage`) ──────────────────────────────────────────────────────────
@@ -102,7 +104,7 @@ export const STORAGE_KEYS = {
   predecessors: define('localStorage', 'room', ofRoom('predecessors')),
   /** The expiry of a fork's report. If lost, the report ends until the other side is seen again. */
   forkedUntil: define('localStorage', 'room', ofRoom('forked')),
-  /** The last change of that report. If lost, the fork's kind is `unknown`, or a dismissed report returns. */
+  /** The last change to a fork's report. If lost, the fork's kind is `unknown`, or a dismissed report returns. */
   forkRecord: define('localStorage', 'room', ofRoom('fork-record')),
   /** A fork with this closed member has been reported. If lost, it is reported again. */
   reportedMember: define('localStorage', 'room', ofMember('reported')),

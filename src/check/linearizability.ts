@@ -35,7 +35,7 @@ export interface KeyResult {
 export interface CheckFailure {
   /** The operation whose return made the history not linearizable. */
   readonly error: HistoryOperation;
-  /** False: the explanation reached a limit, so an earlier operation may be the first error. */
+  /** False if the search hit a limit, in which case an earlier operation may be the first violation. */
   readonly isFirst: boolean;
   /** The operations called before that return. No order explains even these. */
   readonly prefix: readonly HistoryOperation[];

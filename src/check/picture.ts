@@ -83,7 +83,10 @@ export function drawKey(
   return `<svg width="${width}" height="${height}" role="group" aria-label="operations over time">${lanes.join('')}${path(order, drawn, x, y)}${bars.join('')}${told}</svg>`;
 }
 
-/** The operations around `centre`, else those up to the error, else the first ones. `note` tells what is left out. */
+/**
+ * Selects the operations to draw: those around `centre`, or up to the error, or else the first ones. `note` gives the
+ * range if any are omitted.
+ */
 function drawnOf(
   { operations, failure }: KeyResult,
   centre: HistoryOperation | null,

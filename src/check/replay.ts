@@ -41,7 +41,7 @@ function replayStore(order: readonly HistoryOperation[]): Replayed[] {
 function statesAlong(order: readonly HistoryOperation[]): ModelState[] {
   const names = new StoreNames(order, true);
   const states = [EMPTY];
-  /** For each state, those that can follow and were not tried. */
+  /** For each state, the successor states that have not been tried yet. */
   const untried: ModelState[][] = [];
   while (states.length <= order.length) {
     const state = states.at(-1);
@@ -58,7 +58,7 @@ function statesAlong(order: readonly HistoryOperation[]): ModelState[] {
   return states;
 }
 
-/** Says only what concerns the operation. */
+/** Describes only the keys and locks that the operation uses. */
 function describeState({ items, locks }: ModelState, operation: HistoryOperation): string {
   const { keys, locks: named } = namesIn(operation);
   const read =

@@ -12,7 +12,7 @@ const FLOAT = /^[-+]?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?M?$/;
 /** A collection, perhaps with a tag, that a single `#_` discards. */
 const DISCARDED = /^#_[\s,]*(?:#(?!_)[\w./-]*\s*)?[{[(]/;
 const FLOAT_TAG = 'tabraft/float';
-/** The parser drops a last name that has no value. With this keyword behind it, that name shows. */
+/** The parser silently drops a trailing key that has no value. Appending this sentinel exposes such a key. */
 const END = 'tabraft/end';
 
 /**
@@ -70,7 +70,7 @@ function floatTokenOf(value: unknown): string | null {
   return isRecord(value) && value['tag'] === FLOAT_TAG ? String(value['val']) : null;
 }
 
-/** The nearest double. Null: the value is no number. */
+/** Returns the nearest double, or null if the value is not a number. */
 export function numberOf(value: unknown): number | null {
   if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
   const token = floatTokenOf(value);

@@ -78,7 +78,7 @@ export class FormSplitter {
     throw new TextError(this.#placeOf(0), what);
   }
 
-  /** A character outside of all events. */
+  /** Consumes a character between events. Returns true if it starts an event. */
   #beginsEvent(character: string, at: number): boolean {
     if (BLANK.test(character)) return false;
     const place = this.#placeOf(at);
@@ -98,7 +98,7 @@ export class FormSplitter {
     return false;
   }
 
-  /** A character within an event. */
+  /** Consumes a character inside an event. Returns true if it ends the event. */
   #endsEvent(character: string, at: number): boolean {
     const closing = CLOSING[character];
     if (closing !== undefined) {

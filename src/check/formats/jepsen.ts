@@ -63,7 +63,7 @@ export class JepsenEvents {
     return { index: this.#index, time: this.#time, process, type, f, key, value: inValue.value, applied };
   }
 
-  /** A nemesis has a name instead of a number. A process with a name that calls a register is a client. */
+  /** A nemesis has a keyword as its process id. Such a process is a client, however, if it operates on a register. */
   #isOfNemesis(fields: Fields): boolean {
     const name = keywordOf(fields.get(':process'));
     if (name === null) return false;
@@ -120,7 +120,7 @@ function kindOf(fields: Fields): Kind {
 }
 
 function valueOf({ type, f }: Kind, value: unknown): OperationValue {
-  // A read is called with nil, or with any hint.
+  // Only a successful read has a meaningful value. An invocation carries nil or an arbitrary hint.
   if (f === 'get' && type !== 'ok') return null;
   if (f !== 'cas') return textOf(':value', value);
   if (!Array.isArray(value) || value.length !== 2) throw new EventError(':value: expected [expected new]');
@@ -136,8 +136,9 @@ function appliedOf(fields: Fields, { type, f }: Kind): boolean {
 }
 
 /**
- * A failed or unknown operation has the value of its call, or an error. An error has another shape, or is a string or
- * keyword of its own. Other numbers in the shape of the call are a contradiction, which must not pass as an error.
+ * Whether the `:value` of a failed or unknown operation echoes the call, rather than describing an error. An error has
+ * a different shape, string or keyword. Different numbers in the same shape still count as an echo, so that the
+ * contradiction is reported.
  */
 function isLikeCall(value: unknown, called: unknown): boolean {
   if (Array.isArray(value) && Array.isArray(called))

@@ -20,7 +20,7 @@ const EVENT_FIELDS = new Set([
   'revision',
 ]);
 const ITEM_FIELDS = new Set(['key', 'value', 'revision']);
-/** Arguments and results that the checker reads only from `value`. An event that has them instead would be misread. */
+/** Arguments and results that belong inside `value`. An event with them at the top level would be misread. */
 const PARTS_OF_VALUE: Readonly<Record<string, readonly string[]>> = {
   'invoke acquire': ['mode', 'ifAvailable', 'steal'],
   'invoke entries': ['limit', 'after', 'reverse'],
@@ -76,7 +76,7 @@ function jsonAt(text: string, place: TextPlace): unknown {
 
 /** An upper bound, because a string may also contain a quote and a colon. It spares most events the slow second pass. */
 function mostFieldsIn(text: string): number {
-  // A quote after a single backslash ends no name.
+  // An escaped quote does not end a field name.
   return text.match(/"(?<![^\\]\\")\s*:/g)?.length ?? 0;
 }
 

@@ -84,7 +84,7 @@ export function eventOf(event: unknown, position: number): HistoryEvent {
   return applied === undefined ? read : { ...read, applied };
 }
 
-/** Null: the event names none. */
+/** Returns null if the event has no revision. */
 function revisionOf(f: HistoryEvent['f'], type: HistoryEvent['type'], revision: unknown): number | null {
   if (revision === undefined) return null;
   if (!REVISED.includes(f) || type !== 'ok')

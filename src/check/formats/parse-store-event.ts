@@ -53,7 +53,7 @@ function transactionOf(value: unknown): StoreTransaction {
   };
 }
 
-/** `read` returns null for what is not as expected. */
+/** `read` returns null for an invalid element. */
 function listOf<T>(
   name: string,
   value: unknown,

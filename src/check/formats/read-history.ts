@@ -125,7 +125,7 @@ function formatOf(text: string): FormatName | null {
 /** The first three characters that are not whitespace. EDN counts commas as whitespace. */
 const FIRST_SIGNS = /([^\s,])[\s,]*([^\s,])?[\s,]*([^\s,])?/;
 
-/** An event whose first line has only the bracket. */
+/** Matches pretty-printed JSON, whose first line has only the opening brace. */
 const SPREAD = /^\s*\{\s*?[\r\n]/;
 
 class JsonLines implements Format {

@@ -20,7 +20,7 @@ export class UnusedFields {
     return [...this.#names];
   }
 
-  /** `missing` has the fields that the event could have, and lacks. Throws an `EventError` if `name` resembles one. */
+  /** `missing` lists the optional fields that the event lacks. Throws an `EventError` if `name` resembles one. */
   add(name: string, value: unknown, missing: readonly string[]): void {
     const meant = missing.find((field) => standsFor(wordOf(name), value, wordOf(field)));
     if (meant !== undefined)

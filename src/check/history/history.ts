@@ -32,7 +32,7 @@ interface EventBase {
   readonly key: string;
   /** False for an `ok` operation that was rejected: a comparison failed, or the lock was not available. */
   readonly applied?: boolean;
-  /** The revision that an `ok` transact or entries has named. */
+  /** The revision returned by a successful `transact` or `entries`. */
   readonly revision?: number;
 }
 
@@ -61,7 +61,7 @@ interface OperationBase {
   readonly key: string;
   /** False: the response of an `ok` operation was a rejection. */
   readonly applied: boolean;
-  /** Null: the operation has not returned, or has named no revision. */
+  /** Null if the operation has not returned, or its response has no revision. */
   readonly revision: number | null;
   readonly outcome: 'ok' | 'fail' | 'info';
   readonly call: number;
@@ -85,9 +85,9 @@ export interface RegisterCall extends OperationBase {
 export type StoreOperation = OperationBase &
   (
     | { readonly f: 'transact'; readonly input: StoreTransaction; readonly output: null }
-    /** `output`: what an `ok` one has read. */
+    /** `output` holds the entries of a successful read. */
     | { readonly f: 'entries'; readonly input: null; readonly output: readonly StoreItem[] | null }
-    /** `output`: the token of an `ok` one that got the lock. */
+    /** `output` is the fencing token, if the lock was acquired. */
     | { readonly f: 'acquire'; readonly input: StoreLockParameters | null; readonly output: number | null }
     | { readonly f: 'release' | 'lose'; readonly input: number; readonly output: null }
   );
@@ -110,7 +110,7 @@ export interface Reordered {
 export interface ValidHistory {
   readonly ok: true;
   readonly operations: readonly HistoryOperation[];
-  /** A description of the choices that were made where models differ. */
+  /** Describes the assumptions made where models differ, such as a register's initial value. */
   readonly chosen?: string;
   /** The names of the fields that the checker does not use, if there are any. */
   readonly ignored?: readonly string[];
@@ -120,7 +120,7 @@ export interface ValidHistory {
 export type HistoryProblem = { readonly ok: false; readonly reason: string } & TextPlace;
 export type ParsedHistory = ValidHistory | HistoryProblem;
 
-/** Joins the events of a history to operations. In an error, `line` is the event's position, counted from 1. */
+/** Pairs a history's events into operations. In an error, `line` is the event's position, counted from 1. */
 export function operationsOf(events: readonly HistoryEvent[]): ParsedHistory {
   const builder = new OperationsBuilder();
   try {
@@ -136,7 +136,7 @@ export function formatHistory(events: readonly HistoryEvent[]): string {
   return events.map((event) => `${JSON.stringify(event)}\n`).join('');
 }
 
-/** What is known so far of an operation. */
+/** An operation under construction. */
 interface Open extends Writable<OperationBase> {
   f: HistoryEvent['f'];
   input: HistoryEvent['value'];

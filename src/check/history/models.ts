@@ -55,7 +55,7 @@ export function transition(value: string | null, operation: RegisterCall): Trans
   }
 }
 
-/** The first operation that `model` does not have. Null: it has them all. */
+/** Returns the first operation that `model` does not support, or null if there is none. */
 export function foreignOperation(
   model: Model,
   operations: readonly HistoryOperation[],

@@ -1,7 +1,7 @@
 import { isOfRegister, type HistoryOperation, type RegisterCall, type StoreOperation } from './history.ts';
 import { keyOf } from './store-request.ts';
 
-/** Operations that those of other parts cannot influence. */
+/** A partition of the history that operations in other partitions cannot affect. */
 export type Part =
   | { readonly kind: 'register'; readonly key: string; readonly operations: readonly RegisterCall[] }
   /** Locks, and keys that are read or changed together. */
@@ -80,7 +80,7 @@ export const nameOfKey = (key: string): string => `key ${key}`;
 export const nameOfLock = (lock: string): string => `lock ${lock}`;
 const nameOfPrefix = (prefix: string): string => `prefix ${prefix}`;
 
-/** A name in the group of the operation. */
+/** Returns one key, lock or prefix that the operation uses, by which its group can be looked up. */
 function firstName(operation: HistoryOperation): string {
   if (isOfRegister(operation)) return nameOfKey(operation.key);
   if (operation.f === 'entries') return nameOfPrefix(operation.key);

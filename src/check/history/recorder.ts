@@ -3,7 +3,7 @@ import type { HistoryEvent } from './history.ts';
 /** An operation, in the form of a history. */
 export type RecordedRequest = Pick<HistoryEvent, 'f' | 'key' | 'value'>;
 
-/** What a history keeps of a result. */
+/** The fields of a result that are recorded in the history. */
 export type RecordedAnswer = Partial<Pick<HistoryEvent, 'value' | 'applied' | 'revision'>>;
 
 /** Records the operations of one client, and their outcomes. */

@@ -19,7 +19,7 @@ export interface StoreTransaction {
   readonly else: readonly RequestedChange[];
 }
 
-/** A key that was read, with the revision of its newest change if the response has named it. */
+/** A key that was read, with the revision of its last change if the response included it. */
 export interface StoreItem {
   readonly key: string;
   readonly value: string;

@@ -31,7 +31,7 @@ export class Effects {
   readonly kinds: Uint8Array;
   /** The state that a get has read, or that a cas expects. */
   readonly expected: Int32Array;
-  /** The state that a put leaves, or a cas that applies. */
+  /** The state after a put or a successful cas. */
   readonly left: Int32Array;
   readonly hasAppends: boolean;
   readonly hasRejections: boolean;
@@ -39,7 +39,7 @@ export class Effects {
   bytes = 0;
   readonly #values: (string | null)[] = [INITIAL, null];
   readonly #states = new Map<string | null, number>([[INITIAL, INITIAL_STATE]]);
-  /** The values that were read or expected, in order. Only if there are appends. */
+  /** The values that were read or expected, sorted. Empty unless the history has appends. */
   readonly #seen: readonly string[];
   readonly #appended = new Map<number, number>();
 

@@ -40,8 +40,8 @@ export class FailedConfigurations {
   }
 
   /**
-   * Whether this configuration has failed, or one that differs only in fewer spent operations. Every continuation of
-   * this one would also continue that one.
+   * Whether this configuration is known to fail. That includes the case where the same configuration failed with a
+   * subset of `spent`, because any order that completes this one would have completed that one too.
    */
   has(configuration: SearchConfiguration): boolean {
     if (this.#count === 0) return false;
@@ -55,7 +55,7 @@ export class FailedConfigurations {
     return false;
   }
 
-  /** False: there is no memory for it. */
+  /** Returns false if the memory limit is reached. */
   add(configuration: SearchConfiguration): boolean {
     const { first, state, open, spent } = configuration;
     if (this.#count * this.#width * 4 >= this.maxBytes && !this.#thin(first)) return false;

@@ -10,7 +10,7 @@ export class Groups {
   readonly #firsts: Int32Array;
   readonly #ranks: Int32Array;
 
-  /** `members` are in the order of their groups. `groupOf` has the group of each operation. */
+  /** Each group keeps the order of `members`. `groupOf` maps each operation to its group. */
   constructor(
     members: Int32Array,
     private readonly groupOf: Int32Array,

@@ -14,12 +14,12 @@ import type { RegisterCall } from '../history/history.ts';
 export class Lookahead {
   readonly #observations: Groups;
   readonly #sources: Groups;
-  /** The lengths of the values that sources leave. Only if there are appends. */
+  /** The lengths of the values that sources write. Empty unless the history has appends. */
   readonly #lengths: readonly number[];
-  /** The states that appends may turn into the observed one, for the newest of these. */
+  /** Caches the last result of `startsOf`: the states that appends can turn into the observed state `of`. */
   #starts: { readonly of: number; readonly states: readonly number[] } = { of: NONE, states: [] };
 
-  /** `returned` has the operations that returned, in the order of their returns. `except` has no place in any order. */
+  /** `returned` lists the completed operations in return order. `except` is known not to fit into any order. */
   constructor(
     private readonly operations: readonly RegisterCall[],
     private readonly effects: Effects,
@@ -47,7 +47,7 @@ export class Lookahead {
     return true;
   }
 
-  /** Whether `operation` may be placed now, when it turns the one state into the other. */
+  /** Whether `operation`, which changes the state from `before` to `after`, may be placed now. */
   allows(operation: number, before: number, after: number): boolean {
     if (!this.effects.hasAppends) return before === after || this.#mayLose(before, operation);
     const next = this.#observations.first(0, operation);

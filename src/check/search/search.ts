@@ -27,30 +27,27 @@ export type SearchResult =
 const CHECK_EVERY = 1024;
 
 /**
- * Searches an order of the operations of one key that the model allows. If an operation returned before another was
- * called, it must come first. The algorithm is that of Wing & Gong (1993), with Lowe's memory of tried configurations
- * (2017).
+ * Searches for a linearization of one key's operations: an order that the model allows, in which an operation comes
+ * first if it returned before another was called. This is the algorithm of Wing & Gong (1993), with Lowe's memoization
+ * of configurations (2017).
  *
- * The search places an operation only if no other one that is left returned before its call. So a configuration is the
- * first return that is left, the operations called before it that are left, the spent operations of unknown outcome, and
- * the value. Its size follows the concurrency, not the length of the history.
+ * An operation can be placed only if no unplaced operation returned before its call. A configuration therefore consists
+ * of the first remaining return, the unplaced operations called before it, the placed ("spent") operations of unknown
+ * outcome, and the value. Its size depends on the concurrency, not on the history's length.
  *
- * These cuts keep the result exact. Each says that some order that goes on from here can be changed into one that the
- * search tries:
+ * These pruning rules keep the result exact, because any valid order can be rearranged into one that is tried:
  *
- * - A read, or a cas that did not apply, is placed as soon as it is allowed. In every order, it could be moved
- *   forward to this place.
- * - Of two open puts that leave the same value, the one that returns first is placed first. They could change places.
- * - An open put whose value nobody saw is placed before any other put. It could be moved to the place before the
- *   first put that follows, where nobody notices it. This needs a key without appends and without cas that did not
- *   apply: these would notice that it is gone from its old place.
- * - An operation with an unknown outcome is placed only if the next operation depends on it (`UnknownOutcomes`).
- * - A configuration need not be tried if a failed one differs only in having placed fewer operations with an unknown
- *   outcome. Every continuation of the new one also continues the failed one.
- * - A value that is still to be seen is not given up unless it can come back (`Lookahead`).
+ * - A read or a rejected cas is placed as soon as it is allowed. Any valid order could move it to that position.
+ * - If two open puts write the same value, the one that returns first is placed first. They are interchangeable.
+ * - An open put whose value is never observed is placed before any other put, which overwrites it unnoticed. This
+ * ~~requires a key with no appends and no rejected cas, because those could depend on the put's original position.
+ * - An operation of unknown outcome is placed only if the next operation depends on it (`UnknownOutcomes`).
+ * - A configuration is skipped if it has already failed with a subset of its spent operations. Any order that
+ * ~~completes the new configuration would also have completed the failed one.
+ * - A value that must still be observed is overwritten only if it can be restored (`Lookahead`).
  *
- * `unexplained` is an operation that is known to have no place in any order. With it, the search also collects the
- * longest orders without it.
+ * `unexplained` is an operation known not to fit into any order. If it is given, the search also collects the longest
+ * orders that omit it.
  */
 export function search(
   operations: readonly RegisterCall[],
@@ -136,7 +133,7 @@ class Search {
     return { verdict, longest: this.#longest.list(), stuckAt: this.#stuckAt };
   }
 
-  // ── Candidates: whatever was called before the first return of one that is not placed yet ───────
+  // ── Candidates: operations called before the first remaining return ───────────────────────────
 
   #forced(): number {
     const count = this.operations.length;
@@ -177,7 +174,7 @@ class Search {
     });
   }
 
-  /** False: another open put can be placed before this one without a loss. */
+  /** Returns false if the pruning rules require another open put to be placed first. */
   #isFirstPut(put: number): boolean {
     if (this.#kinds[put] !== PUT) return true;
     const count = this.operations.length;
@@ -193,9 +190,9 @@ class Search {
   }
 
   /**
-   * Whether this operation can observe the preceding one, which has an unknown outcome and leaves `state`. A put
-   * cannot, and neither can an operation that is not allowed there. An order with the fewest unknown outcomes has no
-   * unobserved one.
+   * Whether any possible next operation can observe `state`, the result of `operation`, whose outcome is unknown. A put
+   * cannot, nor can an operation that is not allowed in that state. Skipping unobserved operations is safe, because an
+   * order with the fewest unknown outcomes contains none.
    */
   #isOfUse(operation: number, state: number): boolean {
     const count = this.operations.length;

@@ -10,10 +10,10 @@ export class UnknownOutcomes {
   /** The placed operations, as bits. */
   readonly spent: Uint32Array;
   readonly #bits = new Map<number, number>();
-  /** The latest earlier operation of the same kind, and the next one. */
+  /** `#twins` maps each operation to the previous one of the same kind, and `#heirs` to the next one. */
   readonly #twins = new Map<number, number>();
   readonly #heirs = new Map<number, number>();
-  /** The first call of the operation's kind. */
+  /** For each operation, the position of the earliest call of the same kind. */
   readonly #kindCalls = new Map<number, number>();
   /**
    * A linked list with one operation of each kind: the first that is not placed. The kinds stand in the order of their
@@ -21,7 +21,7 @@ export class UnknownOutcomes {
    */
   readonly #next = new Map<number, number>();
   readonly #previous = new Map<number, number>();
-  /** The cas operations, by the value that they expect. They change no other value. */
+  /** The cas operations, grouped by expected value. A cas has no effect on any other value. */
   readonly #cas = new Map<number, number[]>();
 
   constructor(
@@ -58,8 +58,8 @@ export class UnknownOutcomes {
   }
 
   /**
-   * The next operation after `from` that was called before `end`, changes `state` and is wanted. After an operation that
-   * returned, it is the first one.
+   * Returns the next candidate after `from` that was called before `end`, changes `state` and passes `isWanted`. Starts
+   * from the first candidate unless `from` is itself an operation of unknown outcome.
    */
   next(from: number, state: number, end: number, isWanted: (operation: number) => boolean): number {
     if (this.#bits.size === 0) return NONE;
@@ -82,7 +82,7 @@ export class UnknownOutcomes {
     return NONE;
   }
 
-  /** Whether another operation of unknown outcome can be next after `operation`, and changes the state that it left. */
+  /** Whether a cas or append of unknown outcome can directly follow `operation` and change the resulting `state`. */
   isNoticed(operation: number, state: number, end: number): boolean {
     const changes = (other: number): boolean =>
       other !== operation &&
@@ -98,7 +98,7 @@ export class UnknownOutcomes {
     return false;
   }
 
-  /** The next operation of its kind takes its place. */
+  /** Marks the operation as placed. The next operation of the same kind replaces it in the list. */
   spend(operation: number): void {
     this.#flip(operation);
     if (this.operations[operation]?.f === 'cas') return;

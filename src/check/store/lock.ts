@@ -24,7 +24,7 @@ export function acquire(
   lock: ModelLock,
   { input, outcome, output, applied }: AcquireOperation,
 ): ModelLock | null {
-  // A rejected request has met a holder or a waiting request. No request waits for a free lock.
+  // A rejection implies a holder or a waiting request, and requests wait only while the lock is held.
   if (outcome === 'ok' && !applied) return lock.holders.length > 0 ? lock : null;
   const token = outcome === 'ok' ? output : null;
   const { mode, steal } = input ?? { mode: 'exclusive', steal: false };
@@ -32,7 +32,7 @@ export function acquire(
   if (!others.every((other) => areShared(other, mode))) return null;
   const holders = [...others, { mode, token }];
   if (token === null) return { ...lock, holders };
-  // Sharing holders may have got the lock at the same moment.
+  // Shared holders can acquire the lock together, so their tokens may be equal.
   const isRisen = mode === 'exclusive' ? token > lock.newest : token >= lock.newest;
   if (!isRisen || token <= lock.newestExclusive) return null;
   return { holders, newest: token, newestExclusive: mode === 'exclusive' ? token : lock.newestExclusive };

@@ -3,8 +3,8 @@ import { casParts } from '../history/models.ts';
 import type { RequestedChange, StoreItem } from '../history/store-request.ts';
 
 /**
- * The values, revisions and versions of a key that responses and conditions name. No operation can distinguish the
- * others, so the state does not either.
+ * A key's values, revisions and versions that appear in responses or conditions. No operation can tell the others
+ * apart, so the model treats them as equal.
  */
 interface Named {
   /** Null: each value matters, because the key has appends. */
@@ -18,12 +18,12 @@ interface Named {
 export class StoreNames {
   readonly #named = new Map<string, Named>();
   readonly #prefixes = new Set<string>();
-  /** The revisions that responses have named for changes. */
+  /** The revisions that successful writes returned. */
   readonly #known = new Set<number>();
   /** A value that no operation names. */
   readonly #other: string;
 
-  /** `keepsAll`: the state is for people, who want to see every value. */
+  /** `keepsAll` preserves every value, for states that are displayed to the user. */
   constructor(
     operations: readonly HistoryOperation[],
     private readonly keepsAll = false,
@@ -57,7 +57,7 @@ export class StoreNames {
     return this.#named.get(key)?.hasVersions === true;
   }
 
-  /** The possible revisions of a change whose response has named none. Null represents all that no operation names. */
+  /** The possible revisions of a write whose response has none. Null stands for any revision not in the history. */
   guessesFor(operation: HistoryOperation): readonly (number | null)[] {
     if (operation.outcome === 'ok' && operation.revision !== null) return [null];
     const guesses = new Set<number>();
@@ -98,7 +98,7 @@ export class StoreNames {
           if ('version' in condition) named.hasVersions = true;
         }
         for (const change of [...input.then, ...input.else]) if ('delete' in change) this.#of(change.delete);
-        // Other operations may share the revision of one that has changed nothing.
+        // A transaction that changes nothing may share its revision with other operations.
         const isChange = (applied ? input.then : input.else).some((change) => 'put' in change);
         if (outcome === 'ok' && revision !== null && isChange) this.#known.add(revision);
         return;

@@ -6,7 +6,7 @@ import { differencesTo, type ModelState } from './state.ts';
 import type { Known, States } from './states.ts';
 import type { RevisionOrder } from './revision-order.ts';
 
-/** An operation with a response that can be next, and the operations of unknown outcome that must precede it. */
+/** A completed operation that can be placed next, and the operations of unknown outcome that must precede it. */
 export interface SearchStep {
   readonly operation: number;
   readonly unknown: readonly number[];
@@ -16,20 +16,20 @@ export interface SearchStep {
 /** A state that operations of unknown outcome alone can reach. */
 interface Reached {
   readonly state: Known;
-  /** Each with the revision that it got. */
+  /** The operations that lead to this state, each with its guessed revision. */
   readonly unknown: readonly (readonly [operation: number, guess: number | null])[];
-  /** The same operations, as bits. */
+  /** The operations in `unknown`, as a bit set. */
   readonly spent: bigint;
 }
 
 /**
- * Finds what can follow a place in the order. Orders with fewer operations of unknown outcome come first, so that the
- * search knows of those which fail before it comes to larger ones. These cuts keep the result exact:
+ * Generates the steps that can extend a partial order. Steps with fewer operations of unknown outcome come first, so
+ * that their failures can prune the larger ones. These pruning rules keep the result exact:
  *
- * - An operation that never changes anything, such as a read, comes as soon as it is allowed.
- * - Of the operations whose responses named a revision or a token, the lowest comes first (`RevisionOrder`).
- * - Of the ways to one state, only those count for which no smaller set of unknown outcomes would do.
- * - An operation of unknown outcome comes after the one with the answer, if that leads to the same state.
+ * - An operation that never changes the state, such as a read, is placed as soon as it is allowed.
+ * - Operations that returned a revision or token are placed in ascending order (`RevisionOrder`).
+ * - A path to a state is skipped if a subset of its unknown operations reaches the same state.
+ * - An operation of unknown outcome is deferred until after the completed one, if that leads to the same state.
  */
 export class NextSteps {
   readonly #isPure: readonly boolean[];
@@ -49,7 +49,7 @@ export class NextSteps {
       readonly timeline: SearchTimeline;
       readonly revisionOrder: RevisionOrder;
       readonly isPlaced: Uint8Array;
-      /** There is no more time or memory. */
+      /** Whether the search has reached its time or memory limit. */
       isOver(): boolean;
     },
   ) {
@@ -68,7 +68,7 @@ export class NextSteps {
     }
   }
 
-  /** Between two steps, the search may place operations, and must take them back. */
+  /** The caller may place operations between steps, but must undo them before it resumes the generator. */
   *after(from: Known): Generator<SearchStep> {
     const open = this.#open();
     const found = new Map<number, Reached[]>(open.map((operation) => [operation, []]));
@@ -113,7 +113,7 @@ export class NextSteps {
     return open;
   }
 
-  /** The operations of unknown outcome that can matter for one of these, perhaps through others. */
+  /** The operations of unknown outcome that can affect an operation in `open`, directly or transitively. */
   #candidates(open: readonly number[], state: ModelState): number[] {
     const end = this.parts.timeline.firstReturn();
     let left = this.#unknown.filter(
@@ -187,7 +187,7 @@ export class NextSteps {
     );
   }
 
-  /** Whether one of the operations of unknown outcome could as well follow. */
+  /** Whether deferring one of the unknown operations until after the completed one leads to the same state. */
   #canWait({ state, unknown, spent }: Reached, others: readonly Reached[]): boolean {
     return others.some((other) => {
       const left = unknown.length - other.unknown.length === 1 && (other.spent & ~spent) === 0n;
@@ -200,7 +200,7 @@ export class NextSteps {
   }
 }
 
-/** Whether the operation changes nothing, wherever it stands. A named revision is a part of the state. */
+/** Whether the operation leaves every state unchanged. One that returned a revision can advance `newest`. */
 function isPure({ f, outcome, applied, revision, input }: HistoryOperation): boolean {
   if (outcome !== 'ok' || revision !== null) return false;
   if (f === 'get' || f === 'entries') return true;

@@ -3,16 +3,13 @@ import type { HistoryOperation } from '../history/history.ts';
 
 const REVISIONS = 0;
 
-/**
- * Revisions and tokens rise. So of the operations that have named one, the search must place the one with the lowest
- * number first.
- */
+/** Revisions and tokens increase over time, so operations that returned one must be placed in ascending order. */
 export class RevisionOrder {
   readonly #groupOf: Int32Array;
   readonly #numbers: Float64Array;
   readonly #groups: Groups;
 
-  /** `except` has no place in any order. */
+  /** `except` is an operation known not to fit into any order. */
   constructor(
     operations: readonly HistoryOperation[],
     isPlaced: Uint8Array,

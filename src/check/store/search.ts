@@ -12,12 +12,12 @@ import { RevisionOrder } from './revision-order.ts';
 const CHECK_EVERY = 256;
 
 /**
- * Searches an order of operations on locks and on several keys. It is the same algorithm as for a single register
- * (`../search.ts`), but its state has many parts. Each step places one operation that has a response, preceded by the
- * operations of unknown outcome that it needs (`NextSteps`).
+ * Searches for a linearization of operations on locks and multiple keys. It uses the single-register algorithm
+ * (`../search/search.ts`) with a composite state. Each step places one completed operation, preceded by the operations
+ * of unknown outcome that it needs (`NextSteps`).
  *
- * `unexplained` is an operation that is known to have no place in any order. With it, the search also collects the
- * longest orders without it.
+ * `unexplained` is an operation known not to fit into any order. If it is given, the search also collects the longest
+ * orders that omit it.
  */
 export function searchStore(
   operations: readonly HistoryOperation[],
@@ -27,9 +27,9 @@ export function searchStore(
   return new StoreSearch(operations, limits, unexplained).run();
 }
 
-/** A place in the order, and what can follow. */
+/** A position in the order, and the steps still to try from there. */
 interface Choice {
-  /** What the last step has placed. */
+  /** The step that led to this position. */
   readonly follower: SearchStep | null;
   readonly state: Known;
   readonly last: Placed | null;

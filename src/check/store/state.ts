@@ -151,7 +151,7 @@ function withLock(state: ModelState, name: string, lock: ModelLock): ModelState 
   return lock === lockOf(state, name) ? state : { ...state, locks: new Map(state.locks).set(name, lock) };
 }
 
-/** States that differ only in their revision have equal texts. */
+/** Serializes a state without `newest`, so that states that differ only in their revision compare equal. */
 export function contentOf({ items, locks }: ModelState): string {
   const sorted = <T>(map: ReadonlyMap<string, T>): [string, T][] =>
     [...map].sort(([one], [other]) => (one < other ? -1 : 1));

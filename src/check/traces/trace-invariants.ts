@@ -61,7 +61,7 @@ export interface TraceVerdict {
 const MAX_VIOLATIONS = 20;
 /** At least this many entries are remembered. Older ones are no longer compared. */
 const KEPT_ENTRIES = 100_000;
-/** The limit for live observers. They only need the current events, and their page also has to draw. */
+/** The lower limit for live monitoring, which needs only recent events and shares the page with rendering. */
 const KEPT_LIVE = 10_000;
 
 /** The known state of one node. */
@@ -94,7 +94,7 @@ interface KnownVote {
 
 interface Committed {
   readonly term: number;
-  /** The term of the first node that knew the entry as committed. */
+  /** The term in which the entry was first seen to be committed. */
   readonly inTerm: number;
   readonly by: EventReference;
 }
