@@ -40,10 +40,10 @@ const CHECK_EVERY = 1024;
  * - A read or a rejected cas is placed as soon as it is allowed. Any valid order could move it to that position.
  * - If two open puts write the same value, the one that returns first is placed first. They are interchangeable.
  * - An open put whose value is never observed is placed before any other put, which overwrites it unnoticed. This
- * ~~requires a key with no appends and no rejected cas, because those could depend on the put's original position.
+ *   requires a key with no appends and no rejected cas, because those could depend on the put's original position.
  * - An operation of unknown outcome is placed only if the next operation depends on it (`UnknownOutcomes`).
  * - A configuration is skipped if it has already failed with a subset of its spent operations. Any order that
- * ~~completes the new configuration would also have completed the failed one.
+ *   completes the new configuration would also have completed the failed one.
  * - A value that must still be observed is overwritten only if it can be restored (`Lookahead`).
  *
  * `unexplained` is an operation known not to fit into any order. If it is given, the search also collects the longest
