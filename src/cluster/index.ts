@@ -24,7 +24,7 @@ export async function openCluster(options: unknown): Promise<unknown> {
   return open(options, 'openCluster');
 }
 
-/** Founds a new cluster, whatever this browser knows, and opens it as `openCluster` does. */
+/** Creates a new cluster, even if this browser already has one, and opens it as `openCluster` does. */
 export function createCluster<S extends Schemas = NoSchemas>(
   options: CreateOptions<string, S> & { readonly codec?: undefined },
 ): Promise<Cluster<string, S>>;
@@ -38,7 +38,7 @@ export async function createCluster(options: unknown): Promise<unknown> {
   return open(options, 'createCluster');
 }
 
-/** Lists the clusters of an app that this browser has founded or joined, the most recently opened one first. */
+/** Lists the app's clusters that this browser has created or joined, most recently opened first. */
 export async function listClusters(options: { readonly app: string }): Promise<KnownCluster[]> {
   const [{ app }, platform] = await prepare(options, 'listClusters');
   return listRooms(platform, app);

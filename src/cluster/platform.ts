@@ -19,7 +19,7 @@ export { PAGE_LIMITS, type PageLimits } from './supervisor/page-limits.ts';
 export type { MeshWeb } from './mesh/paths/mesh-web.ts';
 export type { WebCrypto } from './net/web.ts';
 
-// The library's parts from which a platform builds that
+// Building blocks for implementing a platform
 export { watchWorker } from './browser/node-worker.ts';
 export { guestNetworkOf } from './guests/network/guest-network.ts';
 export type { GuestKeys, GuestNetwork, GuestSide, MemberSearch, Wire } from './guests/network/network.ts';
@@ -28,7 +28,7 @@ export { IceServers } from './net/ice-servers.ts';
 export type { PathKind } from './net/path.ts';
 export { deriveKeys, roomIdOf } from './net/secret.ts';
 
-// Where it attaches to a tab
+// Hooks into a tab
 export type { AppSetup } from './app/app-cluster.ts';
 export type { MemberParts } from './app/member-seam.ts';
 export { originalName } from './data/locks/lock-arguments.ts';

@@ -37,7 +37,7 @@ export interface MeshOptions {
   readonly relay?: boolean | undefined;
   /** A socket to `signalingUrl` that was opened in advance. The mesh owns it. */
   readonly socket?: WebSocket | undefined;
-  /** Whether a newcomer would get so much from this page that WebRTC should have a head start. Absent: never. */
+  /** Whether the state to send to a new tab is so large that WebRTC should get a head start. Default: false. */
   readonly hasLargeState?: () => boolean;
   /** This page's id. Absent: a random one. */
   readonly page?: string;
@@ -71,7 +71,7 @@ export interface PeerView {
   readonly link: Remote['link'];
   /** The page has announced itself within this browser. */
   readonly isLocal: boolean;
-  /** Whether the browser lets this page connect in the local network. Null: this has not mattered. */
+  /** The browser's local network permission. Null if it has not affected this connection. */
   readonly permission: PermissionState | null;
   /** Null: no attempt at WebRTC has got far enough. */
   readonly ice: Remote['ice'];
@@ -196,7 +196,7 @@ export class Mesh {
     });
   }
 
-  /** The pages to which this one is connected, or has to be. */
+  /** The pages that this page is connected to or needs a connection to. */
   peers(): PeerView[] {
     const remotes = [...this.#remotes.values()];
     return remotes
@@ -251,7 +251,9 @@ export class Mesh {
     for (const remote of [...this.#remotes.values()]) remote.review();
   }
 
-  /** The server no longer shows this page to newcomers. Circuits close, and other paths stay. */
+  /**
+   * Leaves the signaling room, so that new tabs no longer find this page. Circuits close, but other paths stay open.
+   */
   leaveRoom(): void {
     for (const remote of [...this.#remotes.values()]) this.#lastWords.say(remote);
     this.#signaling?.close();
@@ -302,7 +304,7 @@ export class Mesh {
     if (this.#neighbourhood.setMembers(members, place)) this.#router.update();
   }
 
-  /** Whether another node hears a member to which this one needs no link. */
+  /** Whether another node can reach a member to which this node needs no link. */
   isHeardByOthers(memberId: string): boolean {
     return this.#router.isHeardByOthers(memberId);
   }
@@ -333,8 +335,8 @@ export class Mesh {
   // ── Connections without signaling ─────────────────────────────────────────────────────────────
 
   /**
-   * Creates a connection whose signals the user carries to another device. Once it is open, `adopt` makes it one of
-   * this mesh. If it closes before, `giveUp` releases its link.
+   * Creates a connection whose signals the user copies to another device. Once it opens, `adopt` adds it to the mesh.
+   * If it closes first, `giveUp` releases its link.
    */
   createCarried(initiator: boolean, carriedWithinMs: number): Connection {
     if (this.#isClosed) throw new Error('This tab has left its cluster.');
@@ -418,7 +420,7 @@ export class Mesh {
     for (const page of pages) this.#onListed(page);
   }
 
-  /** After a restart of the server, each page rejoins at the end of its own pause. */
+  /** After a server restart, each page rejoins only when its own backoff delay ends. */
   #awaitRejoining(): void {
     this.#cancelRejoining?.();
     this.#cancelRejoining = this.web.clock.after(this.options.reconnectMs[1] + JOINING_MS, () => {
@@ -441,7 +443,7 @@ export class Mesh {
   #onUnlisted(page: string): void {
     this.#listed.delete(page);
     this.#endCircuit(page);
-    // The tab may have crashed. A resting node would notice that only at its next round.
+    // The tab may have crashed. An idle node would notice that only in its next heartbeat round.
     const link = this.#remotes.get(page)?.link;
     if (link) this.#context.host.probeLink(link.id);
     this.#forgetIfGone(page);
@@ -466,7 +468,7 @@ export class Mesh {
     // The page's lock shows at once that the page is gone. ICE takes half a minute.
     this.#local.onGone(page, () => {
       this.#here.delete(page);
-      // This page may have forgotten the other one meanwhile, and met it again.
+      // The `Remote` may have been dropped and recreated in the meantime.
       this.#forget(this.#remotes.get(page) ?? remote);
       this.#onAttendanceChange(page);
     });
@@ -554,8 +556,8 @@ export class Mesh {
     this.#sealing = this.#next(this.#sealing, async () => {
       const payload = await seal(this.options.keys, envelope, message);
       if (this.#listed.has(page) && this.#signaling?.relay(page, payload) === true) return;
-      // An old release does not announce its connections. If this one has none to `page`, the next attempt probably
-      // picks another relay.
+      // Old releases do not announce their connections, so the relay may be unable to reach `page`. Choose randomly, so
+      // that the next attempt is likely to use another relay.
       const relays = this.#relays(page);
       const [random = 0] = this.web.crypto.getRandomValues(new Uint8Array(1));
       const relay = relays[random % relays.length];
@@ -623,15 +625,15 @@ export class Mesh {
     this.handlers.onChange();
   }
 
-  /** Pages of releases that do not know the response get none. */
+  /** Reports an unknown message type to the sender, if its release understands the report. */
   #respondToUnknown(page: string, type: unknown): void {
     const what = String(type).slice(0, 32);
     if (this.#remotes.get(page)?.reads('unknown') === true) this.send(page, { type: 'unknown', what });
   }
 
   /**
-   * If a member greets from another page, its previous page is usually gone. One that connects again runs a copy of the
-   * member, and both pages then stay.
+   * When a member greets from a new page, its previous page has usually closed, so disconnect it. If that page
+   * reconnects, it is running a duplicate of the member, and both connections are kept.
    */
   #hangUpOlder(page: string, memberId: string): void {
     if (this.#superseded.has(page)) return;

@@ -24,12 +24,12 @@ const ANYWHERE = '(?:^|[^\\w-])';
 export function parseFragment(hash: string, name = 'c'): Fragment {
   const text = plain(hash);
   if (text === '') return { kind: 'absent' };
-  // `#c=` always starts an invitation, and a router may turn it into `#/c=`. Links grow at their end, so the last one counts.
+  // `#c=` always starts an invitation, and a router may turn it into `#/c=`. Links are appended, so the last one wins.
   const appended = valuesOf(text, '(?:^|#)[!/\\s]*', name).at(-1);
   const values = appended === undefined ? valuesOf(text, ANYWHERE, name) : [appended];
   const secret = values.map((value) => /^[\w-]{22}(?=[^A-Za-z0-9]*$)/.exec(value)?.[0] ?? '').find(isSecret);
   if (secret !== undefined) return { kind: 'secret', secret };
-  // `?c=` starts a route's query, and the ids of many apps resemble a secret.
+  // `?c=` never counts as a damaged link: it starts a route's query, and many apps' ids resemble a secret.
   const isDamaged = appended !== undefined || valuesOf(text, '[/&\\s]', name).some(resemblesSecret);
   return { kind: isDamaged ? 'invalid' : 'foreign' };
 }

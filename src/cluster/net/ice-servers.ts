@@ -20,7 +20,7 @@ export class IceServers {
   #renewal: Promise<void> | null = null;
   #hasFailed = false;
 
-  /** `own` null: the page has none of its own, and uses those of the signaling server. `ask` null: it never asks. */
+  /** If `own` is null, the signaling server's list is used. If `ask` is null, the page never requests a new list. */
   constructor(
     private readonly own: readonly RTCIceServer[] | null,
     private readonly ask: AskForIceServers | null,

@@ -24,7 +24,7 @@ export abstract class Path {
   /** Null: there is no worker. */
   abstract readonly channel: LinkChannel | null;
   abstract readonly isOpen: boolean;
-  /** The most bytes that the other page accepts as one message. */
+  /** The largest message that the other page accepts. */
   abstract readonly maxMessageBytes: number;
   /** Bytes that wait to be sent. */
   abstract readonly bufferedBytes: number;

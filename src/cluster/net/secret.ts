@@ -17,7 +17,7 @@ export interface ClusterKeys {
   readonly clusterId: string;
   readonly roomId: string;
   readonly sealKey: CryptoKey;
-  /** The cipher to which `sealKey` belongs. */
+  /** The WebCrypto implementation that created `sealKey`. */
   readonly crypto: WebCrypto;
 }
 

@@ -47,7 +47,7 @@ export interface SignalingHandlers {
   onRejected(code: RefusalCode | 'unparsable', reason: string): void;
 }
 
-/** The `readyState` of a socket that is open. Those of a socket that closes are higher. */
+/** `WebSocket.OPEN`. The `CLOSING` and `CLOSED` states have higher values. */
 const OPEN = 1;
 
 /** Limits the time until the socket opens, and then until the server confirms the join. */
@@ -60,14 +60,14 @@ const PONG_TIMEOUT_MS = 5000;
 /** The timeout of a ping after a sign that the network has changed. A reconnect costs little. */
 const CHECK_TIMEOUT_MS = 1500;
 
-/** A ping's timeout is at least so many of the last round trip. */
+/** The minimum ping timeout, as a multiple of the last round-trip time. */
 const PONG_ROUND_TRIPS = 3;
-/** A proxy may cut a socket that works. One that has lasted this long is replaced at once, and the page shows no loss. */
+/** Proxies may close healthy sockets. One that has lasted this long is reopened at once, without reporting `lost`. */
 const STABLE_MS = 5000;
 
-/** When a server stops, another one or its next process takes over. The page shows no loss within this time. */
+/** How long another server process may take to replace one that shuts down, before the page reports `lost`. */
 const HAND_OVER_MS = 10_000;
-/** The server keeps the connection after these, so they do not explain its end. */
+/** The server keeps the connection open after these refusals, so they are never the reason for a disconnect. */
 const ROUTINE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
   'no-such-peer',
   'peer-busy',
@@ -81,7 +81,7 @@ export class SignalingClient {
   #socket: WebSocket | null = null;
   /** Null: this page is not in its room. */
   #joinedAt: number | null = null;
-  /** When the join or the ping was sent that has no response yet. */
+  /** When the unanswered join or ping was sent. */
   #askedAt: number | null = null;
   #roundTripMs = 0;
   #isClosed = false;
@@ -155,13 +155,14 @@ export class SignalingClient {
       this.#use(socket);
       return;
     }
-    // Neither cause ends while the page lives. A source with a query is invalid, and `https:` does not cover `wss:`.
+    // Do not retry: mixed-content and CSP blocks last for the life of the page. The message suggests the origin,
+    // because a CSP source cannot have a query, and `https:` does not cover `wss:`.
     const { origin } = new URL(this.options.url);
     const detail = `the browser blocks it. A page at https: needs wss:, and a Content-Security-Policy needs connect-src ${origin}`;
     this.handlers.onState({ state: 'lost', detail, refusal: null });
   }
 
-  /** Null: the browser blocks the URL. For a policy, Chromium returns a closed socket, which never fires `close`. */
+  /** Null if the browser blocks the URL. For a CSP block, Chromium returns a closed socket that never fires `close`. */
   #openSocket(): WebSocket | null {
     try {
       const socket = this.web.openSocket(this.options.url);
@@ -285,7 +286,7 @@ export class SignalingClient {
     }
   }
 
-  /** The server also sends pongs unasked. A page that was frozen measures too much, so the result is bounded. */
+  /** Measures the round trip, ignoring unsolicited pongs. It is capped, because a frozen page would overestimate it. */
   #onResponse(): void {
     if (this.#askedAt !== null)
       this.#roundTripMs = Math.min(this.web.clock.now() - this.#askedAt, JOIN_TIMEOUT_MS);

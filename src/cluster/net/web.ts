@@ -3,8 +3,8 @@ import type { DeviceClock } from '../../base/clock.ts';
 export type WebCrypto = Pick<Crypto, 'subtle' | 'getRandomValues'>;
 
 /**
- * All that the mesh and the guests' network take from their page. They use no global timer, time or random number. So the
- * simulator runs both, and replaces only this (docs/decisions/testing.md).
+ * The browser APIs used by the mesh and the guest network. Neither uses global timers, clocks or randomness, so the
+ * simulator can run both by replacing only this interface (docs/decisions/testing.md).
  */
 export interface Web {
   readonly clock: DeviceClock;

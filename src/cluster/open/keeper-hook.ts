@@ -12,7 +12,7 @@ export interface RoomOpening<V> {
   readonly secret: string | null;
   asAsked(): Promise<Cluster<V>>;
   asKeeper(): Promise<Cluster<V>>;
-  /** Founds another room from a backup. This opening serves no guests, so it acknowledges no write of theirs. */
+  /** Creates another room from a backup. This instance serves no guests, so it acknowledges none of their writes. */
   restore(from: Blob): Promise<Cluster<V>>;
   /** `listClusters` and `deleteCluster` for the app. Release 0.5.0 has neither. */
   list?(): Promise<KnownCluster[]>;

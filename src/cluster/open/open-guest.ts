@@ -64,7 +64,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const [id, digest] = await Promise.all([network.digest(token), network.digest(secret)]);
   const grant = { invitation: id, guest: guestIdOf(digest) };
   const cacheStore = new CacheStore({
-    // A page's own copy of its hints would outlive an erasure by another tab.
+    // Bypass `hintStorage`, whose in-memory copy would survive when another tab erases the cache.
     storage: () => simulated?.platform.browserStorage ?? localStorage,
     app: parsed.app,
     grant,
@@ -80,7 +80,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     secret,
     secretKey,
     forgetSecret() {
-      // A tab that was frozen hears of the sign-out late, when the next guest may have stored its secret.
+      // A frozen tab learns of the sign-out late, possibly after the next guest has stored its secret.
       if (platform.browserStorage.getItem(secretKey) === secret)
         platform.browserStorage.removeItem(secretKey);
       if (platform.browserStorage.getItem(lastRoomKey) === address)

@@ -5,9 +5,9 @@
 
 import { ACTIONS_VERSION_KEY, RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
 
-/** The keys of actions that a backup has. */
+/** The prefix of the action keys that backups include. */
 export const BACKED_UP_PREFIX = `${RESERVED}actions/`;
-/** The keys of actions that have a meaning only in their own cluster. */
+/** The prefix of the action keys that are meaningful only in their own cluster. */
 export const TRANSIENT_PREFIX = `${TRANSIENT}actions/`;
 
 /** The highest version of the app that has executed. Every guest may read it. */
@@ -17,7 +17,7 @@ export const EXECUTOR_KEY = `${TRANSIENT_PREFIX}executor`;
 /** An opening's receipt is under this prefix and the opening's id. A guest may read only its own. */
 export const RECEIPTS_PREFIX = `${TRANSIENT_PREFIX}receipts/`;
 
-/** The id of the invitation in a guest's opening, as `tabOf` names it. Null: the opening is a member's. */
+/** Extracts the invitation id from a guest's opening id (see `tabOf`). Returns null for a member's opening. */
 export function invitationOfOpening(opening: string): string | null {
   return opening.split('.')[1] ?? null;
 }
@@ -46,7 +46,7 @@ export interface NumberedCall extends Invocation {
   readonly number: number;
 }
 
-/** What a caller says of itself in each request. */
+/** The caller's identity and state, sent with each request. */
 export interface RequestHeader {
   /** The id of the caller's opening. For a guest, its member sets this. */
   readonly opening: string;
@@ -58,7 +58,7 @@ export interface RequestHeader {
   readonly version: number;
   /** The number of the oldest pending call. The executor must not start a call with a lower number. */
   readonly first: number;
-  /** The revision that the caller had when it first sent that call. 0: it has not sent the call, or has none. */
+  /** The caller's revision when it first sent call `first`. 0 if the call is unsent or there is no revision. */
   readonly since: number;
   readonly wantsResponse: boolean;
 }
@@ -68,7 +68,7 @@ export interface CallRequest extends RequestHeader {
   readonly calls: readonly EncodedCall[];
 }
 
-/** Shows that the executor's page works. */
+/** Any response also shows that the executor's page is alive. */
 export interface ExecutorResponse {
   readonly opening: string;
   /** Present: the cluster has rejected the commit of the calls up to `last`, and would do so again. */

@@ -3,10 +3,13 @@ import type { IceServers } from '../../net/ice-servers.ts';
 import type { Web } from '../../net/web.ts';
 import { MAX_WAITING_BYTES } from './carrier.ts';
 
-/** One description, and the candidates of a device with many interfaces. Each makes the browser send packets. */
+/**
+ * Enough for one description and the candidates of a device with many interfaces. The limit is needed because each
+ * candidate makes the browser send packets.
+ */
 const MAX_SIGNALS = 50;
 const CONNECT_TIMEOUT_MS = 15_000;
-/** How long the texts before a goodbye may take. */
+/** How long to keep the connection open after a goodbye, so that earlier messages can arrive. */
 const GOODBYE_MS = 5000;
 const GOODBYE = new Uint8Array(1);
 
@@ -48,18 +51,18 @@ export class DirectPath {
     });
   }
 
-  /** Takes a signal of the other end. The description comes first, and an invalid one ends the attempt. */
+  /** Handles a signal from the other end. The first is the session description; an invalid one ends the attempt. */
   signal(signal: string): void {
     this.#signals += 1;
     if (this.#signals === 1) {
       this.#step(async (connection) => {
-        // Candidates count only as signals of their own.
+        // Strip embedded candidates, which would bypass `MAX_SIGNALS`.
         const sdp = signal.replace(/^a=candidate.*\r?\n?/gim, '');
         await connection.setRemoteDescription({ type: this.role === 'offerer' ? 'answer' : 'offer', sdp });
         if (this.role === 'answerer') await this.#describe(connection);
       });
     } else if (this.#signals <= MAX_SIGNALS) {
-      // A browser may reject a kind of candidate that another one makes.
+      // Errors are ignored, because a browser may reject a kind of candidate that another browser produces.
       const candidate = { candidate: signal, sdpMLineIndex: 0 };
       this.#step(async (connection) => connection.addIceCandidate(candidate).catch(() => undefined));
     }

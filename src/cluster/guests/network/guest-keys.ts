@@ -33,7 +33,7 @@ export function roomOf(address: string): string {
   return GUEST_ROOM_PREFIX + address.slice(0, DIGEST_CHARS);
 }
 
-/** No handshake succeeds with the key of a corrupt address. */
+/** A corrupt address yields a key with which every handshake fails. */
 export function publicKeyOf(address: string): Bytes {
   return fromBase64Url(address.slice(DIGEST_CHARS)) ?? new Uint8Array();
 }
@@ -49,7 +49,7 @@ export function prologueOf(app: string): Bytes {
   return new TextEncoder().encode(`tabraft 1 guests of app ${app}`);
 }
 
-/** Rejects with `not-running` in a browser that lacks X25519. Each of its handshakes would fail without a reason. */
+/** Rejects with `not-running` if the browser lacks X25519, because handshakes would otherwise fail silently. */
 export async function checkX25519(crypto: WebCrypto): Promise<void> {
   await createKeyPair(crypto);
 }

@@ -1,7 +1,7 @@
 import type { Clock } from '../../../base/clock.ts';
 import { Budget } from '../../../base/budget.ts';
 
-/** Starts jobs in the order in which they came, within a rate and a number of jobs at once. A job is its own key. */
+/** Starts jobs in FIFO order, with a rate limit and a concurrency limit. A job is identified by its function. */
 export class JobLimiter {
   readonly #waiting = new Set<() => void>();
   readonly #running = new Set<() => void>();
@@ -41,7 +41,7 @@ export class JobLimiter {
     }
   }
 
-  /** By then, the rate allows another job. */
+  /** Tries again once the rate limit allows another job. */
   #advanceLater(): void {
     if (this.#hasTimer) return;
     this.#hasTimer = true;

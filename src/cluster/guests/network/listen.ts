@@ -8,16 +8,16 @@ import { respond, type Bytes, type KeyPair } from './noise.ts';
 import { EARLY_DATA_BIT, PayloadType, sendPayload, type WireRoute } from './secure-wire.ts';
 import { WireRouter } from './wire-router.ts';
 
-/** The least time between two handshakes of one peer. */
+/** The minimum time between two handshakes from one peer. */
 const HANDSHAKE_PAUSE_MS = 1000;
 const HANDSHAKES = { atOnce: 16, perSecond: 200, burst: 500 };
 /** A guest's first message has 49 bytes. The rest is room for later releases. */
 const MAX_HANDSHAKE_BYTES = 256;
-/** Wires that are not admitted yet. The oldest one makes room for a new one. A full room of guests fits in. */
+/** The maximum number of wires awaiting admission, enough for a full room. A new wire evicts the oldest. */
 export const MAX_STRANGERS = 512;
 /**
- * Chromium lets a page have 500 connections, and counts closed ones until they are collected. The member needs some for
- * its cluster. A guest that waits for its turn uses the signaling server.
+ * Chromium allows 500 peer connections per page, including closed ones that are not yet garbage-collected. The member
+ * needs some for its cluster. Guests use the signaling server while they wait for a connection.
  */
 const CONNECTIONS = { atOnce: 128, perSecond: 2, burst: 128 };
 
@@ -56,14 +56,14 @@ async function deriveListeningKeys({ crypto }: Web, keys: GuestKeys): Promise<Li
   return { room: roomOf(keys.address), roomKey, keyPair };
 }
 
-/** Responds to the handshakes of strangers, within limits that bound what they can cost this page. */
+/** Responds to handshakes from unauthenticated peers, and limits the resources that they can consume. */
 class WireAcceptor {
   readonly #router: WireRouter;
   readonly #handshakes: JobLimiter;
   readonly #connections: JobLimiter;
   /** The wires that are not admitted, oldest first. */
   readonly #strangers = new Set<MemberWire>();
-  /** When each peer has opened a wire within the pause, oldest first. */
+  /** When each peer last opened a wire, oldest first. Entries expire after `HANDSHAKE_PAUSE_MS`. */
   readonly #openedAt = new Map<string, number>();
 
   constructor(
@@ -98,7 +98,7 @@ class WireAcceptor {
       onGone: () => {
         this.#strangers.delete(wire);
         this.#router.remove(wire);
-        // A handshake that has started keeps its place until its work is done.
+        // A running handshake keeps its slot in the limiter until it finishes.
         if (!hasStarted) this.#handshakes.end(handshake);
       },
     });
@@ -109,7 +109,7 @@ class WireAcceptor {
     this.#handshakes.add(handshake);
   }
 
-  /** If the peer may open a wire, its pause begins. */
+  /** Checks the peer's rate limit, and records the attempt if it is allowed. */
   #mayOpen(peer: string): boolean {
     const now = this.web.clock.now();
     for (const [other, at] of this.#openedAt) {

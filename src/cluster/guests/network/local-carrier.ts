@@ -47,7 +47,7 @@ export class LocalCarrier implements PayloadCarrier {
     this.#peers.clear();
   }
 
-  /** Runs while this page holds its lock. No other page hears of it before. */
+  /** Runs while this page holds its lock. The page must not announce itself earlier. */
   async #run(): Promise<void> {
     const { signal } = this.#closing;
     if (signal.aborted) return;

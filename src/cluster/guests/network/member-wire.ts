@@ -5,7 +5,7 @@ import type { JobLimiter } from './job-limiter.ts';
 import type { TransportCiphers } from './noise.ts';
 import { decodeOffers, SecureWire, type GuestOffers, type WireRoute } from './secure-wire.ts';
 
-/** What may wait for a wire until its guest is admitted. */
+/** The queue limit of a wire until its guest is admitted. */
 const MAX_STRANGER_BYTES = 64 * 1024;
 
 interface MemberWireHandlers {
@@ -56,7 +56,7 @@ export class MemberWire extends SecureWire {
     const mayUseCarrier = carrier.allowsData && this.#offers.dataOnCarrier;
     // Pages of one browser need no WebRTC.
     const mayGoDirect = carrier.kind === 'server' && this.web.hasWebRtc() && this.#offers.webRtc;
-    // Otherwise the attempt of WebRTC decides.
+    // If WebRTC is the only allowed path, `onDirect` settles the admission instead.
     if (mayUseCarrier || !mayGoDirect) this.#settleAdmission(mayUseCarrier);
     if (mayGoDirect) this.connections.add(this.#startWebRtc);
   }

@@ -29,7 +29,7 @@ export interface WireListener {
 }
 
 export interface GuestNetworkOptions extends Omit<PageNetworkOptions, 'channel'> {
-  /** The guests and members of different apps never meet. */
+  /** Guests connect only to members of the same app. */
   readonly app: string;
 }
 
@@ -43,7 +43,7 @@ export interface GuestKeys {
 
 export const ADDRESS_LENGTH = 65;
 
-/** A wire may close for a longer text. */
+/** A longer text may close the wire. */
 export const MAX_WIRE_CHARS = 10_000;
 
 /** A page that claims to listen. Only a handshake proves that. `isLocal`: it is in this browser. */
@@ -70,21 +70,21 @@ export interface MemberSearch {
  */
 export interface Wire {
   readonly path: PathKind;
-  /** The wire has ended because a socket to the server has. The other end may be back soon. */
+  /** The wire ended because a socket to the server closed. The other end may reconnect soon. */
   readonly wasCut: boolean;
   onText: (text: string) => void;
   /** `path` has changed. */
   onPath: () => void;
   /**
-   * At a guest's end: the handshake is done, and requests may follow before the admission. Not called if the member is of
-   * 0.4.0 or older, or if an end allows no data on this path.
+   * Called at the guest's end after the handshake, if requests may be sent before admission. Not called if the member
+   * runs 0.4.0 or older, or if either end forbids data on this path.
    */
   onEarlyData: () => void;
   /** An end may have changed its network, so the path may be dead. */
   onDisturbed: () => void;
   /** Called once, unless this end has called `close`. */
   onClose: () => void;
-  /** The text has no lone surrogate. */
+  /** The text must not contain lone surrogates. */
   send(text: string): void;
   /**
    * The member calls this once it has checked the guest's invitation. Only then does the wire look for a WebRTC path.

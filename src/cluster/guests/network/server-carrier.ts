@@ -11,7 +11,7 @@ import { JobLimiter } from './job-limiter.ts';
 /** Below the server's default limits for text messages. It closes a connection that exceeds them. */
 const TEXT_RATE = { atOnce: 1, perSecond: 40, burst: 400 };
 const MAX_WAITING_TEXTS = 64;
-/** More than a room holds. */
+/** Exceeds the maximum number of peers in a room. */
 const MAX_WAITING_PEERS = 1024;
 
 /** Carries payloads through the signaling server: as frames of its relay, or as paced text messages if it has none. */
@@ -103,7 +103,10 @@ export class ServerCarrier implements PayloadCarrier {
     this.handlers.onLost(this, peer);
   }
 
-  /** All guests share the socket. One that confirms texts before it has got them must not fill the socket's buffer. */
+  /**
+   * All guests share the socket, so limit each one. A guest could otherwise fill the buffer by acknowledging messages
+   * that it has not received.
+   */
   #sendFrame(peer: string, payload: Bytes): boolean {
     this.#backlog.forgetSent(this.#client.bufferedBytes);
     if (this.#backlog.bytesOf(peer) > MAX_WAITING_BYTES) return false;

@@ -14,7 +14,7 @@ export class SocketBacklog {
     this.#count(peer, bytes);
   }
 
-  /** A socket sends in order. So a frame has left it once the later ones account for all that it still buffers. */
+  /** A socket sends in order, so a frame has been sent once the later frames account for all buffered bytes. */
   forgetSent(bufferedBytes: number): void {
     for (;;) {
       const [oldest] = this.#frames;

@@ -100,7 +100,7 @@ export class WireRouter {
     for (const wire of this.#routed.server.values()) wire.onDisturbed();
   };
 
-  /** The carriers report a page that is gone. The other end of a data channel would wait for ICE to fail. */
+  /** Closes the wires explicitly. Carriers detect a closed page, but a WebRTC peer would wait for ICE to time out. */
   readonly #onPageHide = (): void => {
     for (const wire of [...this.#wires]) wire.fail();
   };

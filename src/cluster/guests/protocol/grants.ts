@@ -1,6 +1,6 @@
 /**
- * Invitations in the replicated state. An invitation's key is written once, and a revocation deletes it. The removal of one
- * guest is a key below it. So a grant that has ended never holds again.
+ * Invitations in the replicated state. An invitation's key is written once, and deleted on revocation. Removing one
+ * guest adds a key below it. A grant that has ended therefore never becomes valid again.
  */
 
 import type { Instruction } from '../../../core/kv/instruction.ts';
@@ -26,7 +26,7 @@ export function invitationKeyOf(id: string): string {
   return INVITATIONS_PREFIX + id;
 }
 
-/** The removal of a guest is a key further below. */
+/** Distinguishes an invitation's key from the removal keys nested below it. */
 export function isInvitation({ key }: ItemView): boolean {
   return key.startsWith(INVITATIONS_PREFIX) && !key.includes('/', INVITATIONS_PREFIX.length);
 }
@@ -90,7 +90,7 @@ export function termsOf(
   return hasExpired(terms, now) ? null : terms;
 }
 
-/** For a write that the member makes for a guest. They fail after a revocation or a removal. They know nothing of the expiry. */
+/** The conditions for a write on behalf of a guest. They fail after a revocation or removal, but ignore expiry. */
 export function conditionsOfGrant(grant: Grant): Instruction[] {
   return [
     { op: 'ASSERT_VERSION', key: invitationKeyOf(grant.invitation), version: 1 },
@@ -98,7 +98,7 @@ export function conditionsOfGrant(grant: Grant): Instruction[] {
   ];
 }
 
-/** `digest` is that of a secret which only the guest's browser has. A member's `self.id` is shorter. */
+/** `digest` is the hash of a secret that only the guest's browser knows. A member's `self.id` is shorter. */
 export function guestIdOf(digest: string): string {
   return `guest-${digest}`;
 }

@@ -9,16 +9,16 @@ import type { InvitationTerms } from '../../api/types.ts';
 /** A member refuses a guest of another version. Raise it when an older peer would misread a message. */
 export const GUEST_PROTOCOL = 1;
 
-// The limits of one tab of a guest. The guest keeps them by itself, and its member hangs up if it does not.
+// Limits per guest tab. The guest enforces them itself, and its member disconnects a guest that exceeds them.
 export const MAX_WATCHES = 100;
 export const MAX_PRESENCE_BYTES = 4096;
 /** The entry of a presence is written at most this often. A member slows down a guest that sends more. */
 export const PRESENCE_INTERVAL_MS = 100;
-/** One of its watches may have this many further scopes. */
+/** The maximum number of additional scopes. Only one of a guest's watches may have any. */
 export const MAX_FURTHER_SCOPES = 128;
 /** A request for actions has up to 192 KB of arguments. They are JSON, so quoting them again may double them. */
 export const MAX_REQUEST_CHARS = 512 * 1024;
-/** A member keeps so many requests that follow a `hello` at once, until it has checked the invitation. */
+/** The maximum number of requests that a member buffers after a `hello`, while it checks the invitation. */
 export const MAX_EARLY_REQUESTS = 16;
 /** The longest message before the `welcome`. */
 export const MAX_EARLY_CHARS = 1024;
@@ -31,7 +31,7 @@ export interface Hello {
   readonly version: number;
   /** From the link. The invitation's id is its digest. */
   readonly token: string;
-  /** Only the guest's browser has it. The guest's id is its digest, so no guest can pass for another. */
+  /** Known only to the guest's browser. The guest's id is its digest, so guests cannot impersonate each other. */
   readonly secret: string;
   /** Random for each opening. */
   readonly tab: string;
@@ -52,19 +52,22 @@ export interface WatchRequest {
   /** The revision at which the watch continues. Absent: it starts with the state. */
   readonly from?: number | undefined;
   readonly mark?: number | undefined;
-  /** Further scopes. Only one watch of a guest may have this field. */
+  /** Additional scopes. Only one of a guest's watches may have this field. */
   readonly also?: readonly KeyScope[] | undefined;
 }
 
-/** It may follow the `hello` at once, if the wire allows that. It has no effect, so several members may get it. */
+/**
+ * A request that may directly follow the `hello`, if the wire allows it. It is read-only, so it can safely be sent to
+ * several members.
+ */
 export type EarlyRequest = ReadRequest | WatchRequest;
 
-/** What the reader of a watch wants next. A list replaces the further scopes. */
+/** What the reader of a watch wants next. A list replaces the additional scopes. */
 export interface FeedRequest {
   readonly type: 'feed';
   readonly id: number;
   readonly response: 'more' | 'now' | 'end' | readonly KeyScope[];
-  /** With `now`: the guest needs no message if one with this revision is on its way. A member of 0.4.0 sends one anyway. */
+  /** With `now`: skip the message if one with this revision is in flight. A 0.4.0 member sends it anyway. */
   readonly reach?: number | undefined;
 }
 
@@ -89,23 +92,23 @@ export type GuestRequest = Hello | ReadRequest | WatchRequest | FeedRequest | Pr
 export interface Welcome {
   readonly type: 'welcome';
   readonly terms: InvitationTerms;
-  /** Absent: the member is of 0.3.0. It passes `readOwn` on with the terms, but does not grant it. */
+  /** Absent if the member runs 0.3.0, which includes `readOwn` in the terms but does not grant it. */
   readonly grantsOwnKeys?: true;
-  /** Revisions of different histories cannot be compared. It changes when the cluster is started anew. */
+  /** Identifies the cluster's history, and changes with `startAnew`. Revisions are comparable only within a history. */
   readonly history: string;
-  /** The value of `ORIGIN_KEY`. Absent: the cluster was not restored, or the member is of 0.4.0 or older. */
+  /** The value of `ORIGIN_KEY`. Absent if the cluster was not restored, or if the member runs 0.4.0 or older. */
   readonly origin?: string | undefined;
   /** The cluster's time. */
   readonly time: number;
-  /** Absent: the member is of 0.4.0 or older, and reports none. */
+  /** Absent if the member runs 0.4.0 or older. */
   readonly problems?: readonly RoomProblem[];
-  /** From the member to its leader and to a majority. Absent: the member is of 0.4.0 or older. */
+  /** The member's round trip to its leader and to a majority. Absent if the member runs 0.4.0 or older. */
   readonly roundTripMs?: number;
 }
 
 /**
- * What is wrong with a cluster that serves its guests all the same. `older-tabs`: no open member may execute actions.
- * `needs-deploy`: this member has tried in vain to load the current actions. A guest of 0.5.0 ignores that one.
+ * Problems that do not stop a cluster from serving guests. `older-tabs`: no open member may execute actions.
+ * `needs-deploy`: this member has failed to load the current actions; 0.5.0 guests ignore this value.
  */
 export type RoomProblem = 'forked' | 'older-tabs' | 'needs-deploy';
 
@@ -169,7 +172,7 @@ export type MemberMessage = Welcome | Refused | DataMessage | TopicDelivery;
 export interface OriginQuestion {
   readonly type: 'origin';
   readonly origin: string;
-  /** Shows that the sender is no guest. */
+  /** Proves that the sender is a member. */
   readonly proof: string;
 }
 

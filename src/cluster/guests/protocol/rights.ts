@@ -7,7 +7,7 @@ import type { Rights } from '../../api/types.ts';
 import { EXECUTOR_KEY, RECEIPTS_PREFIX, VERSION_KEY } from '../../seam/action-protocol.ts';
 import { guestOfTab } from './grants.ts';
 
-/** No key is this long. A member would have to keep longer prefixes for nothing. */
+/** Exceeds the length of any key. Longer prefixes would only waste the member's memory. */
 const MAX_BOUND_CHARS = 2048;
 
 /** Something that a guest wants to read or use. */
@@ -28,10 +28,10 @@ export class Permit {
 
   constructor(
     private readonly rights: Rights,
-    /** As `tabOf` names it. */
+    /** The tab's id, from `tabOf`. */
     private readonly tab: string,
   ) {
-    // All ids of guests have one length, so none is the start of another.
+    // All guest ids have the same length, so none is a prefix of another.
     const own = (rights.readOwn ?? []).map((prefix) => prefix + guestOfTab(tab));
     this.readable = {
       prefixes: [...rights.read, ...own],
@@ -60,7 +60,7 @@ export class Permit {
     return isAppKey(key) && passes(this.readable, key);
   }
 
-  /** The prefix of a presence also covers keys further below. So the member checks each key that it sends, too. */
+  /** A presence's prefix also matches nested keys, so the member additionally checks each key that it sends. */
   #allowsPrefix(wanted: string): boolean {
     const { prefixes, folders } = this.readable;
     return (
@@ -82,7 +82,7 @@ function isAppKey(start: string): boolean {
 
 function describe(want: Want): string {
   if ('range' in want) return 'this range: it must lie within one prefix';
-  // Each other kind has one field, which names it.
+  // Every other kind has a single field, whose name is the kind.
   return Object.entries(want)
     .map(([kind, name]) => `the ${kind} ${JSON.stringify(name)}`)
     .join();

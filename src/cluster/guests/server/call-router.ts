@@ -23,7 +23,7 @@ export class CallRouter<V> {
 
   constructor(
     readonly topics: Topics,
-    /** By the name of their tab, which is the opening of their calls. */
+    /** Keyed by tab id, which is also the `opening` in a guest's calls. */
     private readonly sessions: ReadonlyMap<string, GuestSession<V>>,
   ) {
     topics.on(GUEST_RESPONSE_TOPIC, (response: ExecutorResponse) => this.#onResponse(response));
@@ -45,7 +45,7 @@ export class CallRouter<V> {
     if (page !== null) this.topics.deliver(page, REQUEST_TOPIC, request);
   }
 
-  /** A guest cannot replace an executor that is gone. So the members must know that someone waits for it. */
+  /** Tells the members that guests are waiting, because a guest cannot replace a missing executor itself. */
   tick(): void {
     const { topics } = this;
     if (this.#doGuestsWait && topics.page !== null) {
@@ -55,13 +55,13 @@ export class CallRouter<V> {
     this.#doGuestsWait = false;
   }
 
-  /** A guest does not judge the executor, so it needs only the responses about its calls. */
+  /** Guests do not monitor the executor's liveness, so they need only the responses about their own calls. */
   #onResponse(response: ExecutorResponse): void {
     if (response.error === undefined && response.received === undefined) return;
     void this.sessions.get(response.opening)?.send({ type: 'topic', topic: RESPONSE_TOPIC, body: response });
   }
 
-  /** What was sent to that page just before may be lost. */
+  /** Resends recent calls, which may have been lost before the page connected. */
   #onGreeted(page: string): void {
     const mayExecute = this.#executor.kind === 'unknown' || this.#executor.page() === page;
     if (mayExecute) for (const session of this.sessions.values()) session.calls.resend();

@@ -30,13 +30,13 @@ import {
 } from './session/requests.ts';
 import type { ServingMember } from './session/serving-member.ts';
 
-/** The most tabs of guests that one member serves, and the most of one guest. */
+/** The maximum number of tabs that a member serves for one guest. */
 const MAX_TABS_OF_GUEST = 8;
-/** The most connections that wait for their admission. A further one displaces the oldest. */
+/** The maximum number of connections awaiting admission. A new one evicts the oldest. */
 const MAX_STRANGERS = 256;
-/** A connection may wait this long. It may have to find a WebRTC path first. */
+/** The admission timeout, which allows time to establish a WebRTC path. */
 const MAX_WAIT_TICKS = 30;
-/** The characters from and to each guest. A request counts as more than its text (`REQUEST_COST`). */
+/** Rate limits per guest tab, in characters. A request is charged `REQUEST_COST` in addition to its length. */
 const INPUT = { perSecond: 256 * 1024, burst: 1024 * 1024 };
 const OUTPUT = { perSecond: 1024 * 1024, burst: 4 * 1024 * 1024 };
 
@@ -49,11 +49,11 @@ interface AdmissionDeps {
   canServe(): boolean;
   problems(): readonly RoomProblem[];
   belongsToOtherSide(grant: Grant): boolean;
-  /** A connection has come, or a session has begun or ended. */
+  /** Called when a connection arrives, or a session starts or ends. */
   onChange(): void;
 }
 
-/** A connection only moves forward through these. Before `admitted`, it gets nothing but a refusal. */
+/** A connection passes through these stages in order. Before `admitted`, a guest can receive only a refusal. */
 type Stage<V> =
   | { readonly name: 'awaiting-hello' | 'checking' }
   | { readonly name: 'admitted'; readonly session: GuestSession<V> };
@@ -61,7 +61,7 @@ type Stage<V> =
 interface Stranger<V> {
   readonly stream: MessageStream;
   readonly limits: StreamLimits;
-  /** What has followed the `hello`. Only a session handles it. */
+  /** The requests that followed the `hello`, buffered until the session starts. */
   readonly early: ParsedRequest[];
   stage: Stage<V>;
   waitedTicks: number;
@@ -71,9 +71,9 @@ type Verdict =
   | { readonly kind: 'invited'; readonly guest: AdmittedGuest; readonly history: string }
   | { readonly kind: 'refused'; readonly reason: DismissalReason | undefined };
 
-/** The connections of guests to this member. It decides who gets a session. */
+/** Manages guests' connections to this member, and decides which of them get a session. */
 export class GuestAdmission<V> {
-  /** By the name of their tab. The oldest is first. */
+  /** Keyed by tab id, oldest first. */
   readonly sessions = new Map<string, GuestSession<V>>();
   /** The connections without a session. The oldest is first. */
   readonly #strangers = new Set<Stranger<V>>();
@@ -125,14 +125,14 @@ export class GuestAdmission<V> {
     for (const session of this.sessions.values()) session.tick();
   }
 
-  /** Without a quorum, a connection may still say hello, because it may come from a restored room. */
+  /** With `no-quorum`, connections that have sent nothing yet stay open: they may be probes from a restored room. */
   dismissAll(reason?: 'no-quorum'): void {
     for (const stranger of this.#strangers)
       if (reason === undefined || stranger.stage.name !== 'awaiting-hello') this.#turnAway(stranger, reason);
     for (const session of this.sessions.values()) session.end(reason);
   }
 
-  /** It throws for a message that no correct guest sends, which ends the stream. */
+  /** Throws on a protocol violation, which ends the stream. */
   #onMessage(stranger: Stranger<V>, message: unknown): void {
     const { stage } = stranger;
     switch (stage.name) {
@@ -185,7 +185,7 @@ export class GuestAdmission<V> {
     else this.#welcome(stranger, verdict.guest, verdict.history);
   }
 
-  /** The guest proves its invitation and its id by their secrets, whose digests they are. */
+  /** Authenticates the guest. The invitation id is the digest of `token`, and the guest id is derived from `secret`. */
   async #check(stream: MessageStream, { token, secret, tab }: Hello): Promise<Verdict> {
     const { member, deps } = this;
     if (!deps.canServe()) return { kind: 'refused', reason: 'no-quorum' };
@@ -203,12 +203,12 @@ export class GuestAdmission<V> {
     if (deps.belongsToOtherSide(grant)) return { kind: 'refused', reason: 'other-copy' };
     const hasPath = !stream.isClosed && (await stream.wire.admit());
     if (!hasPath) return { kind: 'refused', reason: 'no-path' };
-    // A path may take seconds, in which the grant may have ended. The guest then dials again, and is told why.
+    // The grant may have ended while the path was being established. The guest then redials and learns the reason.
     if (!(await member.confirmer.confirm(grant))) return { kind: 'refused', reason: undefined };
     return { kind: 'invited', guest: { grant, terms, tab: tabOf(grant, tab) }, history };
   }
 
-  /** A full member drops a guest of the invitation that has the most. False: there is no room for this one. */
+  /** At capacity, evicts a guest of the invitation with the most tabs. Returns false if the new guest does not fit. */
   #makeRoom({ grant, tab }: AdmittedGuest): boolean {
     // A tab that dials again replaces its own session.
     this.sessions.get(tab)?.end();
@@ -248,7 +248,7 @@ export class GuestAdmission<V> {
     try {
       for (const request of stranger.early.splice(0)) session.handle(request);
     } catch {
-      // No correct guest sends such a request.
+      // The request violated the protocol.
       session.end();
     }
   }

@@ -8,7 +8,7 @@ const TOPIC = 'guests';
 /** A message may be lost, so a list is repeated this often. */
 const REPEAT_MS = 10_000;
 const FORGET_MS = 3.5 * REPEAT_MS;
-/** How many lists a member sends while a crowd arrives. */
+/** Limits the rate of announcements when many guests join at once. */
 const LISTS = { perSecond: 4, burst: 10 };
 
 interface GuestList {
@@ -17,7 +17,7 @@ interface GuestList {
   readonly heardAt: number;
 }
 
-/** Which guests each member serves. The members tell each other, because a crowd that comes and goes must not fill the log. */
+/** Tracks which guests each member serves. Members exchange this directly, to keep guest churn out of the log. */
 export class GuestDirectory {
   /** Each is called when the guests may have changed. */
   readonly listeners = new Set<() => void>();
@@ -62,13 +62,13 @@ export class GuestDirectory {
     return byInvitation;
   }
 
-  /** A guest of this member has come or gone. */
+  /** Called when one of this member's guests joins or leaves. */
   onOwnChange(): void {
     this.announce();
     this.#notify();
   }
 
-  /** Tells the others what they do not know yet. `postponed`: the rate forbids that now, so call it again. */
+  /** Broadcasts the guest list if needed. Returns `postponed` if it is rate-limited; the caller must then retry. */
   announce(): 'done' | 'postponed' {
     const grants = this.ownGrants();
     const pages = this.topics.peers.map(({ page }) => page);
@@ -81,7 +81,7 @@ export class GuestDirectory {
     return 'done';
   }
 
-  /** An empty list is sent only once. If that message is lost, the others forget the former list by its age. */
+  /** An empty list is sent only once. If that message is lost, the previous list expires after `FORGET_MS`. */
   #isKnown(text: string | null): boolean {
     const last = this.#announced;
     if (last === null) return text === null;
@@ -90,7 +90,7 @@ export class GuestDirectory {
 
   #onList(grants: readonly Grant[], page: string): void {
     for (const [other, list] of this.#lists) if (this.#isOld(list)) this.#lists.delete(other);
-    // The copy throws for a damaged message, which is then rejected.
+    // The spread throws for a malformed message, which is then rejected.
     this.#lists.set(page, { grants: [...grants], heardAt: this.clock.now() });
     this.#notify();
   }

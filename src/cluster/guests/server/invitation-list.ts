@@ -22,7 +22,7 @@ interface ListingMember<V> extends Pick<ServingMember<V>, 'data' | 'sharedClock'
   readonly directory: GuestDirectory;
 }
 
-/** An invitation expires, and the guests of a silent member are forgotten, without any event. A view looks this often. */
+/** A view's polling interval. No event fires when an invitation or a silent member's guest list expires. */
 const LOOK_MS = 1000;
 
 const LOADING: InvitationsSnapshot = Object.freeze({ loaded: false, invitations: [], error: null });
@@ -31,7 +31,7 @@ export function guestKeysIn({ value }: ItemView): GuestKeys {
   return JSON.parse(value) as GuestKeys;
 }
 
-/** The invitations that hold, the oldest first. `all` has all keys under `GUESTS`. */
+/** Returns the valid invitations, oldest first. `all` must contain every key under `GUESTS`. */
 export function invitationsIn<V>(server: ListingMember<V>, all: readonly ItemView[]): Invitation[] {
   const items = byKey(all);
   const sorted = new SortedList<ItemView>(({ key }) => key);
@@ -41,7 +41,7 @@ export function invitationsIn<V>(server: ListingMember<V>, all: readonly ItemVie
   return list.invitations;
 }
 
-/** The invitations that hold. It describes only those again that may have changed. */
+/** The list of valid invitations. Updates rebuild only the entries that may have changed. */
 class InvitationList<V> {
   readonly #byId = new Map<string, Invitation>();
   readonly #sortKeys = new WeakMap<Invitation, string>();
@@ -58,7 +58,7 @@ class InvitationList<V> {
     return this.#sorted.elements.slice();
   }
 
-  /** Follows the time and the guests. Returns whether the list has changed. */
+  /** Applies expiries and changes in the connected guests. Returns whether the list has changed. */
   reviewAll(): boolean {
     const formerGuests = this.#guests;
     const now = this.server.sharedClock.estimate();
@@ -72,7 +72,7 @@ class InvitationList<V> {
     return this.review(outdated.map(({ key }) => key));
   }
 
-  /** Follows a change of these keys. Returns whether the list has changed. */
+  /** Applies changes to these keys. Returns whether the list has changed. */
   review(keys: readonly string[]): boolean {
     const changes = new Map<string, Invitation | undefined>();
     for (const id of new Set(keys.flatMap((key) => invitationOfKey(key) ?? []))) {
@@ -115,7 +115,7 @@ function isEqual(one: unknown, other: unknown): boolean {
   return JSON.stringify(one) === JSON.stringify(other);
 }
 
-/** `liveInvitations()`. */
+/** Implements `liveInvitations()`. */
 export function createInvitationsView<V>(server: ListingMember<V>): InvitationsView {
   const { clock } = server.data.deps.platform;
   const { publish, getSnapshot, subscribe } = createStore(clock, LOADING);

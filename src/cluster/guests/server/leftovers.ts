@@ -8,7 +8,7 @@ import type { SharedData } from '../../data/writes/shared-data.ts';
 import { RECEIPTS_PREFIX } from '../../seam/action-protocol.ts';
 import { grantOfTab, invitationIn, invitationKeyOf, isInvitation, removalKeyOf } from '../protocol/grants.ts';
 
-/** A search reads all receipts. The pause after it grows with them, so that a series of revocations shares its searches. */
+/** A scan reads all receipts. The pause after it grows with their number, so that revocations share scans. */
 const PAUSE_PER_RECEIPT_MS = 1;
 
 /** A key that belongs to a grant or an invitation which has ended, with the condition that proves it. */
@@ -18,15 +18,15 @@ interface Leftover {
 }
 
 /**
- * Deletes the receipts of guests that are revoked or removed, and the names of deleted invitations. A grant that has ended
- * never holds again, so no call can run twice for lack of its receipt. Only the leader does this.
+ * Deletes the receipts of revoked or removed guests, and the names of deleted invitations. An ended grant never becomes
+ * valid again, so deleting a receipt cannot make a call run twice. Only the leader does this.
  */
 export class LeftoverCollector<V> {
-  /** The mirror's keys of invitations. They may be behind, which the conditions reveal. */
+  /** The mirrored invitation keys. They may be stale, in which case the commit's conditions fail. */
   #items: ReadonlyMap<string, ItemView> = new Map();
   /** The keys of the names whose invitation is deleted. */
   readonly #unusedNames = new Set<string>();
-  /** Grants may have ended since the last search. */
+  /** Grants may have ended since the last scan. */
   #isDue = false;
   #isRunning = false;
 
@@ -36,14 +36,14 @@ export class LeftoverCollector<V> {
     private readonly keysPerCommit: number,
   ) {}
 
-  /** A new invitation leaves nothing behind, so it causes no search. */
+  /** Schedules a scan if a grant may have ended. New invitations need none. */
   onChange({ items, changed }: Pick<Mirror, 'items' | 'changed'>): void {
     if (items !== this.#items) this.#unusedNames.clear();
     this.#items = items;
     for (const [key, former] of changed) {
       const item = items.get(key);
       if (key.startsWith(NAMES_PREFIX)) this.#reviewName(key);
-      // This is a revocation, a removal, or the guest keys, which come with each whole state.
+      // The change is a revocation, a removal, or the guest keys, which arrive with every full state.
       else if (item === undefined || !isInvitation(item)) this.#isDue = true;
       const name = former !== undefined && isInvitation(former) ? invitationIn(former).terms.name : null;
       if (name !== null) this.#reviewName(NAMES_PREFIX + name);
@@ -70,7 +70,7 @@ export class LeftoverCollector<V> {
         await this.#collect();
       }
     } catch {
-      // The node has failed or lost its quorum, so the status changes too.
+      // The node has failed or lost its quorum. The resulting status change triggers a retry.
       this.#isDue = true;
     }
     this.#isRunning = false;

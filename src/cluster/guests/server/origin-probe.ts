@@ -3,7 +3,7 @@ import type { GuestKeys, GuestNetwork, ListeningMember, MemberSearch } from '../
 import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
 import type { OriginAnswer, OriginQuestion, Refused } from '../protocol/messages.ts';
 
-/** A member of another cluster is asked this often, because its quorum comes and goes. */
+/** How often to query a member of another cluster, which may gain a quorum at any time. */
 const REPEAT_MS = 5000;
 
 /** Only members can compute this. The signaling server knows another digest of the secret. */
@@ -23,7 +23,7 @@ interface ProbeDeps {
 interface AskedMember {
   readonly stream: MessageStream;
   readonly askedAt: number;
-  /** The member has the same origin, or is too old to tell. */
+  /** The member has the same origin, or runs a release that cannot answer. */
   isSettled: boolean;
 }
 

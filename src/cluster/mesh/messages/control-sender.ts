@@ -4,7 +4,7 @@ import type { OutgoingMessage, PacedQueue } from './paced-queue.ts';
 import { MAX_MESSAGE_CHARS, splitMessage } from './parts.ts';
 import type { Path } from '../../net/path.ts';
 
-/** The members of a path that the sender uses. */
+/** The part of `Path` that the sender uses. */
 export type ControlPath = Pick<Path, 'isOpen' | 'maxMessageBytes' | 'bufferedBytes' | 'sendControl'>;
 
 /** How many large messages may wait for the other page's greeting. */

@@ -14,11 +14,11 @@ const Payload = v.pipe(v.string(), v.maxLength(48 * 1024));
 
 const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 
-/** The most characters of a message that one `part` carries. */
+/** The maximum number of characters in one `part`. */
 export const PART_CHARS = 16 * 1024;
-/** The most tabs that a page knows. It is as many as a signaling server lets into a room. */
+/** The maximum number of tabs that a page tracks. It matches the signaling server's room limit. */
 export const MAX_KNOWN_PAGES = 500;
-/** The most tabs that a page announces: all members, and as many that observe, want to join or have just left. */
+/** The maximum number of tabs that a page announces: all members, plus as many observing, joining or departed tabs. */
 export const MAX_PAGES = 256;
 
 /** A message for another part of the page (`cluster/topics/topics.ts`). `lossy`: it goes through a `LossyQueue`. */
@@ -85,8 +85,8 @@ const ControlSchema = v.variant('type', [
   /** The sender does not know messages of type `what`, because it runs an older release. */
   v.object({ type: v.literal('unknown'), what: v.pipe(v.string(), v.maxLength(32)) }),
   /**
-   * All pages to which the sender is connected. It relays signals to them. `members` are those that they run, in the same
-   * order. `unheard` are the pages whose members the sender's node does not hear.
+   * The pages that the sender is connected to and can relay signals to. `members` lists their member ids, in the same
+   * order. `unheard` lists the pages whose members the sender's node cannot reach.
    */
   v.object({
     type: v.literal('pages'),
@@ -116,7 +116,7 @@ export type MeshMessage = Exclude<
 >;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
-/** A type of message or signal, or `departures` for those of `supervisor/departure-messages.ts` that release 0.2.0 has. */
+/** A message or signal type. `departures` covers the 0.2.0 messages of `supervisor/departure-messages.ts`. */
 export type Readable =
   ControlMessage['type'] | 'departures' | 'fork' | 'lineage' | 'last-words' | 'fingerprint';
 /** The message types that this release reads and release 0.0.1 does not. */

@@ -16,11 +16,11 @@ export const CONNECT_TIMEOUT_MS = 15_000;
  * comes within milliseconds.
  */
 const CANDIDATE_TIMEOUT_MS = 2500;
-/** ICE begins at once when it gets a candidate, unless the browser holds it back. */
+/** ICE starts as soon as it gets a candidate. A longer delay suggests that a browser permission is blocking it. */
 const HELD_BACK_MS = 1000;
 /** The user may not see the browser's permission prompt. Another attempt makes the browser ask again. */
 const ANSWER_TIMEOUT_MS = 120_000;
-/** Limits the time until the connection opens after the answer. */
+/** The connection timeout after the user has answered the permission prompt. */
 const ANSWERED_MS = 5000;
 /** How long a single signal waits for more candidates after the first one: a server may not respond. */
 const GATHER_TIMEOUT_MS = 2000;
@@ -133,10 +133,7 @@ export class Connection extends Path {
     this.#cancelTimeout = clock.after(carriedWithinMs ?? CONNECT_TIMEOUT_MS, () => this.close());
   }
 
-  /**
-   * Delivers the messages that arrived before `onControl` was set. Its owner may not be ready before this task has
-   * ended.
-   */
+  /** Delivers the messages that arrived before `onControl` was set. Delivery is deferred until the owner is ready. */
   deliverEarly(): void {
     this.#web.clock.soon(() => {
       for (const text of this.#early.splice(0)) this.onControl?.(text);

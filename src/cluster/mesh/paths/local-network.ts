@@ -103,7 +103,7 @@ export class LocalNetwork {
   }
 }
 
-/** A request that this page has cancelled rejects. WebKit also rejects all when the page enters the back/forward cache. */
+/** Cancelled lock requests reject. WebKit also rejects all requests when the page enters the back/forward cache. */
 function ignoreAbort(error: unknown): void {
   if (!(error instanceof DOMException && error.name === 'AbortError')) throw error;
 }

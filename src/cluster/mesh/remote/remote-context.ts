@@ -7,7 +7,7 @@ import type { ClusterKeys } from '../../net/secret.ts';
 
 /** Runs the consensus links: this page's worker. */
 export interface LinkHost {
-  /** The node compares its copy with those of other nodes. */
+  /** The node compares its replica with those of other nodes. */
   readonly comparesCopies?: boolean;
   readonly canRest?: boolean;
   readonly addChannel: AddChannel;

@@ -19,9 +19,9 @@ const HEAD_START_MS = 1200;
 const UPGRADE_MS = 15_000;
 /** How long a fallback stays open after WebRTC has replaced it. The nodes move to the new link meanwhile. */
 const OVERLAP_MS = 2000;
-/** A request to dial that arrives this soon after an attempt started has crossed it on the way. */
+/** A `dial-me` that arrives this soon after an attempt started is assumed to predate that attempt. */
 const CROSSING_MS = 1000;
-/** So soon after a change of network, a browser may still offer the old address. Then the next attempt succeeds. */
+/** For this long after a network change, a browser may still offer its old address, so retry afterwards. */
 const STALE_NETWORK_MS = 2000;
 /**
  * If the worker has not received a channel after this time, the channel was lost in the transfer. For a connection that
@@ -43,7 +43,7 @@ type Timer = 'dial' | 'fallback' | 'answer' | 'overlap' | 'taken';
 export class Remote {
   /** The page has announced itself within this browser. */
   isLocal = false;
-  /** Whether the browser lets this page connect in the local network. Null: this has not mattered. */
+  /** The browser's local network permission. Null if it has not affected this connection. */
   permission: PermissionState | null = null;
   /** Open, and in use. */
   #path: Path | null = null;
@@ -104,9 +104,9 @@ export class Remote {
   }
 
   /**
-   * The open connection seems dead: the member is silent, and ICE gets no answers or this device has changed its
-   * network. One sign alone is not enough. ICE answers for a busy or frozen tab, and a short loss of packets disturbs
-   * ICE.
+   * Whether the open connection seems dead: the member is silent, and either ICE gets no responses or this device has
+   * changed networks. Neither sign suffices alone: a busy or frozen tab is silent while ICE still responds, and brief
+   * packet loss disturbs ICE.
    */
   get isDoubted(): boolean {
     const { link = null, isDisturbed = false } = this.#connection ?? {};
@@ -160,7 +160,7 @@ export class Remote {
     this.#plan(this.#dials || this.isDoubted || isWaiting ? delayMs : PATIENCE_MS);
   }
 
-  /** Ends all paths, because both pages do without them. */
+  /** Closes all paths, because neither page needs them. */
   hangUp(): void {
     for (const path of [this.#attempt, this.#replaced, this.#circuit, this.#path]) path?.close();
   }
@@ -213,7 +213,7 @@ export class Remote {
     this.#onDisturbed(this.#connection.link, true);
   }
 
-  /** `mayUseWebRtc` may have another answer now. */
+  /** Call this when the result of `mayUseWebRtc` may have changed. */
   review(): void {
     if (!this.context.mayUseWebRtc(this.page))
       for (const each of [this.#attempt, this.#connection]) each?.close();
@@ -278,7 +278,7 @@ export class Remote {
     return [this.#path, this.#replaced].find((path) => path?.link === link) ?? undefined;
   }
 
-  /** The newest connection or attempt is so young that a sign of trouble is probably about the one before. */
+  /** The latest connection or attempt is so recent that a failure report probably concerns the previous one. */
   get #hasJustStarted(): boolean {
     const newest = this.#attempt ?? this.#connection;
     return newest !== null && this.#isYounger(newest.startedAt, CROSSING_MS);
@@ -317,7 +317,7 @@ export class Remote {
   #try(): void {
     if (!this.context.needs(this.page)) return;
     if (this.#connection !== null && !this.isDoubted) return;
-    // The other side dials already. If this side's path has failed, that attempt may be older than the trouble.
+    // The other side is already dialling. Ask again only after a path failure, which that attempt may predate.
     const hasLostPath = this.#lacksPath && (this.isConnected || this.#hasFallenBack);
     if (this.#attempt !== null && !this.#dials && !hasLostPath) return;
     const signalPath = this.context.signalPath(this.page);
@@ -349,8 +349,8 @@ export class Remote {
   }
 
   /**
-   * Signals travel through the server or through other tabs. So an abandoned offer may arrive after the one that replaced it.
-   * Only an attempt in progress is protected, because a test's fake clock can set the other page's time back.
+   * Signals travel through the server or other tabs, so an abandoned offer may arrive after its replacement. Older
+   * offers are ignored only during an attempt, because a test's fake clock can set the other page's time back.
    */
   #onOffer(attempt: string, startedAt = this.#offeredAt): void {
     if (this.#dials || !this.context.mayUseWebRtc(this.page)) return;
@@ -414,7 +414,7 @@ export class Remote {
     this.#fallBack();
   }
 
-  /** The tab was ready over the fallback, so it must not go on without a working link. */
+  /** Closes the fallback. The tab is already ready, so fall back again if the worker has not received the new link. */
   #endOverlap(fallback: Path, connection: Connection): void {
     fallback.close();
     this.#closeIfNotTaken(connection);
@@ -447,7 +447,7 @@ export class Remote {
 
   #answer(opening: Uint8Array<ArrayBuffer>): void {
     if (!this.#dials && (this.#lacksPath || this.#path === this.#circuit)) this.#openCircuit(opening);
-    // The other page tries again. This one may doubt the connection by then.
+    // Refuse the circuit. The other page will retry, and by then this page may also have detected the failure.
     else this.context.sendCircuit(this.page, new Uint8Array());
   }
 

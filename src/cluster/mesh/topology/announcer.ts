@@ -13,7 +13,7 @@ export interface AnnouncerDeps {
   readonly clock: Clock;
   /** The pages with an open connection. */
   connected(): readonly Pick<Remote, 'page' | 'memberId' | 'reads' | 'send'>[];
-  /** Whether this tab's node hears the member. */
+  /** Whether this tab's node can reach the member. */
   hears(memberId: string | null): boolean;
 }
 

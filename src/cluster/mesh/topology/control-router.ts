@@ -21,7 +21,7 @@ export interface ControlRouterDeps {
   connected(): readonly Remote[];
   /** Whether this page has to be connected to that one. */
   needs(page: string): boolean;
-  /** Whether this tab's node hears the member. */
+  /** Whether this tab's node can reach the member. */
   hears(memberId: string | null): boolean;
   /** A message from a page that is connected only through a third one. */
   onMessage(from: string, message: object): void;
@@ -52,10 +52,7 @@ export class ControlRouter {
     this.#announcer.close();
   }
 
-  /**
-   * Call this when the connections, or the members that this tab's node hears, may have changed. A new page is told at
-   * once.
-   */
+  /** Call this when the connections or the reachable members may have changed. `newPage` is notified immediately. */
   update(newPage?: string): void {
     this.#knownPeers = null;
     this.#announcer.announce(newPage);
@@ -94,7 +91,7 @@ export class ControlRouter {
     return (this.#knownPeers ??= this.#findKnownPeers());
   }
 
-  /** Whether another node hears a member to which this one needs no link. */
+  /** Whether another node can reach a member to which this node needs no link. */
   isHeardByOthers(memberId: string): boolean {
     const { page } = this.knownPeers().find((other) => other.memberId === memberId) ?? {};
     if (page === undefined || this.deps.needs(page)) return false;
@@ -130,8 +127,8 @@ export class ControlRouter {
   }
 
   /**
-   * The pages that forward messages to a page to which this one needs no connection. A frozen tab forwards nothing, and
-   * does not know which pages are gone.
+   * The pages that can forward to `page`, if no direct connection is needed. Unreachable members are excluded, because
+   * a frozen tab forwards nothing and its list of pages is stale.
    */
   #forwarders(page: string): Remote[] {
     if (this.deps.needs(page)) return [];

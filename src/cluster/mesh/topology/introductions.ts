@@ -3,7 +3,7 @@ export interface Introduced {
   readonly page: string;
   /** Null: not known. */
   readonly memberId: string | null;
-  /** The node of the announcing page hears this member. */
+  /** The announcing page's node can reach this member. */
   readonly isHeard: boolean;
 }
 
@@ -40,7 +40,7 @@ export class Introductions {
     return null;
   }
 
-  /** The pages whose nodes hear a member. */
+  /** The pages whose nodes can reach the member. */
   hearersOf(memberId: string): string[] {
     const hears = (pages: ReadonlyMap<string, Introduced>): boolean =>
       [...pages.values()].some((one) => one.memberId === memberId && one.isHeard);

@@ -6,7 +6,7 @@ import { Topology, type KnownMember, type ObserverPlace } from './topology.ts';
 /** A browser fires no more than one timer a second in a hidden page. */
 const MIN_REVIEW_MS = 1000;
 
-/** The members of a `Remote` that the neighbourhood uses. */
+/** The part of `Remote` that the neighbourhood uses. */
 export type Neighbour = Pick<
   Remote,
   'page' | 'isConnected' | 'isIdle' | 'reach' | 'reads' | 'send' | 'hangUp'
@@ -43,14 +43,14 @@ export class Neighbourhood {
     this.#cancelTimer?.();
   }
 
-  /** Returns whether the members, the members that the node hears, or its own place have changed. */
+  /** Returns whether the voters, the unreachable members or the node's `ObserverPlace` have changed. */
   setMembers(members: readonly KnownMember[], place?: ObserverPlace): boolean {
     const isNews = this.#topology.setMembers(members, place);
     if (isNews) this.review();
     return isNews;
   }
 
-  /** Whether this tab's node hears the member. */
+  /** Whether this tab's node can reach the member. */
   hears(memberId: string | null): boolean {
     return this.#topology.hears(memberId);
   }

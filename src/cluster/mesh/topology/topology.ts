@@ -15,13 +15,13 @@ export interface KnownMember {
   readonly reachable: boolean;
 }
 
-/** The node's own place in the cluster, as it reports it. */
+/** The node's observer status, as it reports it. */
 export interface ObserverPlace {
   /** The cluster has as many members as it can have. Tabs that join now become observers. */
   readonly isFull: boolean;
   /** The member or observer from which this observer gets the log. Null: it is not an observer. */
   readonly parent: string | null;
-  /** None of the connected pages can supply this tab. */
+  /** None of the connected pages can act as this tab's parent. */
   readonly isRefused: boolean;
 }
 
@@ -57,7 +57,7 @@ export class Topology {
   #connected = 0;
   /** No connected voter announces this tab to the others. */
   #isUnannounced = false;
-  /** Since when no voter has been connected. Null: one is. */
+  /** When the tab was first left without a connected voter. Null while one is connected. */
   #aloneSince: number | null = null;
 
   /** `isSmall`: every tab is linked to all others, however many they are. */
@@ -66,7 +66,7 @@ export class Topology {
     private readonly isSmall: boolean,
   ) {}
 
-  /** Returns whether the members, the members that the node hears, or its own place have changed. */
+  /** Returns whether the voters, the unreachable members or the node's `ObserverPlace` have changed. */
   setMembers(members: readonly KnownMember[], place = NOT_FULL): boolean {
     const { isFull, parent, isRefused } = this.#place;
     const hasMoved = isFull !== place.isFull || parent !== place.parent || isRefused !== place.isRefused;
@@ -80,7 +80,7 @@ export class Topology {
     return true;
   }
 
-  /** Whether this tab's node hears the member. It takes some seconds to notice a silent member. */
+  /** Whether this tab's node can reach the member. Detecting an unreachable member takes a few seconds. */
   hears(memberId: string | null): boolean {
     return memberId !== null && !this.#unheard.has(memberId);
   }
@@ -124,7 +124,7 @@ export class Topology {
     return this.isSmall || this.#others <= FEW_TABS || this.#isUnannounced;
   }
 
-  /** How long until this tab looks for others by itself. Null: it has found a voter, or looks already. */
+  /** The time until this tab starts dialling others itself. Null if it has found a voter or is already dialling. */
   patienceMs(now: number): number | null {
     const left = (this.#aloneSince ?? Number.NEGATIVE_INFINITY) + CALLED_WITHIN_MS - now;
     return left > 0 ? left : null;
@@ -136,11 +136,11 @@ export class Topology {
     isAnnounced: boolean,
     now: number,
   ): boolean {
-    // Two copies of one member must meet, so that one of them gives up.
+    // Two tabs that run the same member must connect, so that one of them gives it up.
     if (this.isFull || memberId === this.memberId) return true;
     if (this.#isOutside)
       return this.#candidates.has(page) || (memberId !== null && memberId === this.#place.parent);
-    // An observer keeps the link to its parent by itself.
+    // Voters need not dial observers, which maintain their own links to their parents.
     if (this.#isVoter(this.memberId))
       return memberId === null || !this.#place.isFull || this.#members.has(memberId);
     if (this.#isVoter(memberId)) return true;

@@ -8,14 +8,14 @@ import {
 import type { GuestCalls } from './requests.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
-/** After this time, a guest that still waits has repeated its calls itself. */
+/** Older requests are not resent, because a waiting guest will have retried them itself. */
 const RESEND_MS = 2000;
 
 /** Checks one guest's calls of actions, and passes them on to the executor. The results reach the guest in its receipt. */
 export class CallHandler<V> {
   /** The number of the guest's oldest pending call. It never falls. */
   #first = 0;
-  /** The guest has paid for the calls up to this number. Repeating them costs less. */
+  /** The highest call number charged to the guest's budget. Retries cost less than new calls. */
   #paidUpTo = 0;
   /** The last request that had calls. */
   #lastForwarded: { readonly request: CallRequest; readonly at: number } | null = null;
@@ -35,13 +35,13 @@ export class CallHandler<V> {
     this.#chargeFor(given);
     if (!this.mayCall) return;
 
-    // The member says who calls, so a guest cannot pass for another caller.
+    // The member sets the caller's identity, so that a guest cannot impersonate another caller.
     const request = { ...given, calls: calls.map(encodeCall), opening: tab, caller: grant.guest, grant };
     if (calls.length > 0) this.#lastForwarded = { request, at: this.#now };
     member.calls.forward(request);
   }
 
-  /** The executor can be reached again, so the last request may be lost. */
+  /** Resends the last request, which may have been lost while the executor was unreachable. */
   resend(): void {
     const last = this.#lastForwarded;
     if (last !== null && this.#now - last.at < RESEND_MS) this.session.member.calls.forward(last.request);
@@ -51,7 +51,7 @@ export class CallHandler<V> {
     return this.session.member.data.deps.platform.clock.now();
   }
 
-  /** Throws for a call that no correct guest makes. */
+  /** Throws if the call violates the protocol. */
   #check({ number, action, args }: NumberedCall, first: number): void {
     const { permit, member } = this.session;
     if (!permit.allows({ action })) throw new Error('The guest may not call this action.');
@@ -64,7 +64,7 @@ export class CallHandler<V> {
   }
 
   #chargeFor({ first, calls }: GuestCalls): void {
-    // A guest that comes from another member has paid there for its earlier calls.
+    // A guest that switched members was charged for its earlier calls by the previous member.
     const paidBefore = Math.max(this.#paidUpTo, first - 1);
     this.#paidUpTo = Math.max(paidBefore, ...calls.map(({ number }) => number));
     const newCalls = this.#paidUpTo - paidBefore;

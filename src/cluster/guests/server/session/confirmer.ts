@@ -8,9 +8,10 @@ interface ConfirmerDeps {
 }
 
 /**
- * Makes revocation final. A member first has the data for a guest, and then confirms the guest's grant in its own copy. The
- * copy only moves forward, so a grant that still holds there was not revoked before any write in the data. That needs no
- * quorum, and is also true for a member that is cut off. One read confirms all grants that wait.
+ * Ensures that no data written after a revocation reaches the guest. A member first reads the data, and then confirms
+ * the guest's grant in its own replica. The replica only advances, so a grant that is still valid there was not revoked
+ * before any write in the data. This needs no quorum, and also works during a partition. One read confirms all waiting
+ * grants.
  */
 export class Confirmer {
   readonly #waiting: { readonly grant: Grant; readonly resolve: (holds: boolean) => void }[] = [];
@@ -32,7 +33,7 @@ export class Confirmer {
     while (this.#waiting.length > 0) {
       const waiting = this.#waiting.splice(0);
       const keys = new Set(waiting.flatMap(({ grant }) => keysOfGrant(grant)));
-      // Without items, no grant holds.
+      // If the read fails, no grant is confirmed.
       const items = byKey(await this.deps.read([...keys]).catch(() => []));
       const now = this.deps.now();
       for (const { grant, resolve } of waiting) resolve(termsOf(grant, items, now) !== null);

@@ -15,7 +15,7 @@ import {
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
 const RETRY_MS = 1000;
-/** The network may bunch the values of a guest that keeps its rate. */
+/** The network may deliver values in bursts, even if the guest respects the rate limit. */
 const BURST = 3;
 /** A guest whose socket was cut has this long to write its entries again. */
 const RETURN_MS = 3000;
@@ -23,7 +23,7 @@ const RETURN_MS = 3000;
 /** Resolves with the revision of a write. Null: the write has failed, or its outcome is unknown. */
 type LastWrite = Promise<number | null>;
 
-/** Stores one guest's entries in presences. They are ephemeral keys of its member, so they also go when that crashes. */
+/** Stores one guest's presence entries. They are the member's ephemeral keys, so they expire if it crashes. */
 export class PresenceHandler<V> {
   /** By key. Each of these keys is deleted when the session ends. */
   readonly #lastWrites = new Map<string, LastWrite>();
@@ -41,7 +41,7 @@ export class PresenceHandler<V> {
     session.enqueue(() => this.#write(id, `${name}/${session.tab}`, text));
   }
 
-  /** `wasCut`: a socket to the server has ended the session, so the guest may be back soon. */
+  /** `wasCut`: the session ended because a socket to the server closed, so the guest may reconnect soon. */
   close(wasCut: boolean): void {
     const removeAll = (): void => {
       for (const [key, lastWrite] of this.#lastWrites) void this.#remove(key, lastWrite);
@@ -67,7 +67,7 @@ export class PresenceHandler<V> {
     await session.send(await responseTo(id, commit));
   }
 
-  /** The write waits for the entry's rate, and for the claims of transactions. The member's own calls do not wait behind it. */
+  /** Waits for the entry's rate limit and for transactions' claims, without blocking the member's own calls. */
   async #commit(key: string, instructions: readonly Instruction[]): Promise<TransactionResult> {
     const { data } = this.session.member;
     const { clock } = data.deps.platform;
@@ -108,7 +108,7 @@ export class PresenceHandler<V> {
   }
 }
 
-/** Another member could not store the value either if the cluster is full. Any other failure ends the session. */
+/** Reports a full cluster to the guest, since switching members would not help. Other failures end the session. */
 async function responseTo(id: number, commit: Promise<TransactionResult>): Promise<DataMessage> {
   try {
     const { revision } = await commit;

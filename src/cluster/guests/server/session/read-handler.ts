@@ -37,7 +37,7 @@ export class ReadHandler<V> {
   async #respondToKeyReads(): Promise<void> {
     const reads = this.#keyReads.splice(0);
     const keys = reads.map(({ key }) => key);
-    // A linearizable read also serves those that ask for less.
+    // A linearizable read also satisfies the local reads in the batch.
     const isLocal = reads.every((read) => read.isLocal);
     const found = await this.#readAllowed(keys, isLocal);
     const respond = ({ id, key }: KeyRead): Promise<void> => {

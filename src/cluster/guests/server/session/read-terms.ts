@@ -16,8 +16,9 @@ import type { ServingMember } from './serving-member.ts';
 export type GrantEnding = 'revoked' | 'removed';
 
 /**
- * With a `GrantEnding`, the grant has ended for good, and the guest may be told so. The read is linearizable, because a copy that is behind
- * would also lack a new invitation. An expired invitation is deleted first, because the cluster's time can go back.
+ * Returns a grant's terms, or how it ended. An ending is permanent, so it can be reported to the guest. The read is
+ * linearizable, because a stale replica would also lack a new invitation. An expired invitation is deleted first,
+ * because cluster time can move backwards.
  */
 export async function readTerms<V>(
   { data, sharedClock }: ServingMember<V>,

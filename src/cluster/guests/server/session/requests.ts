@@ -1,5 +1,5 @@
 /**
- * Parses what a guest sends (`protocol/messages.ts`). A message that no correct guest sends throws. Tuples become objects here,
+ * Parses a guest's messages (`protocol/messages.ts`), and throws on protocol violations. Tuples become objects here,
  * and fields that the member sets itself are dropped.
  */
 
@@ -24,7 +24,7 @@ const Range = v.object({
   isReversed: v.boolean(),
 });
 
-/** An `EncodedPacket`. What the guest says of its id and its tab is ignored. */
+/** An `EncodedPacket`. The id and tab that the guest claims are ignored. */
 const ChannelValue = v.pipe(
   v.tuple([v.string(), v.string(), v.string(), v.optional(v.string(), ''), v.optional(v.number(), 0)]),
   v.transform((encoded) => {
@@ -33,7 +33,7 @@ const ChannelValue = v.pipe(
   }),
 );
 
-/** The guest's monotonic time and its date. The member only returns them. */
+/** The guest's monotonic time and date, which the member echoes. */
 const ClockQuestion = v.pipe(
   v.tuple([v.number(), v.number()]),
   v.transform(([askedAt, askedOn]) => ({ askedAt, askedOn })),

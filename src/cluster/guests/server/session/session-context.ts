@@ -11,7 +11,7 @@ export const REQUEST_COST = {
   keyRead: 512,
   rangeRead: 8192,
   watch: 8192,
-  /** For each character of a message that the node has made, and the guest has not waited for. Sending would take as long. */
+  /** Per character of a message that the node built for a cancelled watch. It matches the time needed to send it. */
   droppedChar: 0.25,
   presence: 8192,
   callRequest: 512,
@@ -22,22 +22,25 @@ export const REQUEST_COST = {
 export interface SessionContext<V> {
   readonly member: ServingMember<V>;
   readonly grant: Grant;
-  /** As `tabOf` names it. */
+  /** The tab's id, from `tabOf`. */
   readonly tab: string;
   readonly permit: Permit;
-  /** Later requests wait until the guest's budget has paid this. */
+  /** Charges the guest's input budget. Later requests wait until the budget has recovered. */
   charge(cost: number): void;
   /** Checks the rights for a request. False: the guest gets `forbidden` for the request with this id. */
   authorize(id: number, wants: readonly Want[]): boolean;
-  /** Sends the message if the grant still holds. All stored data goes this way. Resolves once nothing waits to be sent. */
+  /**
+   * Sends the message if the grant is still valid, and resolves once the send queue is empty. All stored data must be
+   * sent through this method.
+   */
   send(message: MemberMessage): Promise<void>;
   /** Sends a message that holds no stored data. It is dropped if the guest is far behind. */
   sendLossy(message: MemberMessage): void;
-  /** Resolves once nothing waits to be sent. */
+  /** Resolves once the send queue is empty. */
   drained(): Promise<void>;
   /**
-   * Runs a task when it is the guest's turn. Few run at once, and each ends with its response. That bounds what a guest can
-   * make its member hold. A task that fails ends the session.
+   * Queues a task. Only a few run concurrently, each until its response is sent, which bounds the memory that a guest
+   * can consume. A failed task ends the session.
    */
   enqueue(task: () => Promise<void>): void;
   end(): void;

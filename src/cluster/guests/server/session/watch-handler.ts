@@ -6,7 +6,7 @@ import { RECEIPTS_PREFIX } from '../../../seam/action-protocol.ts';
 import { MAX_WATCHES, type FeedRequest, type WatchRequest } from '../../protocol/messages.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
-/** The node keeps the changes of a watch for so many ticks while its guest does not ask for more. */
+/** How many ticks the node buffers a watch's changes while the guest does not ask for more. */
 const PATIENCE_TICKS = 5;
 
 /** `waiting`: the guest waits for a message. `holding`: it has had one for some ticks, and has not asked for more. */
@@ -14,17 +14,17 @@ type ReaderState = { readonly state: 'waiting' } | { readonly state: 'holding'; 
 
 interface GuestWatch {
   readonly id: number;
-  /** Where the watch would start again. Its `from` is after all that the guest has got. */
+  /** The scope with which the watch would resume. Its `from` follows the last revision sent to the guest. */
   scope: WatchScope;
   /** Null: the watch waits for its turn, or the guest was too slow. */
   source: Watch<WatchMessage> | null;
   reader: ReaderState;
 }
 
-/** Serves one guest's watches and views. Each has one message on its way, as between a page and its node. */
+/** Serves one guest's watches and views. Each has at most one message in flight, as between a page and its node. */
 export class WatchHandler<V> {
   readonly #watches = new Map<number, GuestWatch>();
-  /** The sources of ended watches, whose node may be making a message. The guest pays for that one. */
+  /** The sources of ended watches for which the node may still be building a message. The guest is charged for it. */
   readonly #ending = new Set<Watch<WatchMessage>>();
 
   constructor(private readonly session: SessionContext<V>) {}
@@ -92,7 +92,7 @@ export class WatchHandler<V> {
     watch.source?.reach(revision);
   }
 
-  /** An action ends once all views have the revision of its receipt. Asking for that would cost the guest a round trip. */
+  /** An action resolves once all views reach its receipt's revision. Pushing that saves the guest a round trip. */
   #advanceAllToReceiptIn(message: WatchMessage): void {
     if (message.type !== 'changes') return;
     const receiptKey = RECEIPTS_PREFIX + this.session.tab;
@@ -101,7 +101,7 @@ export class WatchHandler<V> {
     for (const watch of this.#watches.values()) this.#advance(watch, receipt.revision);
   }
 
-  /** A watch that began without further scopes cannot get any. */
+  /** A watch that started without additional scopes cannot add any. */
   #replaceFurtherScopes(watch: GuestWatch, also: readonly KeyScope[]): void {
     if (watch.scope.also === undefined || !this.session.authorize(watch.id, also)) {
       this.#end(watch);
@@ -126,7 +126,7 @@ export class WatchHandler<V> {
     return this.#watches.get(watch.id) === watch;
   }
 
-  /** The first message may have a whole state, so it waits for its turn. */
+  /** Starts the watch in the task queue, because its first message may contain a full state. */
   #start(watch: GuestWatch): void {
     const { session } = this;
     session.enqueue(async () => {
@@ -136,7 +136,7 @@ export class WatchHandler<V> {
         yield message;
       });
       watch.source = source;
-      // A watch that continues would otherwise hold the turn until a key changes.
+      // Without this, a resumed watch would occupy its task slot until a key changes.
       if (watch.scope.from !== undefined) source.ask();
       await this.#sendNext(watch, source);
     });
@@ -157,7 +157,7 @@ export class WatchHandler<V> {
     await session.send({ type: 'watch', id: watch.id, message: this.#withoutForbiddenKeys(message) });
   }
 
-  /** The node has left them out. Each key is checked again, so that a flaw in one check reveals nothing. */
+  /** The node already filters forbidden keys. Check again, so that a bug in one check leaks nothing. */
   #withoutForbiddenKeys(message: WatchMessage): WatchMessage {
     const isAllowed = ({ key }: { readonly key: string }): boolean => this.session.permit.allows({ key });
     const filtered: WatchMessage =
