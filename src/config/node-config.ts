@@ -8,8 +8,8 @@ export interface NodeConfig {
   /** The cluster has one voter for each server. Their names are assigned in this order. */
   readonly servers: readonly { readonly name: string }[];
   /**
-   * The votes follow the tabs as they come and go. A cluster that this node founds gets this policy. Absent: members are
-   * treated as servers, and only `timing.replaceVoterMs` moves a vote.
+   * How voters are reassigned as tabs join and leave, in a cluster that this node creates. If absent, members are
+   * treated as servers, and a voter is replaced only after `timing.replaceVoterMs`.
    */
   readonly voting?: VotingPolicy;
   readonly timing: {
@@ -21,7 +21,7 @@ export interface NodeConfig {
     readonly requestTimeoutMs: number;
     /** Null: a lost voter is never replaced. */
     readonly replaceVoterMs: number | null;
-    /** Null: a learner that stays away is never removed. */
+    /** Null: an unreachable learner is never removed. */
     readonly removeLearnerMs: number | null;
   };
   readonly storage: { readonly kind: 'indexeddb' | 'opfs' | 'memory' };
@@ -70,5 +70,5 @@ export const APP_DEFAULTS = {
   timing: { ...NODE_DEFAULTS.timing, idleHeartbeatMs: 400 },
 } as const satisfies NodeConfig;
 
-/** Bounds of the pause before a page dials a lost signaling server again. The pause doubles from one to the other. */
+/** The minimum and maximum delay before reconnecting to the signaling server. It doubles with each attempt. */
 export const SIGNALING_RECONNECT_MS = [250, 5000] as const;

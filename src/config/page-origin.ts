@@ -1,8 +1,8 @@
 import { parseUrl } from './parse-url.ts';
 
 /**
- * The origin of a page's address, as browsers send it: `https://example.org`, `chrome-extension://ID`, `app://bundle` or
- * `file://`. Null: it is no such address.
+ * Returns a page's origin as browsers send it: `https://example.org`, `chrome-extension://ID`, `app://bundle` or
+ * `file://`. Returns null if `address` is not a page URL.
  */
 export function originOf(address: string): string | null {
   const url = parseUrl(address);

@@ -1,6 +1,6 @@
 import { parseUrl } from './parse-url.ts';
 
-/** For the configuration and for apps that embed the signaling server. */
+/** Validates the `redis` option, both in the configuration file and in an embedded signaling server. */
 export function isRedisUrl(text: string): boolean {
   return /^rediss?:\/\/[^/]/.test(text) && parseUrl(text) !== null;
 }

@@ -161,7 +161,7 @@ const ConfigSchema = Keys({
       requestTimeoutMs: v.optional(Integer(100, HOUR_MS), TIMING.requestTimeoutMs),
       /** Null: a lost voter is never replaced. */
       replaceVoterMs: v.optional(v.nullable(Integer(1000, 24 * HOUR_MS)), TIMING.replaceVoterMs),
-      /** Null: a learner that stays away is never removed. */
+      /** Null: an unreachable learner is never removed. */
       removeLearnerMs: v.optional(v.nullable(Integer(1000, 720 * HOUR_MS)), TIMING.removeLearnerMs),
     }),
     {},
@@ -180,7 +180,7 @@ const ConfigSchema = Keys({
       turnSecret: v.optional(v.nullable(Text('a string', (text) => text !== '')), null),
       /** For the server only: the Redis server through which several servers share their rooms. */
       redis: v.optional(v.nullable(Text('a redis:// or rediss:// address', isRedisUrl)), null),
-      /** For the server only, like its three rates: whether it carries the traffic of tabs without a direct path. */
+      /** Whether the server relays for tabs that have no direct path. Only the server uses this and the rates below. */
       relay: v.optional(Switch, true),
       relayRoomBytesPerSecond: v.optional(ByteRate, RELAY_RATES.relayRoomBytesPerSecond),
       relayAddressBytesPerSecond: v.optional(ByteRate, RELAY_RATES.relayAddressBytesPerSecond),
@@ -242,7 +242,7 @@ export function isTurnServer({ urls }: Pick<Config['iceServers'][number], 'urls'
   return [urls].flat().some((url) => url.startsWith('turn'));
 }
 
-/** The option `iceServers` of a signaling server, by the rules of the configuration. */
+/** Validates a signaling server's `iceServers` option with the same rules as the configuration file. */
 export function parseIceServers(iceServers: unknown, hasTurnSecret: boolean): Checked<Config['iceServers']> {
   const result = v.safeParse(v.object({ iceServers: IceServers }), { iceServers });
   if (!result.success) return { ok: false, problems: result.issues.map((i) => describe(i, 'iceServers')) };
@@ -363,7 +363,7 @@ function readNumber(text: string): unknown {
   return /^\d+$/.test(text) ? Number(text) : text;
 }
 
-/** `1000-2000` */
+/** Parses a range such as `1000-2000`. */
 function readRange(text: string): unknown {
   return /^\d+-\d+$/.test(text) ? text.split('-').map(Number) : text;
 }

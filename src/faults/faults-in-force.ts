@@ -1,4 +1,4 @@
-/** The faults that a nemesis has in force. Each one ends exactly once: by itself, or together with all others. */
+/** A nemesis's active faults. Each is undone exactly once, either individually or with all the others. */
 export class FaultsInForce {
   readonly #undos = new Set<{ readonly undo: () => unknown }>();
 
@@ -11,12 +11,12 @@ export class FaultsInForce {
     };
   }
 
-  /** Ends all faults within this task, the first one first. */
+  /** Ends all faults synchronously, oldest first. */
   endAll(): void {
     for (const fault of [...this.#undos]) if (this.#undos.delete(fault)) fault.undo();
   }
 
-  /** Ends the faults one after the other, the last one first. After an error, the remaining ones stay in force. */
+  /** Ends the faults sequentially, newest first. If one throws, the remaining faults stay active. */
   async repair(): Promise<void> {
     for (let last = [...this.#undos].pop(); last !== undefined; last = [...this.#undos].pop()) {
       this.#undos.delete(last);

@@ -2,7 +2,7 @@ import { nextInteger, type Random } from '../core/common/random.ts';
 import { PRESETS, type Preset } from './presets.ts';
 import type { FaultRule } from './rule.ts';
 
-/** What can be done to a member: to its node and, if the browser is driven from outside, to its tab. */
+/** An action on a member's node or, under browser automation, on its tab. */
 export type MemberAction =
   | 'pause'
   | 'resume'
@@ -20,7 +20,7 @@ export type MemberAction =
   /** Kills all tabs at once, and opens them again. */
   | 'kill-browser';
 
-/** Repairs what was broken. */
+/** Heals a fault. */
 export type Undo = () => Promise<void>;
 
 /** A cluster into which faults are injected. */
@@ -31,7 +31,7 @@ export interface FaultTarget {
   readonly voters: readonly string[];
   pick<T>(choices: readonly T[]): T;
   preset(name: string, ...names: string[]): FaultRule[];
-  /** Returns the ids that the rules have got. */
+  /** Returns the ids assigned to the rules. */
   setRules(rules: readonly FaultRule[]): Promise<string[]>;
   clearRules(ids: readonly string[]): Promise<void>;
   act(action: MemberAction, member: string): Promise<void>;
@@ -81,7 +81,7 @@ const presets: readonly NemesisKind[] = PRESETS.filter(({ name }) => name !== 's
 
 const SWIZZLE_STEP_MS = 200;
 
-/** Clogs one member after the other, and frees them in another order. */
+/** Stalls the voters one by one, then releases them in random order. */
 const swizzle: NemesisKind = {
   name: 'swizzle',
   needs: [],
@@ -109,7 +109,7 @@ const hold = rules('hold', (run, victim) => {
   return [{ id: `hold:${victim}:${to}`, kind: 'hold', from: victim, to }];
 });
 
-/** Something done to a node or its tab, and what reverses it. */
+/** A fault that performs the action `name` on a node or its tab, and is undone by the action `back`. */
 function action(name: MemberAction, back: MemberAction | null): NemesisKind {
   return {
     name,
@@ -122,7 +122,7 @@ function action(name: MemberAction, back: MemberAction | null): NemesisKind {
   };
 }
 
-/** Makes a voter campaign. A voter that cannot do so is no failure of the run. */
+/** Makes a voter start an election. The run does not fail if the voter is unable to. */
 const campaign: NemesisKind = {
   name: 'campaign',
   needs: ['campaign'],

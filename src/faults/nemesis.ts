@@ -13,19 +13,19 @@ export interface NemesisTarget extends FaultTarget {
   repair(): Promise<void>;
 }
 
-/** Decides how long the nemesis goes on, and follows what it does. */
+/** Decides how long the nemesis runs, and is notified of each fault. */
 export interface NemesisPlan<T> {
   /** Called before each fault. */
   isOver(): boolean;
-  /** The kinds that come next, in a random order. */
+  /** The next batch of fault kinds. The nemesis injects them in random order. */
   nextKinds(): readonly NemesisKind<T>[];
   onInjected(kind: NemesisKind<T>, what: string, victim: string): void;
   beforeRepair?(): Promise<void>;
-  /** Called after a fault that must be alone. Resolves once the cluster has recovered. */
+  /** Called after a fault with `isAlone`. Resolves once the cluster has recovered. */
   recover?(): Promise<void>;
 }
 
-/** Injects one fault after the other, now and then with broken links beside it. */
+/** Injects faults one after another, sometimes combined with a second, network fault. */
 export async function runNemesis<T extends NemesisTarget>(target: T, plan: NemesisPlan<T>): Promise<void> {
   const { random } = target;
   /** Half of the faults hit the leader. */

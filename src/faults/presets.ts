@@ -14,7 +14,7 @@ export interface Preset<Name extends string = string> {
   readonly usage: string;
   /** It takes at least one name. The page and the nemesis choose a member for it. */
   readonly needsName?: true;
-  /** The preset's fault rules. A text instead says what is wrong with the names. */
+  /** Returns the preset's fault rules, or an error message if the names are invalid. */
   rules(input: PresetInput): FaultRule[] | string;
 }
 
@@ -24,10 +24,7 @@ export const GROUP_SEPARATOR = '|';
 const but = (members: readonly string[], ...without: readonly string[]): string[] =>
   members.filter((name) => !without.includes(name));
 
-/**
- * Drops all messages from one group to the other. A rule with an empty side would apply to all members, so there is
- * none then.
- */
+/** Drops all messages from one group to the other. Returns no rule if either group is empty. */
 function cut(id: string, from: readonly string[], to: readonly string[]): FaultRule[] {
   return from.length === 0 || to.length === 0 ? [] : [{ id, kind: 'drop', from: [...from], to: [...to] }];
 }
@@ -164,7 +161,7 @@ export const PRESETS = [isolate, split, majoritiesRing, bridge, oneWay, flaky, s
 
 export type PresetName = (typeof PRESETS)[number]['name'];
 
-/** The rules of a preset. A text instead says what is wrong. */
+/** Returns a preset's rules, or an error message. */
 export function presetRules(name: string, input: PresetInput): FaultRule[] | string {
   const preset = PRESETS.find((candidate) => candidate.name === name);
   if (preset === undefined)

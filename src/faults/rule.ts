@@ -1,7 +1,7 @@
 /** `hold`: kept until the rule is cleared, then delivered late. `reorder`: overtaken by later messages. */
 export type FaultKind = 'drop' | 'delay' | 'hold' | 'duplicate' | 'reorder';
 
-/** What happens to messages on their way from some members to others. Members are named as people see them. */
+/** A fault that applies to messages between members, which it identifies by their display names. */
 export interface FaultRule {
   id: string;
   kind: FaultKind;
@@ -14,8 +14,8 @@ export interface FaultRule {
   /** From 0 to 1; absent: 1. */
   probability?: number;
   /**
-   * Bounds in milliseconds, both included: how much later, for `delay`; for `reorder` (absent: 10 to 200) and for
-   * the copy of `duplicate` (absent: 0 to 100) as well.
+   * The inclusive range of the delay, in milliseconds. It is required for `delay`. The default is 10 to 200 for
+   * `reorder`, and 0 to 100 for the copy that `duplicate` sends.
    */
   delayMs?: [number, number];
 }

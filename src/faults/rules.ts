@@ -28,9 +28,9 @@ const REORDER_MS: readonly [number, number] = [10, 200];
 const COPY_MS: readonly [number, number] = [0, 100];
 
 /**
- * Applies all rules to one message. A `drop` that strikes wins over everything, then a `hold`. The delays of all
- * other rules add up. A random number is drawn only for a rule that matches, so that a rule for other links does not
- * change a run. `onHit` gets each rule that applies to the message.
+ * Applies all rules to one message. A `drop` takes precedence, followed by a `hold`. The delays of all other rules add
+ * up. Random numbers are drawn only for matching rules, so that a rule for other links does not change a seeded run.
+ * Calls `onHit` for each rule that applies.
  */
 export function judge(
   rules: readonly FaultRule[],

@@ -85,7 +85,7 @@ export class Instruments implements NodeHooks {
     return timed(storage, this.trace);
   }
 
-  /** Asking for the time is not cheap, so everything that records the step shares one answer. */
+  /** Reading the clock is expensive, so the trace and the recording share one timestamp. */
   onStep(inputs: readonly Input[], effects: readonly Effect[]): void {
     if (this.trace === null && this.#recording === null) return;
     const time = this.parts.now();

@@ -1,7 +1,7 @@
 import type { FaultCount } from '../faults/proxy.ts';
 import type { ProxyAct } from '../trace/events/event.ts';
 
-/** The event that a trace records for each count of the proxy. */
+/** Maps each of the proxy's counters to its trace event. */
 export const ACT_OF = {
   dropped: 'dropped',
   delayed: 'delayed',

@@ -30,7 +30,7 @@ export class RegisterWatch implements RegisterSight {
   hasMore = false;
   operation: Watched | null = null;
 
-  /** Takes registers that the replica has stored. Those of tests and of finished lessons must not push out the user's. */
+  /** Adds stored registers, skipping those of tests and finished lessons so that they do not evict the user's. */
   add(stored: readonly Register[]): this {
     const registers = stored.filter(({ key }) => scriptOf(key) !== 'test');
     this.hasMore ||= registers.length > MAX_HELD;

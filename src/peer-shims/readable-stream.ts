@@ -2,10 +2,10 @@ type Listener = (...values: unknown[]) => void;
 
 /** The base class of a peer. It emits events, and has no buffers, no `write` and no `pipe`. */
 export class Duplex {
-  /** simple-peer ends both sides of the stream when it is destroyed, unless these say that they have ended. */
+  /** Marks both sides of the stream as ended, so that simple-peer does not try to end them in `destroy`. */
   readonly _readableState = { ended: true };
   readonly _writableState = { finished: true };
-  /** A list is replaced and never changed, so that a listener may add or remove listeners. */
+  /** The lists are copy-on-write, so that a listener can add or remove listeners during `emit`. */
   readonly #listeners = new Map<string, readonly { listener: Listener; isOnce: boolean }[]>();
 
   on(event: string, listener: Listener, isOnce = false): void {

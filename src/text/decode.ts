@@ -1,20 +1,20 @@
 /**
- * Text as people's programs save it: UTF-8 with or without a byte-order mark, or UTF-16 in either byte order, which
- * Notepad, PowerShell and spreadsheets write.
+ * Decodes text files in UTF-8, with or without a byte-order mark, and in UTF-16 of either byte order, as written by
+ * Notepad, PowerShell and spreadsheets.
  */
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /**
- * Stands in the decoded text where bytes are invalid. The rest of their line is left out. No valid file contains this
- * character alone, because it is half of a surrogate pair.
+ * Marks invalid bytes in decoded text; the rest of that line is dropped. It is a lone surrogate, so it cannot occur in
+ * valid text.
  */
 export const INVALID = '\uDFFF';
 export const INVALID_REASON = 'the bytes here are neither UTF-8 nor UTF-16';
 
 const BYTE_ORDER_MARK = '\uFEFF';
 const REPLACEMENT = '\uFFFD';
-/** The encoding shows in the first bytes. */
+/** The number of bytes to buffer before detecting the encoding. */
 const BEGIN_BYTES = 4;
 
 /** Where a decoded text has its first invalid bytes, or -1. Valid characters such as U+1F3FF end in `INVALID` too. */
@@ -56,7 +56,7 @@ export function encodingOf([first = 0, second = 0]: Uint8Array): Encoding {
   return 'utf-8';
 }
 
-/** Where the last character begins if it is not complete, else the end. */
+/** Returns the length of `bytes` without any incomplete character at the end. */
 function completeEnd(bytes: Uint8Array, encoding: string): number {
   const { length } = bytes;
   if (encoding !== 'utf-8') {
@@ -81,7 +81,7 @@ function decodeValid(decoder: TextDecoder, bytes: Uint8Array): string {
   }
 }
 
-/** Decodes each line alone, so that files that are no text take no longer than others. */
+/** Decodes line by line, so that a binary file with many invalid bytes takes no longer than a text file. */
 function decodeLines(decoder: TextDecoder, bytes: Uint8Array): string {
   const texts: string[] = [];
   for (let from = 0; from < bytes.length;) {
@@ -97,7 +97,7 @@ function decodeLines(decoder: TextDecoder, bytes: Uint8Array): string {
   return texts.join('');
 }
 
-/** A lenient decoder replaces invalid bytes. The first replacement that the file does not contain itself is theirs. */
+/** Returns the offset of the first invalid byte, by finding the first U+FFFD that a lenient decoder inserted. */
 function firstInvalid(encoding: string, bytes: Uint8Array): number {
   const text = new TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
   const strict = new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
@@ -118,7 +118,7 @@ function firstInvalid(encoding: string, bytes: Uint8Array): number {
   return bytes.length;
 }
 
-/** Where the next line end begins, after the first character. */
+/** Returns the offset of the next line break, skipping the character at `from`. */
 function lineEnd(encoding: string, bytes: Uint8Array, from: number): number {
   const step = encoding === 'utf-8' ? 1 : 2;
   const low = encoding === 'utf-16be' ? 1 : 0;

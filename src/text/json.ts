@@ -25,7 +25,7 @@ const REASONS: Readonly<Record<string, string>> = {
 /** Parses JSON. Throws a `TextError` that names the place and the cause. `start` is where the text begins. */
 export function parseJson(text: string, start?: TextPlace): unknown {
   try {
-    // JSON.parse accepts the placeholder for invalid bytes within a text.
+    // JSON.parse would accept the `INVALID` marker inside a string.
     if (indexOfInvalid(text) === -1) return JSON.parse(text);
   } catch (error) {
     throw jsonError(text, start) ?? error;
@@ -51,7 +51,7 @@ export function jsonError(text: string, start?: TextPlace): TextError | null {
   return new TextError(placeIn(text, first.offset, start), reason ?? 'there is an error here');
 }
 
-/** Describes each key of a JSON text that its object has had before. `JSON.parse` drops the earlier value in silence. */
+/** Describes each duplicate key in a JSON text. `JSON.parse` silently drops the earlier value. */
 export function repeatedKeys(text: string): string[] {
   const found: string[] = [];
   /** The line of each key, for each object that is open. */

@@ -17,7 +17,7 @@ const PATIENCE_MS = 60_000;
 
 /** The faults and the verdict of a test, for both kits. `H` is the test's handle of a tab. */
 export abstract class Conductor<H extends object, S extends SessionTab = SessionTab> implements T.Faults<H> {
-  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  /** Stops Vue from wrapping this object in a proxy, which could not access its private fields. */
   readonly [Symbol.toStringTag] = 'TestKit';
   /** Every nemesis of this test, including those that have ended. */
   readonly nemesisRuns: TabNemesis[] = [];
@@ -87,7 +87,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
         book.block(`blockDirect(between ${names.join(', ')})`, { one: names, other: names }),
       );
     }
-    // An array would look like a pair, but would block more paths.
+    // Reject `[a, b]`: it looks like one pair, but would block all direct paths of both tabs.
     if (given.some((each) => Array.isArray(each)))
       throw new TypeError('blockDirect: expected tabs, or { between: [a, b] } for one pair');
     const names = this.#namesOf(given as H[]);
@@ -114,7 +114,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     const tab = this.tabOf(handle);
     const others = await this.#fellowsOf(tab);
     const room = [tab, ...others];
-    // The votes must have settled before they tell whether the others can do without the tab.
+    // Wait for a stable set of voters before checking whether the others have a quorum without this tab.
     if ((await this.session.statusesOf(tab)).some(({ isForked }) => !isForked)) await this.#ready(room, true);
     const openingsOf = async (one: SessionTab): Promise<TabOpenings> => ({
       name: one.name,
@@ -302,7 +302,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     };
   }
 
-  /** The error has the status of each tab. */
+  /** Polls until `find` returns a value. On timeout, throws an error that includes each tab's status. */
   protected async poll<R>(
     failure: string,
     tabs: readonly SessionTab[],
@@ -329,7 +329,10 @@ const EMPTY_HISTORY =
 const NO_CLUSTER =
   'The history is empty: no tab has opened a cluster. The app must use the same release of tabraft as the test.';
 
-/** Each keeper can have a vote, or each browser if there is no keeper. The number of voters is odd. */
+/**
+ * Whether a tab is ready, reaches its peers and sees the expected number of voters. That is one per keeper, or per
+ * browser if there is no keeper, capped at `maxVoters` and rounded down to an odd number.
+ */
 function isFormed(own: OpeningStatus, all: readonly (OpeningStatus & { browser: object })[]): boolean {
   if (own.guest !== null) return own.isReady;
   const peers = all.filter(({ cluster }) => cluster === own.cluster);

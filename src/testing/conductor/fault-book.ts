@@ -48,7 +48,7 @@ export class FaultBook {
     return { what, ids: [id] };
   }
 
-  /** Absent: all rules and blocks. */
+  /** Removes the given rules and blocks, or all of them by default. */
   remove(ids?: readonly string[]): void {
     const stays = ({ id }: { readonly id: string }): boolean => ids?.includes(id) === false;
     this.#change({ rules: this.view.rules.filter(stays), blocks: this.view.blocks.filter(stays) });

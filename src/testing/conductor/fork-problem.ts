@@ -1,6 +1,6 @@
 import type { OpeningStatus } from '../contract/contract.ts';
 
-/** What a tab has open. */
+/** The statuses of a tab's open clusters and guests. */
 export interface TabOpenings {
   readonly name: string;
   readonly browser: object;

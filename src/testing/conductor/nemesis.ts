@@ -8,7 +8,7 @@ import type { DirectBlock } from '../contract/contract.ts';
 import type { BookedFault } from './fault-book.ts';
 import type { TestSession } from './session.ts';
 
-/** A test must ask for these faults. Two stop the app's own code, and the third would change what existing seeds do. */
+/** Opt-in faults. `freeze` and `reload` stop the app's own code, and `block-direct` would change existing seeds. */
 const ON_REQUEST = ['freeze', 'reload', 'block-direct'];
 const OF_NODES: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
 const MOMENTARY = ['restart', 'campaign', 'reload'];
@@ -55,7 +55,7 @@ export interface NemesisRecord {
   endedAtMs: number | null;
 }
 
-/** The kinds with these names. Absent: the default ones. `actions`: what the kit can do to a tab. */
+/** Returns the named fault kinds, or the default ones. `actions` lists the tab actions that the kit supports. */
 export function faultKindsOf(
   names: readonly string[] | undefined,
   actions: readonly MemberAction[],
@@ -85,7 +85,7 @@ export class TabNemesis implements NemesisTarget {
   #lastNumber = 0;
   /** Null: this nemesis is not replayed. `keep` has the numbers of the faults that take effect, or is null for all. */
   #replay: { readonly keep: readonly number[] | null } | null = null;
-  /** The fault that is being injected or undone takes its time, but has no effect. */
+  /** Whether a replay skips the current fault. A skipped fault takes as long as usual, but has no effect. */
   #isLeftOut = false;
   #links = new Set<string>();
   /** `soon`: stop once a fault has had an effect, or else at the end of the current one. */
@@ -140,7 +140,7 @@ export class TabNemesis implements NemesisTarget {
         nextKinds: () => this.#possibleKinds().map((kind) => this.#recorded(kind)),
         onInjected: () => resolve(),
       }).finally(() => this.repair());
-      // After the first fault, `stop` reports an error.
+      // Errors after the first fault are reported by `stop` instead.
       this.#running.then(resolve, reject);
     });
   }
@@ -254,7 +254,7 @@ export class TabNemesis implements NemesisTarget {
     return [...fault.ids];
   }
 
-  /** Closed tabs stay in the list if the chosen kinds of faults need that many tabs. */
+  /** Updates the member list, unless it would shrink below three members or voters, which some faults need. */
   async #findMembers(): Promise<void> {
     const { session } = this;
     const found = await Promise.all(

@@ -26,11 +26,11 @@ export interface SessionTab {
   hasApp?(): boolean;
   /** Ends the page, and returns the function that loads a new one. */
   leave?(saysGoodbye: boolean): Promise<Undo>;
-  /** What only the kit can do to a tab. */
+  /** Actions that the kit performs from outside the page. */
   readonly actions: Partial<Record<MemberAction, () => Promise<void>>>;
 }
 
-/** What differs between simulated and real tabs. */
+/** The dependencies that differ between simulated and real tabs. */
 export interface TestSessionDeps {
   readonly seed: number;
   /** How far the clocks of two pages may differ. */
@@ -46,7 +46,7 @@ export interface TestSessionDeps {
   onProgress?(): void;
 }
 
-/** Collects what the pages of one test report, and tells them of the faults. */
+/** Collects the reports from one test's pages, and sends the active faults to those pages. */
 export class TestSession {
   readonly tabs: SessionTab[] = [];
   readonly book = new FaultBook();
@@ -95,7 +95,7 @@ export class TestSession {
         } else if (report.type === 'trace') this.traces.get(report.member)?.append(report.chunk);
         else {
           const recorded = this.log.add(tab, page, report);
-          // A repeating timer commits forever, although the test waits for nothing.
+          // The executor's writes do not count as progress, because a repeating timer would commit them forever.
           if (report.type === 'answer' && hasSucceeded(recorded) && !isOfExecutor(recorded))
             this.deps.onProgress?.();
         }

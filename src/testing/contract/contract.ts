@@ -12,10 +12,10 @@ import type { TraceChunk } from '../../trace/log/store.ts';
 /** The types of the messages between pages, as a fault rule names them. */
 export const PAGE_MESSAGES: readonly string[] = ['action', 'channel', 'claim', 'clock'];
 
-/** The type of all texts between a guest and a member. */
+/** The message type that fault rules use for all traffic between a guest and a member. */
 export const WIRE_MESSAGE = 'guest';
 
-/** No direct path joins a tab of `one` to a tab of `other`. Null stands for all tabs. */
+/** Blocks direct paths between the tabs in `one` and those in `other`. Null means all tabs. */
 export interface DirectBlock {
   readonly id: string;
   readonly one: readonly string[] | null;
@@ -36,7 +36,7 @@ export interface FaultView {
 
 export const NO_FAULTS: FaultView = { version: 0, rules: [], tabs: {}, blocks: [], pages: {} };
 
-/** What a node learns before it starts. `run` numbers the runs of its member, for the trace. */
+/** The conductor's response to a starting node. `run` counts the member's starts, for the trace. */
 export interface Registration {
   readonly run: number;
   readonly view: FaultView;
@@ -60,7 +60,7 @@ export type CallReport = { readonly id: number; readonly cluster: string; readon
   | { readonly type: 'released' }
 );
 
-/** A key with which a cluster was founded. */
+/** An entry in a new cluster's initial state. */
 export interface InitialItem extends ItemView {
   readonly isEphemeral: boolean;
 }
@@ -94,7 +94,7 @@ export interface NodeControl {
   flush(): unknown;
 }
 
-/** A guest knows only a digest of its cluster's id. Its reports name the cluster by this and the digest. */
+/** The prefix of cluster names in a guest's reports. A guest knows only a digest of the cluster's id. */
 export const DIGEST = 'digest:';
 
 /** One open cluster or guest of a page. */
@@ -109,7 +109,7 @@ export interface OpeningStatus {
   readonly leads: number | null;
   readonly message: string | null;
   readonly isForked: boolean;
-  /** The voters that this tab reaches are no majority. */
+  /** Whether this tab reaches fewer than a majority of the voters. */
   readonly lacksMajority: boolean;
   /** The other tabs have no majority without this one. */
   readonly isEssential: boolean;
@@ -119,7 +119,7 @@ export interface OpeningStatus {
   /** This tab is a keeper, or is about to become one. */
   readonly isKeeper: boolean;
   readonly onlyKeepersVote: boolean;
-  /** The ids of the members that this tab does not hear. */
+  /** The ids of the members that this tab cannot reach. */
   readonly unreachable: readonly string[];
 }
 
@@ -130,7 +130,7 @@ export interface AgentCalls {
   statuses(): Promise<OpeningStatus[]>;
   /** Reads the keys, if the page has this cluster open and reaches a quorum. */
   readBack(cluster: string, keys: readonly string[]): Promise<void>;
-  /** Founds a successor, and tells no other page. The page's node must be cut off. */
+  /** Creates a successor without notifying other pages. The page's node must be isolated first. */
   startApart(): Promise<void>;
   /** Resolves once all reports so far are sent. */
   flush(): Promise<void>;

@@ -14,7 +14,7 @@ export interface MessageFilter<T> {
   readonly probability?: number;
 }
 
-/** The pairs that these tabs form with each other. */
+/** Selects every pair among these tabs. */
 export interface Between<T> {
   readonly between: readonly T[];
 }
@@ -85,20 +85,23 @@ export interface Faults<T> {
    * blocks all pairs. It also applies to tabs that are opened or reloaded later.
    */
   blockDirect(...tabs: T[] | [Between<T>]): Promise<Fault>;
-  /** Ends all faults of messages and paths, and the nemesis. */
+  /** Heals all message faults, unblocks all paths, and stops the nemesis. */
   heal(): Promise<void>;
   /** Ends the tab's worker in the middle of its work. The library starts another one. */
   crashWorker(tab: T): Promise<void>;
   /**
-   * Cuts the tab off, starts its room anew there, and connects it again. The other tabs keep the old room. Resolves once
-   * both sides can write, and all their members report the fork.
+   * Causes a fork (split brain): isolates the tab, calls `startAnew` in it, and reconnects it. The other tabs keep the
+   * old room. Resolves once both sides can write and all their members report the fork.
    */
   stageFork(tab: T): Promise<void>;
   /** Injects random faults while `work` runs, and heals them. Resolves with a description of each. */
   nemesis(work: (round: number) => unknown, options?: NemesisOptions): Promise<string[]>;
-  /** Waits until one of the tabs leads a quorum, and returns it. Absent: all open tabs. */
+  /** Waits until one of the tabs is a leader with a quorum, and returns it. `among` defaults to all open tabs. */
   leader(among?: readonly T[]): Promise<T>;
-  /** Waits until the tabs can write and hear each other, the votes are spread, and the guests are served. Absent: all open tabs but revoked guests. */
+  /**
+   * Waits until the tabs can write and reach each other, the voters are assigned, and the guests are connected. `tabs`
+   * defaults to all open tabs except revoked guests.
+   */
   ready(tabs?: readonly T[]): Promise<void>;
   /** Rejects unless each fault has hit a message, a call has succeeded, and the history is linearizable. */
   verify(): Promise<Verified>;

@@ -21,7 +21,7 @@ export interface RecordedCall {
 
 /** The calls of all pages of a test. */
 export class CallLog {
-  /** The keys with which each cluster was founded. */
+  /** The initial entries of each cluster. */
   readonly founded = new Map<string, readonly InitialItem[]>();
   readonly #calls = new Map<string, RecordedCall>();
   /** The id of each cluster, by the name that its guests report. */

@@ -9,9 +9,9 @@ interface Step {
 }
 
 /**
- * Puts the calls and responses of all pages into one order. `errorMs` is how far the clocks of two pages may differ. If
- * that leaves the order open, a call moves earlier and a response later, so that no order is invented. `founding` comes
- * before everything else.
+ * Merges the calls and responses of all pages into one history. `errorMs` is the maximum clock skew between pages.
+ * Where the skew makes the order ambiguous, calls move earlier and responses later, so that the operations count as
+ * concurrent. `founding` creates the initial state, and comes first.
  */
 export function eventsOf(
   founding: readonly TimedOperation[],
@@ -49,7 +49,7 @@ function byTime({ at: one }: Step, { at: other }: Step): number {
   return one.atMs - other.atMs || one.order - other.order;
 }
 
-/** A step that has no step of another page nearby keeps its time, and so its exact order within its page. */
+/** Shifts only steps that are close to another page's step. The rest keep their exact order within their page. */
 function widened(steps: Step[], errorMs: number): Step[] {
   if (errorMs === 0) return steps;
   const hasNeighbour = ({ atMs, page }: CallMoment, from: number, direction: number): boolean => {

@@ -37,7 +37,7 @@ export function operationsOfCalls(calls: readonly RecordedCall[], keys: KnownKey
   });
 }
 
-/** The writes that lead to the state with which a cluster was founded. */
+/** Returns synthetic writes that produce a cluster's initial state. */
 export function operationsOfFounding(items: readonly InitialItem[], keys: KnownKeys): TimedOperation[] {
   const client = 'initial state';
   const observed = items.filter(({ key }) => keys.isObserved(key)).sort((a, b) => a.revision - b.revision);
@@ -47,7 +47,7 @@ export function operationsOfFounding(items: readonly InitialItem[], keys: KnownK
     calledAt: BEGINNING,
     ending: { at: BEGINNING, type: 'ok', answer },
   });
-  // A key whose version is compared must have been set that often.
+  // If a condition tests a key's version, repeat the write until the key reaches its initial version.
   const earlier = observed.flatMap((item) =>
     Array.from({ length: keys.hasVersions(item.key) ? item.version - 1 : 0 }, () => write([item])),
   );
@@ -148,7 +148,7 @@ function ofRead(recorded: RecordedCall, { of }: CallOf<'read'>, keys: KnownKeys)
   const [key] = covered;
   if (key === undefined) return [];
   if (covered.length === 1) return read({ f: 'get', key, value: null }, items[0]?.value ?? null);
-  // Other reads of several keys say the same as a transaction whose conditions hold.
+  // Any other multi-key read is equivalent to a successful transaction with a condition for each key.
   const values = new Map(items.map((item) => [item.key, item.value]));
   return read(transact({ if: covered.map((each) => ({ key: each, value: values.get(each) ?? null })) }));
 }
@@ -161,13 +161,13 @@ function coveredBy(range: KeyRange, items: readonly ItemView[], { all }: KnownKe
   return all.filter((key) => isWithin(range, key) && isReached(key));
 }
 
-/** `mayBeStolen`: a holder may lose the lock before it hears of that. */
+/** With `mayBeStolen`, the holder may have lost the lock before it was notified. */
 function ofLock(recorded: RecordedCall, call: CallOf<'acquire'>, mayBeStolen: boolean): TimedOperation[] {
   const { tab: client, calledAt, ending } = recorded;
   const { name: key, mode, steal } = call;
   const value = { mode: mode === 'shared' ? mode : 'exclusive', ifAvailable: false, steal } as const;
   const request = { client, asked: { f: 'acquire', key, value }, calledAt } as const;
-  // A grant that the page has not seen only makes others wait, unless it has ended their holds.
+  // An unobserved grant only delays other requests, so omit it unless it may have stolen the lock.
   if (ending?.answer.outcome !== 'granted') return steal ? [{ ...request, ending: null }] : [];
   const { token } = ending.answer;
   const releasedAt = mayBeStolen ? null : recorded.releasedAt;

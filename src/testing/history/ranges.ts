@@ -5,8 +5,8 @@ import type { RecordedCall } from './call-log.ts';
 import type { KnownKeys } from './keys.ts';
 
 /**
- * Checks the conditions on ranges, which the checker's model lacks. It replays the applied writes in the order of their
- * revisions. A key whose state the calls do not show may or may not exist. Null: each applied condition may have held.
+ * Checks range conditions, which the checker's model lacks, by replaying the applied writes in revision order. A key
+ * whose state is uncertain may count as present or absent. Returns null if it finds no violation.
  */
 export function problemOfRanges(
   calls: readonly RecordedCall[],

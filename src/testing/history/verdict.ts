@@ -12,7 +12,7 @@ const CHECK_LIMIT_MS = 20_000;
 /** The history of one cluster, and what the checker says of it. */
 export interface CheckedHistory {
   readonly events: readonly HistoryEvent[];
-  /** Null: the test has not seen the cluster being founded, so its initial state is not known. */
+  /** Null if the cluster was created outside the test, so that its initial state is unknown. */
   readonly result: CheckResult | null;
   /** Says which condition on a range was false, although its transaction was applied. */
   readonly ofRanges?: string | null;

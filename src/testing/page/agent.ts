@@ -125,7 +125,8 @@ export class PageAgent implements AgentCalls {
 
   async startApart(): Promise<void> {
     for (const { cluster, tab } of this.#open()) {
-      // No fault rule stops the messages with which a page asks others for their majority. The successor gets a new mesh.
+      // Fault rules do not stop the page from asking others whether they have a majority, so mute its mesh. The
+      // successor gets a new one.
       const { mesh = null } = tab.supervisor.run ?? {};
       if (mesh === null) throw new Error('stageFork: the tab’s node has stopped.');
       const send = mesh.send.bind(mesh);

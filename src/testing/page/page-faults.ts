@@ -61,7 +61,7 @@ export class PageFaults {
   }
 }
 
-/** No path repeats a message of a channel, and apps rely on that. */
+/** Exempts channel messages from duplication. No real path duplicates them, and apps rely on that. */
 function sparingChannels(rule: FaultRule): FaultRule {
   if (rule.kind !== 'duplicate') return rule;
   return { ...rule, messages: (rule.messages ?? PAGE_MESSAGES).filter((type) => type !== 'channel') };

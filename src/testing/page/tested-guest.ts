@@ -2,13 +2,13 @@ import { TAB_PARTS, type GuestData } from '../../cluster/platform.ts';
 import type { Guest, GuestOptions } from '../../cluster/guest.ts';
 import { DIGEST, type OpeningStatus } from '../contract/contract.ts';
 
-/** The page under test may run that release. */
+/** The symbol that release 0.3.0 uses for `TAB_PARTS`. The page under test may run that release. */
 const PARTS_OF_0_3_0 = Symbol.for('tabraft/seam/1');
 
 /** A guest that a page under test has opened. */
 export class TestedGuest {
   readonly data: GuestData<unknown>;
-  /** The cluster of the member that has last welcomed it. */
+  /** The cluster of the member that most recently welcomed this guest. */
   cluster = DIGEST;
 
   constructor(

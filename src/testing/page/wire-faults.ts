@@ -4,10 +4,10 @@ import { judge } from '../../faults/rules.ts';
 import type { Clock } from '../../base/clock.ts';
 import { NO_FAULTS, WIRE_MESSAGE, type FaultView, type Uplink } from '../contract/contract.ts';
 
-/** A text that was dropped or held tries again after this time, as on any reliable connection. */
+/** A dropped or held message is retransmitted after this delay, as on any reliable connection. */
 const RETRY_MS = 200;
 
-/** Applies the fault rules to the texts that reach one page over the wires between guests and members. */
+/** Applies the fault rules to the messages that one page receives on wires between guests and members. */
 export class WireFaults {
   #view = NO_FAULTS;
   #introduction: 'due' | 'sent' | 'done' = 'due';
@@ -62,7 +62,9 @@ export class WireFaults {
     void this.uplink.introduce(this.page).then(() => (this.#introduction = 'done'));
   }
 
-  /** Null: the text does not get through now. So it is while the page cannot know which rules apply. */
+  /**
+   * Returns the message's delay, or null to retry later: a rule blocks it, or the applicable rules are not yet known.
+   */
   #delayOfText(sender: string): number | null {
     if (this.#introduction !== 'done') return null;
     const { pages } = this.#view;
@@ -84,7 +86,7 @@ interface Arrival {
   state: 'lost' | 'late' | 'due';
 }
 
-/** A member cannot know which page has dialled it. So the first text of each end names its page. */
+/** Each end sends its page id as the first message, because a member cannot otherwise tell which page connected. */
 class FaultyWire implements Wire {
   onText: (text: string) => void = () => undefined;
   onPath: () => void = () => undefined;

@@ -30,7 +30,7 @@ export class ReportOutbox {
     await this.#confirmed;
   }
 
-  /** A channel to a worker on which calls wait for their reports. Later messages wait behind them. */
+  /** Creates a worker channel that holds calls until their reports are confirmed. Later messages queue behind them. */
   createChannel(): MessageChannel {
     const channel = new MessageChannel();
     const post = channel.port1.postMessage.bind(channel.port1) as (...given: unknown[]) => void;

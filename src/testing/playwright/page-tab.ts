@@ -58,7 +58,7 @@ export class PageTab implements SessionTab {
   }
 }
 
-/** Undefined: the document has gone. */
+/** Calls the frame's agent. Resolves with undefined if the document has been unloaded. */
 async function ask<N extends keyof AgentCalls>(
   frame: Frame,
   name: N,

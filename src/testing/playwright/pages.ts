@@ -24,7 +24,7 @@ export interface KitScripts {
 /** The pages of one test. */
 export class Pages extends Conductor<Page, PageTab> implements Tabraft {
   readonly #attached = new Set<BrowserContext>();
-  /** The contexts that the test has not made itself. */
+  /** The browser contexts that the kit created. */
   readonly #people: BrowserContext[] = [];
   /** The pages whose invitation the test waits for. */
   readonly #awaited = new Set<Page>();

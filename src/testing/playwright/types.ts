@@ -23,7 +23,9 @@ export interface Tabraft extends Faults<Page> {
     url: string,
     link?: (invitation: string) => string,
   ): Promise<Repeated<Page, N>>;
-  /** Puts a context of your own under test, before its pages load the app. The `context` fixture already is. */
+  /**
+   * Instruments a context that you created. Call it before the app loads. The `context` fixture is already attached.
+   */
   attach(context: BrowserContext): Promise<void>;
   /** Waits until the page has opened a cluster, and returns its invitation. */
   invitation(page: Page): Promise<string>;

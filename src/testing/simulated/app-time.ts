@@ -7,7 +7,7 @@ import { replaceGlobals, type AppClock } from './virtual-globals.ts';
 /** The date outside of the tabs at virtual time zero. The date of each device is up to an hour later. */
 const EPOCH_MS = 1e12;
 
-/** Gives the app's code the time of the page in which it runs. So its timers stop and end with that page. */
+/** Gives app code the clock of the page that runs it, so that its timers pause and end with that page. */
 export class AppTime {
   readonly #page = new AsyncLocalStorage<Thread | null>();
   #followsPages = false;
@@ -28,17 +28,17 @@ export class AppTime {
     this.followPages();
   }
 
-  /** From now on, code belongs to the page that runs it. That slows all promises down, so it starts only when needed. */
+  /** Starts tracking which page runs the current code. This slows down all promises, so it is off until needed. */
   followPages(): void {
     this.#followsPages = true;
   }
 
-  /** The call and its continuations belong to the page. */
+  /** Runs `call` and its async continuations in the page's context. */
   inPage<T>(page: Thread, call: () => T): T {
     return this.#followsPages ? this.#page.run(page, call) : call();
   }
 
-  /** The tasks of the page belong to it. */
+  /** Makes all of the page's tasks run in its context. */
   watch(page: Thread): void {
     page.enter = (task) => (this.#followsPages ? this.#page.run(page, task) : task());
   }

@@ -8,9 +8,9 @@ import { uplinkLimitOf } from './uplinks.ts';
 /** The content of each backup. A test gets only a handle. */
 const profiles = new WeakMap<BrowserBackup, SimProfile>();
 
-/** What a test does with a simulated browser and its device. */
+/** A test's handle to a simulated browser and its device. */
 export class SimulatedBrowser implements TestBrowser {
-  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  /** Stops Vue from wrapping this object in a proxy, which could not access its private fields. */
   readonly [Symbol.toStringTag] = 'TestBrowser';
   readonly #device: SimBrowser;
   readonly #session: TestSession;

@@ -7,7 +7,7 @@ import { shrink } from './shrink.ts';
 import type { Explored, ExploreOptions, Scenario } from './types.ts';
 
 const DEFAULT_SEEDS = 50;
-/** The seeds take these one-way latencies in turn, from one room to different continents. */
+/** The seeds cycle through these one-way latencies, which range from a LAN to an intercontinental link. */
 const LATENCIES: readonly Milliseconds[] = [
   [80, 120],
   [2, 20],
@@ -99,7 +99,7 @@ async function errorOf(
   return Object.assign(new Error(lines.join('\n'), { cause: failure?.error }), { seed, keep: numbers });
 }
 
-/** Equal for failures whose first lines differ only in numbers. So shrinking does not slip to another failure. */
+/** Classifies a failure by its first line, ignoring numbers, so that shrinking stays with the same failure. */
 function kindOf({ failure }: SeedRun): string | null {
   return failure && messageOf(failure.error).replace(/\n.*/s, '').replace(/\d+/g, '0');
 }

@@ -113,8 +113,8 @@ export class InstrumentedTab extends SimTab {
   }
 
   /**
-   * Keeps time running until a call's timeout. A call on a page that has ended would wait forever, and only a test can
-   * make one.
+   * Keeps virtual time running until each call's timeout. Also fails calls on an unloaded page, which only a test can
+   * make and which would otherwise hang.
    */
   #guard<V>(page: Thread, cluster: Cluster<V>, { data, topics }: OpenedTab<V>): void {
     const { calls } = data;
@@ -131,7 +131,7 @@ export class InstrumentedTab extends SimTab {
     const transmit = topics.transmit.bind(topics);
     topics.transmit = (to, message) => {
       if (!page.isAlive) return;
-      // An idle page still asks for the time, and tells which guests it serves.
+      // These topics do not count as activity, because idle pages also sync their clocks and announce their guests.
       if (!['clock', 'guests'].includes(message.topic)) running.onActivity();
       transmit(to, message);
     };

@@ -110,7 +110,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     try {
       while (tabs.length < countOf('count', count, 1)) {
         const tab = this.openTab();
-        // A reload must not take the tab to a room that another one has founded meanwhile.
+        // Each tab keeps its own invitation, so that a reload does not open a room that another tab has since created.
         let own = invitation;
         const open = async (): Promise<void> => {
           const cluster = await tab.openCluster({ signaling: '/signaling', ...options, invitation: own });

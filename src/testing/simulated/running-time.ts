@@ -36,7 +36,7 @@ export class RunningTime {
     };
   }
 
-  /** The test has done something, or one of its calls has succeeded. `forMs`: it waits for that long. */
+  /** Records an action by the test, or a successful call. `forMs` is how long the test is about to wait. */
   onProgress(forMs = 0): void {
     this.#stalledAt = Math.max(this.#stalledAt, this.time.now + forMs + STALLED_MS);
     this.onActivity(forMs);

@@ -10,8 +10,8 @@ interface Replayed {
 }
 
 /**
- * Leaves out ever smaller groups of faults while the run still fails, as in delta debugging. `isMinimal`: the result has
- * passed without each single one of its faults.
+ * Omits progressively smaller groups of faults while the run still fails, as in delta debugging. `isMinimal` means that
+ * removing any one remaining fault no longer reproduces the failure.
  */
 export async function shrink<R extends Replayed>(
   failed: R,
@@ -32,7 +32,7 @@ export async function shrink<R extends Replayed>(
   }
 }
 
-/** Without all, then without each half, each quarter and so on. */
+/** The subsets to try: first omitting all faults, then each half, each quarter and so on. */
 function subsetsOf(numbers: readonly number[]): number[][] {
   const subsets: number[][] = [];
   for (let size = numbers.length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2))

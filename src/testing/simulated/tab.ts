@@ -12,9 +12,9 @@ const OPENINGS = Symbol.for('tabraft/openings');
 /** The tab that the app's own imports of `tabraft` use. */
 let current: SimulatedTab | null = null;
 
-/** What a test does with a simulated tab. */
+/** A test's handle to a simulated tab. */
 export class SimulatedTab implements TestTab {
-  /** Vue makes no proxy of a tagged object. A proxy could not reach the private fields. */
+  /** Stops Vue from wrapping this object in a proxy, which could not access its private fields. */
   readonly [Symbol.toStringTag] = 'TestTab';
   readonly openCluster = this.#inPage(library.openCluster);
   readonly openGuest = this.#inPage(openGuest);

@@ -8,7 +8,7 @@ import type { NemesisRecord } from '../conductor/nemesis.ts';
 const SHOWN_CALLS = 20;
 const MAX_CHARS = 100;
 
-/** A call of the app, in words. */
+/** A description of an app's call, for the timeline. */
 export interface ShownCall {
   readonly tab: string;
   readonly atMs: number;
@@ -40,7 +40,7 @@ export function showAction(
   return call;
 }
 
-/** Empty: the call concerns only the library's own keys, or is an attempt that the executor repeats. */
+/** Describes a recorded call. Omits writes to only reserved keys, and attempts that the executor will retry. */
 export function showRecorded(recorded: RecordedCall): ShownCall[] {
   const { tab, call, calledAt, ending } = recorded;
   const isCommit = isOfExecutor(recorded);

@@ -13,7 +13,7 @@ import type {
 } from '../../cluster/index.ts';
 import type { Faults, Milliseconds, NemesisFault, Repeated } from '../contract/types.ts';
 
-/** The upstream line of a device, which all its tabs and connections share. */
+/** A device's upload link, which all its tabs and connections share. */
 export interface UplinkOptions {
   /** Megabits per second. With a range, the seed chooses a rate for each device. */
   readonly mbps: number | readonly [min: number, max: number];
@@ -39,7 +39,7 @@ export interface ExploreOptions extends NetworkOptions {
   readonly seeds?: number;
   /** The one-way delay between two tabs. Absent: it varies by seed, from 1 to 120. */
   readonly latencyMs?: Milliseconds;
-  /** With `seed`: only the faults with these numbers take effect. A failure's message has them. */
+  /** With `seed`, injects only the faults with these numbers. A failure's message lists them. */
   readonly keep?: readonly number[] | undefined;
   /** Whether replays find out which faults a failure needs. Absent: true. */
   readonly shrink?: boolean;
@@ -84,7 +84,7 @@ export interface TestBrowser {
   wake(): Promise<void>;
 }
 
-/** The calls in flight of a page that is reloaded, closed or crashed never settle, as in a browser. */
+/** A simulated tab. As in a browser, calls in flight never settle if its page reloads, closes or crashes. */
 export interface TestTab {
   readonly name: string;
   readonly browser: TestBrowser;
@@ -98,15 +98,15 @@ export interface TestTab {
   /** From now on, the functions that the app imports from `tabraft` and `tabraft/guest` use this tab. */
   makeCurrent(): void;
   /**
-   * Runs the app in this page, and again in each later page of the tab. Settles as the first run does that ends while its
-   * page lives. The nemesis may close and crash such a tab, and then opens it again.
+   * Runs the app in this page, and again on each later page load. Settles with the result of the first run that
+   * finishes before its page unloads. The nemesis may close or crash such a tab, and then reopens it.
    */
   run<T>(app: (tab: this) => T): Promise<Awaited<T>>;
-  /** The page says goodbye, and a new one starts. It has the same storage, and no open cluster. */
+  /** Closes the page gracefully and loads a new one, with the same storage and no open cluster. */
   reload(): Promise<void>;
-  /** The user closes the tab, so its page says goodbye. */
+  /** Closes the tab as a user would, so that its page notifies its peers. */
   close(): Promise<void>;
-  /** The tab dies without a goodbye. */
+  /** Kills the tab without notifying its peers. */
   crash(): Promise<void>;
   /** The browser freezes the page until `resume`. */
   freeze(): Promise<void>;
@@ -138,9 +138,9 @@ export interface TestNetwork extends Faults<TestTab> {
     count: N,
     options: ClusterOptions<V, S> & { readonly codec: 'json' | Codec<V> },
   ): Promise<Repeated<ClusterTab<V, S>, N>>;
-  /** Waits until one of the tabs leads a quorum, and returns it. Absent: all open tabs. */
+  /** Waits until one of the tabs is a leader with a quorum, and returns it. `among` defaults to all open tabs. */
   leader<T extends TestTab = TestTab>(among?: readonly T[]): Promise<T>;
-  /** Waits in virtual time. Within `tab.run`, the wait stops and ends with the page. */
+  /** Waits in virtual time. Inside `tab.run`, the timer pauses and is discarded along with the page. */
   sleep(delayMs: number): Promise<void>;
   /** Resolves with the first truthy result. Rejects after `timeoutMs` of virtual time, 60,000 unless set. */
   until<T>(find: () => T, options?: { readonly timeoutMs?: number }): Promise<NonNullable<Awaited<T>>>;

@@ -1,6 +1,6 @@
 import type { DeviceClock } from '../../base/clock.ts';
 
-/** Above the ids of real timers, which `clearTimeout` still gets. */
+/** Virtual timer ids start above the real ones, so that `clearTimeout` can tell them apart. */
 const FIRST_ID = 2 ** 40;
 const MAX_DELAY_MS = 2 ** 31 - 1;
 
@@ -11,7 +11,7 @@ export interface AppClock extends Pick<DeviceClock, 'now' | 'deviceNow'> {
 
 type SetTimer = (callback: unknown, delay?: unknown, ...args: unknown[]) => unknown;
 
-/** Null: the time is real. Code that has kept a replacement gets the original's behaviour then. */
+/** Null while real time is in use. Any remaining references to the replacements then behave like the originals. */
 let clockOf: (() => AppClock) | null = null;
 /** The function that cancels each pending timer, by id. */
 const timers = new Map<number, () => void>();

@@ -3,7 +3,7 @@ const ACTIONS = Symbol.for('tabraft/actions');
 
 type Run = (name: string, ...args: unknown[]) => Promise<unknown>;
 
-/** Replaces `run` of the actions that the app gives this cluster later. */
+/** Wraps `actions.run` as soon as the app adds actions to this cluster. */
 export function wrapActions(cluster: object, wrap: (run: Run) => Run): void {
   let kept: { readonly actions: { run: Run } } | undefined;
   Object.defineProperty(cluster, ACTIONS, {

@@ -39,7 +39,7 @@ interface Judged {
   readonly file: string;
   readonly result: CheckResult;
   readonly ms: number;
-  /** Where models differ: what was chosen, in words. */
+  /** Describes the assumptions made where models differ, such as a register's initial value. */
   readonly chosen: string | undefined;
   readonly ignored: readonly string[] | undefined;
 }

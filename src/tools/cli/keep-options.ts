@@ -43,7 +43,7 @@ See ${HOME.doc('keepers.md')}.`;
 
 type GivenFlags = ReturnType<typeof parseArgs<{ options: typeof FLAGS }>>['values'];
 
-/** The link of `add` is still on standard input. */
+/** A task from the command line. For `add`, the link has yet to be read from standard input. */
 type AskedTask = Exclude<RoomTask, { kind: 'add' }> | { readonly kind: 'add' };
 
 /** All paths are absolute. */
@@ -85,9 +85,9 @@ const FLAGS = {
 
 const COMMANDS = ['health', 'add', 'backup-now', 'release', 'forget', 'restore'] as const;
 
-/** Null: the user asks for help. */
+/** Returns null for `--help`. */
 export function parseKeepCommand(args: string[]): KeepCommand | null {
-  // Other errors would quote the link.
+  // Check for links first, because other error messages would print the link and its secret.
   const isAddress = (at: number): boolean => /^--(?:origin|site)(?:=|$)/.test(args[at] ?? '');
   const isLink = (arg: string, at: number): boolean =>
     /\b[cg]=[\w-]{16}/.test(arg) || (arg.includes('://') && !isAddress(at) && !isAddress(at - 1));
@@ -111,7 +111,7 @@ export function parseKeepCommand(args: string[]): KeepCommand | null {
     const kept = file === former?.links ? former : null;
     return settingsOf(values, file, backups ?? kept?.backups.folder ?? join(dirname(file), 'backups'), kept);
   };
-  // A bad value is reported at once, also if a running keeper gets the command.
+  // Validate the values now, even if the command will be forwarded to a running keeper.
   settingsOf(values, '', '', null);
   return { task, profile, json: values.json, links, settingsAfter };
 }

@@ -50,7 +50,7 @@ const status = await exitStatusOf('keep', async () => {
     );
   return 0;
 });
-// A stopped room may still wait for a retry or a request.
+// Exit explicitly, because a stopped room may still have a retry timer or a request in flight.
 process.stdout.write('', () => process.exit(status));
 
 async function checkHealth({ profile, json }: KeepCommand, room: string | null): Promise<number> {
@@ -91,7 +91,7 @@ async function keep(command: KeepCommand): Promise<void> {
   );
 }
 
-/** A keeper that runs gets the task. Otherwise this command holds the profile for as long as the task takes. */
+/** Forwards the task to a running keeper. If there is none, locks the profile and runs the task here. */
 async function change(command: KeepCommand, task: RoomTask): Promise<void> {
   const { profile, json, links } = command;
   const tell = (result: TaskResult): void => console.log(json ? JSON.stringify(result) : result.message);
@@ -110,7 +110,7 @@ async function change(command: KeepCommand, task: RoomTask): Promise<void> {
     return;
   }
   if (task.kind !== 'add') {
-    // Playwright is looked for in the user's folder.
+    // Resolve Playwright from the user's working directory.
     process.chdir(START_FOLDER);
     browser = findBrowser(profile, settings);
     process.chdir(profile);
@@ -122,7 +122,7 @@ async function change(command: KeepCommand, task: RoomTask): Promise<void> {
     keeper,
     () => Promise.resolve(BUSY),
     async (stopped) => {
-      // The task then fails with its page. The journal has what is left of it.
+      // On a signal, closing the page makes the task fail. The journal records its unfinished work.
       void stopped.then(() => Promise.all([keeper.stop(), browser?.close()]));
       const result = await runTask(keeper, task);
       const isWaiting = result.state === 'added' || result.state === 'restored';
@@ -149,7 +149,7 @@ async function holding(
   }
 }
 
-/** Null: no command holds the profile. */
+/** Sends a request to the process that holds the profile's lock. Returns null if there is none. */
 async function ask(request: KeeperRequest, timeoutMs: number): Promise<KeeperAnswer | null> {
   const text = await askHolder('.', JSON.stringify(request), timeoutMs);
   if (text === '') throw new Error(NO_ANSWER);
@@ -168,7 +168,7 @@ async function readInput(): Promise<string> {
   return decodeText(await buffer(process.stdin));
 }
 
-/** A file without rooms is right for a keeper that gets them by --add. One that has only bad lines is a mistake. */
+/** Accepts an empty file, because --add can supply rooms later. Rejects a file that has only invalid lines. */
 async function checkLinks(file: LinkFile, json: boolean): Promise<void> {
   const { path } = file;
   await file.text().catch(failOf('--links'));

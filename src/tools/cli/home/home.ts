@@ -7,7 +7,7 @@ export interface Home {
   command(tool: string, args?: string): string;
   /** The command that starts the server. */
   readonly serverCommand: string;
-  /** Follows the help of `--json`, if the command needs more than that option to print only JSON. */
+  /** A note appended to the help for `--json`, if that option alone does not suppress all other output. */
   readonly aboutJson: string;
   /** Where a reader finds a page of docs/. */
   doc(page: string): string;
@@ -27,7 +27,7 @@ export interface ToolAssets {
   timeline(): Promise<TimelineFiles>;
 }
 
-/** What a file needs to show a trace as the lab's timeline. */
+/** The assets that a standalone HTML file needs to show a trace in the lab's timeline. */
 export interface TimelineFiles {
   readonly script: string;
   readonly style: string;
