@@ -1,5 +1,6 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { assert } from '../core/common/assert.ts';
+import type { MemberId } from '../core/common/ids.ts';
 import { sleep } from '../base/clock.ts';
 import { stopCodeOf } from '../runtime/driver/stop-code.ts';
 import { StorageError, type Storage } from '../storage/common/storage.ts';
@@ -33,6 +34,8 @@ const REPORT_PERIOD_MS = 100;
 const HIDDEN_PERIOD_MS = 200;
 /** How often a stand-in checks whether a tab wants its member back. */
 const WANTED_PERIOD_MS = 50;
+/** The stopped node may still be reading a former member's replica, under its lock. */
+const FORMER_LOCK_MS = 1000;
 
 /** The interface of the node that a host runs. */
 export interface HostedReplica<S extends NodeStatus> {
@@ -131,7 +134,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       handOver: async (...given) => this.node.handOver?.(...given) ?? null,
       untilWanted: () => this.#untilWanted(),
       stop: () => this.#stop(),
-      wipe: () => this.#wipe(),
+      wipe: (former = []) => this.#wipe(former as readonly MemberId[]),
     };
   }
 
@@ -273,9 +276,14 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     this.#claim?.release();
   }
 
-  async #wipe(): Promise<void> {
+  async #wipe(former: readonly MemberId[]): Promise<void> {
     await this.#close();
     if (this.#identity === null) throw new Error('no member could be claimed.');
+    const { clusterId } = this.#identity;
+    for (const memberId of former) {
+      const release = await this.platform.acquireLock(memberLock(clusterId, memberId), FORMER_LOCK_MS);
+      if (release !== null) await this.platform.deleteMember({ clusterId, memberId }).finally(release);
+    }
     await this.platform.deleteMember(this.#identity);
     await this.kind.wipe?.(this.#identity);
     this.#claim?.release();

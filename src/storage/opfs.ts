@@ -1,5 +1,5 @@
 import { storageError } from './common/errors.ts';
-import { isHeld, privateEntries, removePrivateEntry } from './common/private-files.ts';
+import { hasPrivateEntry, isHeld, privateEntries, removePrivateEntry } from './common/private-files.ts';
 import { StorageError, type StoreIdentity } from './common/storage.ts';
 
 /** Members whose logs are in the origin's private file system. Each has a directory with two files. */
@@ -9,6 +9,11 @@ export const ROOT = 'tabraft-log';
 /** The members of a cluster whose logs this browser holds in private files. */
 export async function listOpfsMembers(clusterId: string): Promise<string[]> {
   return explained(() => privateEntries(ROOT, clusterId));
+}
+
+/** A page may call this, whereas `listOpfsMembers` finds nothing outside a worker. */
+export async function hasOpfsMember(clusterId: string): Promise<boolean> {
+  return hasPrivateEntry(ROOT, clusterId);
 }
 
 export async function deleteOpfsMember({ clusterId, memberId }: StoreIdentity): Promise<void> {

@@ -11,7 +11,7 @@ import type { PageNetworkOptions } from '../supervisor/connections.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';
 import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
-import { eraseRollbacks, eraseRoom } from './rooms.ts';
+import { eraseRoom, forgetLeftRoom } from './rooms.ts';
 import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
@@ -288,19 +288,15 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    * that of another tab, or this one if it was not removed. The room's last member is never removed, which is no error.
    */
   async leave(): Promise<void> {
-    const { supervisor, catalog, data } = this.#tab;
+    const { supervisor, data } = this.#tab;
     if (!data.openWrites.isIdle) await data.openWrites.drain(data.startTimeout({}));
     if (supervisor.isClosed) throw closed();
-    const hasSiblings = (supervisor.run?.status?.voting?.siblings?.stored.length ?? 0) > 1;
     const ended = { result: 'failed' as LeaveResult };
     this.#forgetInTab();
     await this.#close(async (run) => (ended.result = await run.leave()));
     await new TabRoom(this.#setup.platform, this.#setup.app).forgetEarlierLinks(supervisor.keys);
     const { result } = ended;
-    if (result === 'removed' && !hasSiblings) {
-      await eraseRollbacks(this.#setup.platform, this.#setup.app, supervisor.keys.clusterId);
-      await catalog.forget(supervisor.keys.secret);
-    }
+    if (result === 'removed') await forgetLeftRoom(this.#setup.platform, this.#setup.app, supervisor.keys);
     if (result === 'failed' || result === 'unknown')
       throw new ClusterError('not-handed-over', result, NOT_HANDED_OVER);
   }

@@ -1,6 +1,7 @@
 import { Rollbacks } from '../../node/platform/rollbacks.ts';
 import { Redirects } from '../member/redirects.ts';
 import { fragmentOf } from '../net/fragment.ts';
+import type { ClusterKeys } from '../net/secret.ts';
 import { lastSuccessor, type CatalogEntry, type Platform } from '../supervisor/platform.ts';
 import { Lineage } from '../successors/lineage.ts';
 import type { KnownCluster } from '../api/types.ts';
@@ -54,8 +55,22 @@ export async function eraseRoom(platform: Platform, app: string, clusterId: stri
   await eraseRollbacks(platform, app, clusterId);
 }
 
+/** After `leave()`, deletes the room's rollbacks and catalog entry, unless the browser has another replica. */
+export async function forgetLeftRoom(
+  platform: Platform,
+  app: string,
+  { clusterId, secret }: ClusterKeys,
+): Promise<void> {
+  if (await platform.hasReplica(clusterId)) return;
+  const catalog = platform.openCatalog(app);
+  await eraseRollbacks(platform, app, clusterId);
+  await catalog.forget(secret);
+  // A tab may have joined meanwhile. It stores its replica before its entry, so this finds it if that entry was deleted.
+  if (await platform.hasReplica(clusterId)) await catalog.remember(secret);
+}
+
 /** Deletes the rollbacks of one room, except those that another listed room shares. */
-export async function eraseRollbacks(platform: Platform, app: string, clusterId: string): Promise<void> {
+async function eraseRollbacks(platform: Platform, app: string, clusterId: string): Promise<void> {
   await new Rollbacks(platform.rollbacks, clusterId).erase(async () => {
     const rooms = await currentRooms(platform, app);
     return Promise.all(rooms.map(async ({ secret }) => (await platform.deriveKeys(secret, app)).clusterId));

@@ -1,6 +1,6 @@
 import { deleteDB } from 'idb';
 import { roomPrefix } from '../../base/storage-keys.ts';
-import { deleteOpfsCluster } from '../../storage/opfs.ts';
+import { deleteOpfsCluster, hasOpfsMember } from '../../storage/opfs.ts';
 import { sleep } from '../../base/clock.ts';
 import { pageClock } from './page-clock.ts';
 import { deleteSelfId } from './self-ids.ts';
@@ -10,6 +10,11 @@ import { deleteSelfId } from './self-ids.ts';
  */
 const CLOSING_MS = 8000;
 const POLL_MS = 50;
+
+export async function hasReplica(clusterId: string): Promise<boolean> {
+  const databases = await indexedDB.databases();
+  return databases.some(({ name }) => name?.startsWith(roomPrefix(clusterId))) || hasOpfsMember(clusterId);
+}
 
 /** The names of a cluster's locks, databases and hints all have one prefix. */
 export async function erase(clusterId: string): Promise<void> {

@@ -7,7 +7,7 @@ import { PAGE_LIMITS } from '../supervisor/page-limits.ts';
 import type { NodeWorker, Platform } from '../supervisor/platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { announceDeletion, onDeletion } from './deletion-notices.ts';
-import { erase } from './deletion.ts';
+import { erase, hasReplica } from './deletion.ts';
 import { hintStorage } from './hint-storage.ts';
 import { browserMeshWeb } from './mesh-web.ts';
 import { hasServiceWorker, onPageEvent } from './page.ts';
@@ -44,6 +44,7 @@ export function browserPlatform(
     hasServiceWorker,
     announceDeletion,
     onDeletion,
+    hasReplica,
     erase,
     onPageEvent,
   };

@@ -151,11 +151,11 @@ export class AppHandle extends NodeHandle {
    * Hands the vote over, says goodbye and ends the worker. `wipe` also deletes the member's copy. Returns why the
    * worker failed to stop or wipe, or null.
    */
-  override async end(wipe: boolean): Promise<string | null> {
+  override async end(wipe: boolean, formerMembers?: readonly string[]): Promise<string | null> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
     if (wipe || this.isOutdated || this.status?.removed === true) await this.#retire();
-    return super.end(wipe);
+    return super.end(wipe, formerMembers);
   }
 
   /**
@@ -177,7 +177,10 @@ export class AppHandle extends NodeHandle {
     // Closed tabs still count this member as a voter. So the browser notes the remaining voters before the log is
     // deleted.
     if (result === 'removed' && this.status !== null) this.lastVoters.onLeft(this.status);
-    await this.end(result === 'removed');
+    // A tab that has just rejoined still has its former replica. One that is known to have writes of its own stays.
+    const diverged = [...(this.status?.forkedSiblings ?? []), this.status?.newerSibling];
+    const formerMembers = this.options.removedMembers?.filter((member) => !diverged.includes(member));
+    await this.end(result === 'removed', formerMembers);
     if (result === 'removed') this.#progress.forget();
     return result;
   }

@@ -283,13 +283,14 @@ export class NodeHandle<
 
   /**
    * Ends the member's run; with `wipe`, its storage is deleted for good. Null: done. Otherwise, why its worker did not
-   * do it. A worker that hangs still releases its lock and its database, but wipes nothing.
+   * do it. A worker that hangs still releases its lock and its database, but wipes nothing. A wipe also deletes
+   * `formerMembers`.
    */
-  async end(wipe: boolean): Promise<string | null> {
+  async end(wipe: boolean, formerMembers: readonly string[] = []): Promise<string | null> {
     await this.giveUpLease();
     this.connections.close();
     if (!this.hasNode && !wipe) return null;
-    const ending = (wipe ? this.#api.wipe() : this.#api.stop()).then(() => true);
+    const ending = (wipe ? this.#api.wipe(formerMembers) : this.#api.stop()).then(() => true);
     try {
       const response = await this.within(END_TIMEOUT_MS, ending);
       return response === null ? 'the node did not answer.' : null;

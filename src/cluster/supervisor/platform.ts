@@ -39,6 +39,8 @@ export interface Platform {
   announceDeletion(id: string): void;
   /** Returns a function that removes the listener. */
   onDeletion(listener: (id: string) => void): () => void;
+  /** Whether the browser stores any member of the cluster. */
+  hasReplica(clusterId: string): Promise<boolean>;
   /** Waits a few seconds for the cluster's nodes to end. Then deletes its members, its `self.id`, and its keys in both hint storages. */
   erase(clusterId: string): Promise<void>;
   /** Returns a function that removes the listener. */

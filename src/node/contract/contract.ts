@@ -527,6 +527,6 @@ export interface NodeApi<
   untilWanted(): Promise<void>;
   /** Releases the member: its storage, its links and its lock. */
   stop(): Promise<void>;
-  /** Stops the node and deletes the member's storage. */
-  wipe(): Promise<void>;
+  /** Stops the node and deletes the member's storage. It also deletes the `former` members, unless a worker runs them. */
+  wipe(former?: readonly string[]): Promise<void>;
 }

@@ -315,6 +315,7 @@ export class SimTab {
         browser.deletionListeners.set(listener, page);
         return () => browser.deletionListeners.delete(listener);
       },
+      hasReplica: (clusterId) => Promise.resolve(browser.storage.hasReplica(clusterId)),
       erase: (clusterId) => this.#erase(page, clusterId),
       onPageEvent: (listener) => {
         this.#listeners.add(listener);

@@ -46,6 +46,12 @@ export async function privateEntries(...path: readonly string[]): Promise<string
   return names;
 }
 
+/** Whether the directory at the end of `path` exists and is not empty. Works in pages, too. */
+export async function hasPrivateEntry(...path: readonly string[]): Promise<boolean> {
+  const directory = await existingDirectory(path);
+  return directory !== null && (await directory.keys().next()).done !== true;
+}
+
 /** Null: there is no such directory, or the browser has no private files. Works in pages, too. */
 async function existingDirectory(path: readonly string[]): Promise<FileSystemDirectoryHandle | null> {
   let directory: FileSystemDirectoryHandle;

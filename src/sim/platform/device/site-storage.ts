@@ -61,6 +61,10 @@ export class SiteStorage {
     for (const lose of this.#connections) lose(takenAway());
   }
 
+  hasReplica(clusterId: string): boolean {
+    return [...this.#disks.keys()].some((name) => name.startsWith(`${clusterId}/`));
+  }
+
   erase(clusterId: string): void {
     for (const name of this.#disks.keys()) if (name.startsWith(`${clusterId}/`)) this.#disks.delete(name);
   }
