@@ -79,6 +79,8 @@ export const STORAGE_KEYS = {
   lease: define('localStorage', 'member', ofMember('lease')),
   /** The member's last applied write. If lost, a copied browser can overwrite a closed tab's last half second unnoticed. */
   seenWrite: define('localStorage', 'member', ofMember('seen')),
+  /** Tests whether there is space for those records, and is removed at once. Nothing reads it. */
+  probe: define('localStorage', 'site', () => 'tabraft/probe'),
   /** `stored` or `lost`: the browser has had the room's data. If lost, an eviction of that data causes no warning. */
   roomCopyFlag: define('localStorage', 'room', ofRoom('copy')),
   /**

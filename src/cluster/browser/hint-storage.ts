@@ -1,3 +1,4 @@
+import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import type { HintStorage } from '../supervisor/platform.ts';
 
 /** The visible effects of each storage being full or blocked. */
@@ -6,6 +7,9 @@ const CONSEQUENCES = {
     'a guest’s self.id may differ in other tabs and after a reload, and a member may start more slowly',
   sessionStorage: 'a reload may give this tab another member, with older data for local reads',
 };
+
+/** This is enough for the last applied writes of dozens of members. */
+const PROBE_CHARS = 4096;
 
 interface OwnHint {
   readonly value: string;
@@ -56,4 +60,15 @@ export function hintStorage(
       attempt((storage) => storage.removeItem(key));
     },
   };
+}
+
+export function canShareHints(): boolean {
+  const key = STORAGE_KEYS.probe.key();
+  try {
+    localStorage.setItem(key, ' '.repeat(PROBE_CHARS));
+    localStorage.removeItem(key);
+    return true;
+  } catch {
+    return false;
+  }
 }

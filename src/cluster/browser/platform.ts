@@ -8,7 +8,7 @@ import type { NodeWorker, Platform } from '../supervisor/platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { announceDeletion, onDeletion } from './deletion-notices.ts';
 import { erase, hasReplica } from './deletion.ts';
-import { hintStorage } from './hint-storage.ts';
+import { canShareHints, hintStorage } from './hint-storage.ts';
 import { browserMeshWeb } from './mesh-web.ts';
 import { hasServiceWorker, onPageEvent } from './page.ts';
 import { claimSelfId } from './self-ids.ts';
@@ -27,6 +27,7 @@ export function browserPlatform(
     startWorker,
     openSocket: (url) => web.openSocket(url),
     withLock: (...request) => web.withLock(...request),
+    heldLocks: async () => (await navigator.locks.query()).held?.flatMap(({ name }) => name ?? []) ?? [],
     openMesh: (...parts) => new Mesh(web, ...parts),
     createSecret,
     deriveKeys,
@@ -40,6 +41,7 @@ export function browserPlatform(
     }),
     tabStorage: hintStorage('sessionStorage', warn),
     browserStorage: hintStorage('localStorage', warn),
+    canShareHints,
     usedKeys,
     hasServiceWorker,
     announceDeletion,

@@ -118,7 +118,7 @@ async function found<V>(deps: RecoveryDeps<V>, agreed: BootstrapState | null): P
     });
     if (supervisor.keys.secret === former) return;
     await new Rollbacks(platform.rollbacks, clusterId).carryTo(supervisor.keys.clusterId);
-    if (sweep.isComplete) await catalog.redirect(former, supervisor.keys.secret, sweep.examined);
+    if (await sweep.allowsRedirect()) await catalog.redirect(former, supervisor.keys.secret, sweep.examined);
   } catch (error) {
     if (supervisor.keys.secret === former || supervisor.run?.hasNode !== true) throw error;
     // The successor is running and may have acknowledged writes, so the call has succeeded.

@@ -137,7 +137,8 @@ async function leave<V>(
   // This browser may have left the other side of a fork for this one.
   await tab.catalog.undoRedirect(copy.keys.secret);
   // Another tab of this browser may keep writing to the former cluster. Its invitation must then still lead there.
-  if ((hasSiblings && status.hasQuorum) || !sweep.isComplete) await tab.catalog.remember(copy.keys.secret);
+  if ((hasSiblings && status.hasQuorum) || !(await sweep.allowsRedirect()))
+    await tab.catalog.remember(copy.keys.secret);
   else await tab.catalog.redirect(former, copy.keys.secret, sweep.examined);
   tab.data.forgetRevisions();
 }

@@ -1,5 +1,6 @@
 import { sleep } from '../../base/clock.ts';
 import type { DiscardResult, DiscardTerms } from '../../node/contract/discard-terms.ts';
+import { memberLock } from '../../node/platform/claim.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import { readSeenWrite } from '../member/seen-writes.ts';
 import type { ExaminedReplica, Platform } from '../supervisor/platform.ts';
@@ -16,9 +17,11 @@ export class ReplicaSweep {
   /** The last result for each member. Null: another worker holds it, and has not sent it. */
   readonly #results = new Map<string, DiscardResult | null>();
   readonly #examined = new Map<string, ExaminedReplica>();
+  /** The members that another worker was running at their last examination. */
+  readonly #running = new Set<string>();
 
   constructor(
-    private readonly platform: Pick<Platform, 'clock' | 'browserStorage'>,
+    private readonly platform: Pick<Platform, 'clock' | 'browserStorage' | 'canShareHints' | 'heldLocks'>,
     private readonly ownWrites: DiscardTerms['ownWrites'],
   ) {}
 
@@ -26,9 +29,17 @@ export class ReplicaSweep {
     return [...this.#results.values()].flatMap((result) => result ?? []);
   }
 
-  /** False: a replica could not be examined, so the old link must keep opening the old room. */
-  get isComplete(): boolean {
-    return this.results.length === this.#results.size && !this.results.includes('unknown');
+  /**
+   * False: the old link must keep opening the old room. Either a replica could not be examined, or another tab could write
+   * to one without leaving the record that `Redirects` checks.
+   */
+  async allowsRedirect(): Promise<boolean> {
+    if (this.results.length < this.#results.size || this.results.includes('unknown')) return false;
+    const held = await this.platform.heldLocks();
+    const isInUse = this.examined.some(
+      ({ clusterId, member }) => this.#running.has(member) || held.includes(memberLock(clusterId, member)),
+    );
+    return !isInUse || this.platform.canShareHints();
   }
 
   /** A redirect is valid only until one of these applies a later write. */
@@ -62,6 +73,8 @@ export class ReplicaSweep {
     const deadline = clock.now() + PATIENCE_MS;
     for (;;) {
       const result = await run.node.discardClosed(member, terms);
+      if (result === null) this.#running.add(member);
+      else this.#running.delete(member);
       if (result !== null || !run.isRunning) return result;
       const peer = run
         .peers()

@@ -19,6 +19,8 @@ export interface Platform {
   openSocket(url: string): WebSocket;
   openMesh(options: MeshOptions, host: LinkHost, handlers: MeshHandlers): PageMesh;
   readonly withLock: Web['withLock'];
+  /** The names of the Web Locks that this site's pages and workers hold. */
+  heldLocks(): Promise<readonly string[]>;
   createSecret(): string;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
   roomIdOf(secret: string): Promise<string>;
@@ -32,6 +34,8 @@ export interface Platform {
   readonly tabStorage: HintStorage<TabKey>;
   /** Shared by all tabs of this browser. */
   readonly browserStorage: HintStorage<BrowserKey>;
+  /** False: `browserStorage` is full or blocked, so a hint stays in the page that has set it. */
+  canShareHints(): boolean;
   readonly usedKeys: UsedKeys;
   /** A service worker controls the page, so a reload may bring the same code again. */
   hasServiceWorker(): boolean;

@@ -1,5 +1,5 @@
 import { expose } from 'comlink';
-import { roomPrefix } from '../../base/storage-keys.ts';
+import { roomPrefix, STORAGE_KEYS } from '../../base/storage-keys.ts';
 import {
   deriveKeys,
   roomIdOf,
@@ -295,6 +295,7 @@ export class SimTab {
       startWorker: () => this.#startWorker(page),
       openSocket: (url) => web.openSocket(url),
       withLock: (...request) => web.withLock(...request),
+      heldLocks: () => Promise.resolve(browser.locks.query().held),
       openMesh: (options, host, handlers) =>
         taps.tapMesh(page, handlers, (tapped) => this.createMesh(web, options, host, tapped)),
       createSecret: () => time.createId(),
@@ -305,6 +306,11 @@ export class SimTab {
       rollbacks: browser.storage.rollbackStoreOf(page),
       tabStorage: hintStorage(this.sessionStorage),
       browserStorage: hintStorage(browser.localStorage),
+      canShareHints: () => {
+        const key = STORAGE_KEYS.probe.key();
+        browser.localStorage.set(key, '');
+        return browser.localStorage.delete(key);
+      },
       usedKeys: this.#usedKeys,
       hasServiceWorker: () => browser.hasServiceWorker,
       announceDeletion: (clusterId) => {

@@ -92,3 +92,44 @@ it(
     expect(await reaches(tabs, bob, link, 'late')).toBe(true);
   }),
 );
+
+it.each(['was open', 'opens'])(
+  'without localStorage, startAnew() does not hide the write of a tab that %s during the move',
+  (when) =>
+    inTabs(async (tabs) => {
+      const [ada, bob, second] = await tabs.gather('abb');
+      const link = bob.cluster.invitation;
+      const { localStorage } = bob.tab.browser;
+      localStorage.clear();
+      localStorage.set = () => localStorage;
+      if (when === 'opens') second.tab.closeWithGoodbye();
+      ada.tab.closeWithGoodbye();
+      await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+
+      const spy = vi.spyOn(Rollbacks.prototype, 'carryTo');
+      onTestFinished(() => spy.mockRestore());
+      spy.mockImplementationOnce(async () => {
+        await tabs.open(ada.tab);
+        const { cluster } = when === 'opens' ? await tabs.open(second.tab) : second;
+        await cluster.put('late', '1');
+        if (when === 'was open') await cluster.close();
+        await tabs.sleep(1000);
+      });
+      await bob.cluster.startAnew();
+      for (const { tab } of [bob, second]) tab.closeWithGoodbye();
+      expect(await reaches(tabs, bob, link, 'late')).toBe(true);
+    })(),
+);
+
+it(
+  'without localStorage, the only tab of a browser still redirects the old link',
+  inTabs(async (tabs) => {
+    const [ada, bob] = await tabs.gather('ab');
+    const { localStorage } = bob.tab.browser;
+    localStorage.set = () => localStorage;
+    ada.tab.closeWithGoodbye();
+    await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+    await bob.cluster.startAnew();
+    expect(await bob.tab.listClusters({ app: 'test' })).toHaveLength(1);
+  }),
+);
