@@ -1,7 +1,13 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import { electorates, isQuorum } from '../../core/raft/configuration.ts';
+import { electorates, isQuorum, isVoter } from '../../core/raft/configuration.ts';
+import type { InitialState } from '../../core/raft/interface.ts';
 import type { Configuration } from '../../core/raft/log-entry.ts';
-import type { SimDisk } from '../disk/disk.ts';
+import { storedConfigurations } from '../../core/raft/state.ts';
+
+interface Disk {
+  readonly image: InitialState;
+  holds(index: number, term: number): boolean;
+}
 
 /**
  * Finds a member that lacks the entry, but could be elected if all nodes crashed now. Null: the entry is durable.
@@ -10,33 +16,35 @@ import type { SimDisk } from '../disk/disk.ts';
 export function electableWithout(
   index: number,
   term: number,
-  disks: ReadonlyMap<MemberId, SimDisk>,
+  disks: ReadonlyMap<MemberId, Disk>,
 ): MemberId | null {
   for (const [candidate, disk] of disks) {
-    const configuration = disk.holds(index, term) ? null : storedConfiguration(disk);
+    const configuration = disk.holds(index, term) ? null : campaignConfiguration(candidate, disk);
     if (configuration === null) continue;
-    const sets = electorates(configuration);
     const grants = (voter: MemberId): boolean => isUpToDate(disk, disks.get(voter));
-    if (sets.some((voters) => voters.includes(candidate)) && isQuorum(sets, grants)) return candidate;
+    if (isQuorum(electorates(configuration), grants)) return candidate;
   }
   return null;
 }
 
-function storedConfiguration({ image: { entries, snapshot } }: SimDisk): Configuration | null {
-  const payload = entries.findLast((entry) => entry.payload.kind === 'configuration')?.payload;
-  return payload?.kind === 'configuration'
-    ? payload.configuration
-    : (snapshot?.metadata.configuration ?? null);
+/** Null: the member would not campaign. A demoted voter does, until it knows that its demotion is committed. */
+function campaignConfiguration(member: MemberId, { image }: Disk): Configuration | null {
+  const stored = storedConfigurations(image);
+  const last = stored.at(-1);
+  if (last === undefined) return null;
+  const isCommitted = last.index <= (image.hardState?.commitIndex ?? 0);
+  const relevant = isCommitted ? [last] : stored.slice(-2);
+  return relevant.some(({ configuration }) => isVoter(configuration, member)) ? last.configuration : null;
 }
 
 /** §5.4.1. The core's own rule is not used, because a mutant may replace it. */
-function isUpToDate(candidate: SimDisk, voter: SimDisk | undefined): boolean {
+function isUpToDate(candidate: Disk, voter: Disk | undefined): boolean {
   if (voter === undefined) return false;
   const own = lastEntryOf(candidate);
   const other = lastEntryOf(voter);
   return own.term === other.term ? own.index >= other.index : own.term > other.term;
 }
 
-function lastEntryOf({ image }: SimDisk): { readonly index: number; readonly term: number } {
+function lastEntryOf({ image }: Disk): { readonly index: number; readonly term: number } {
   return image.entries.at(-1) ?? image.snapshot?.metadata ?? { index: 0, term: 0 };
 }
