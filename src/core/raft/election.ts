@@ -26,11 +26,24 @@ export function tick(raft: Raft): void {
     return;
   }
   repeatJoinRequest(raft);
-  if (ownKind(raft) === null) return;
+  if (ownKind(raft) === null) {
+    forgetSilentLeader(raft);
+    return;
+  }
   raft.election.elapsedTicks += 1;
   if (raft.leader === null && mayCampaign(raft) && isAlone(raft)) campaignAlone(raft);
   else if (raft.election.elapsedTicks >= patienceTicks(raft)) onElectionTimeout(raft);
   else campaignEarly(raft);
+}
+
+/**
+ * A joiner has no election timer, but a room offers recovery only to a tab that knows no leader. An observer watches its
+ * parent instead.
+ */
+function forgetSilentLeader(raft: Raft): void {
+  if (raft.options.driverPlacesVotes !== true || raft.observers.parent !== null) return;
+  const { leaderHeardAtTick, timeoutRange } = raft.election;
+  if (raft.ticks - leaderHeardAtTick > timeoutRange[1]) setLeader(raft, null);
 }
 
 /**

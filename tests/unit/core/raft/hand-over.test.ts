@@ -142,3 +142,22 @@ it('a leader without a vote could not move the vote without the sole voter', () 
   cluster.tick(100);
   expect(leadersOf(cluster)).toBe('A');
 });
+
+it('a joiner of an app forgets its leader after the longest election timeout', () => {
+  const cluster = new CoreCluster();
+  cluster.add('B', {}, PROFILES.room);
+  const message = {
+    type: 'heartbeat',
+    from: id('A'),
+    to: id('B'),
+    term: 1,
+    commitIndex: 0,
+    readRound: 0,
+  } as const;
+  cluster.tick(5);
+  cluster.input('B', { type: 'message', message });
+  cluster.tick(20);
+  expect(cluster.raft('B').leader).toBe(id('A'));
+  cluster.tick(1);
+  expect(cluster.raft('B').leader).toBeNull();
+});
