@@ -4,8 +4,8 @@ import { isWorthKeeping, Writer } from '../core/common/bytes.ts';
 const CAPACITY = 16 * 1024;
 
 /**
- * Joins everything that is written within one task of the event loop into one buffer, and sends that. Returns the
- * function that writes. If its `write` throws, nothing of that call is sent. Its `flush` sends the buffer early.
+ * Returns a function that batches writes into one buffer, which is sent in a microtask. If a `write` callback throws,
+ * its output is discarded. The function's `flush` method sends the buffer early.
  */
 export function createBatchWriter(
   send: (bytes: Uint8Array<ArrayBuffer>) => void,

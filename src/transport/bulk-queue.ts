@@ -8,7 +8,7 @@ import { MAX_FRAME_BYTES, type Carrier } from './link.ts';
 const MAX_AHEAD_BYTES = 512 * 1024;
 /** How often the queue checks whether a full carrier has room again. */
 const PERIOD_MS = 10;
-/** A frame of this size delays no other noticeably. */
+/** A frame up to this size does not noticeably delay other frames. */
 export const SMALL_FRAME_BYTES = 4096;
 /** Leaves room for the header of any part. */
 const MAX_PART_BYTES = MAX_FRAME_BYTES - 32;
@@ -41,7 +41,7 @@ export class BulkQueue {
   /** The bytes that wait in the ordered lane. */
   backlogBytes = 0;
   readonly #ordered: BulkData[] = [];
-  /** In the order of their turns. */
+  /** In round-robin order. */
   readonly #preloads = new Set<BulkData>();
   /** How much the ordered lane may still send before a preload gets a turn. */
   #turnBytes = 0;

@@ -2,8 +2,8 @@ import { concatenate, DecodeError, type Writer } from '../core/common/bytes.ts';
 import { MAX_FRAME_BYTES } from './link.ts';
 
 /**
- * The first byte of every frame is the version of its layout and of the messages in it. This release reads all from the
- * oldest to the newest. Two tabs use the highest that both read. Release 0.0.1 reads only version 2.
+ * The frame versions that this release reads. A frame's first byte is its version, which covers both its layout and its
+ * messages. Two tabs use the highest version that both support. Release 0.0.1 reads only version 2.
  */
 export const FRAME_VERSIONS = { oldest: 2, newest: 4 };
 /** From this version on, a message omits its sender and receiver. They make up most of a heartbeat. */
@@ -17,10 +17,10 @@ const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 
 /**
  * The second byte of every frame. A message is one `whole` frame, or several `part` frames and a `last` one. Whole
- * messages may come between those parts. Every part names its message and its position, so that a lost frame never
- * joins parts of two messages. A `summary` describes the sender's copy, and goes only to nodes that compare copies.
- * The other kinds came with flow control. An `ack` holds its sender's time in milliseconds, and `preloads.ts`
- * describes the rest.
+ * messages may be interleaved with those parts. Each part carries its message number and position, so that a lost frame
+ * never splices two messages together. A `summary` describes the sender's replica, and goes only to nodes that compare
+ * replicas. The kinds after it are for flow control. An `ack` holds its sender's time in milliseconds, and
+ * `preloads.ts` describes the rest.
  */
 export const FrameKind = {
   hello: 0,

@@ -2,8 +2,8 @@ import { DataChannelCarrier, MAX_BUFFERED_BYTES } from './data-channel.ts';
 import { MAX_FRAME_BYTES, type Carrier } from './link.ts';
 
 /**
- * The worker may have frames for half of the channel's buffer in flight to the page. The page asks for more while the
- * other half is free. So the worker's frames never overflow the channel, and no more than this waits for a busy page.
+ * The worker's send window: half of the channel's buffer. The page returns credit only while the channel is at most
+ * half full. The worker therefore never overflows the channel, and queues at most this much for a busy page.
  */
 const WINDOW_BYTES = MAX_BUFFERED_BYTES / 2;
 

@@ -41,7 +41,7 @@ process.once('SIGINT', () => {
 
 process.exitCode = await exitStatusOf('replay', main);
 
-/** Where to stop. The step of an event is the first one at whose end the event was recorded. */
+/** Where to stop: after a step number, or after the first step that ends at or beyond the event `seq`. */
 type Until = { readonly step: number } | { readonly seq: number };
 
 interface Outcome {
@@ -126,7 +126,7 @@ function problemOf(
     : `${line}:${error.place.column}: it is not JSON: ${error.reason}`;
 }
 
-/** Creates the replay. Only this shows whether the recorded state is valid. */
+/** Creates the replay. This also validates the recorded state, which parsing does not check. */
 function begin(file: string, recording: ParsedRecording): Replay {
   try {
     return new Replay(recording);

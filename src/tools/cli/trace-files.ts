@@ -66,7 +66,7 @@ export function* readEvents(
   for (const { line, number } of readLines(file)) {
     if (line === '' || (mark !== null && !line.includes(mark))) continue;
     const parsed = parseEvent(line);
-    // JSON.parse accepts the mark of invalid bytes within a text.
+    // JSON.parse would accept the `INVALID` marker inside a string.
     if (!parsed.ok || indexOfInvalid(line) !== -1)
       onDamaged({ file, line: number, reason: problemOf(line, parsed.ok ? INVALID_REASON : parsed.reason) });
     else if (node === null || parsed.event.node === node) yield parsed.event;

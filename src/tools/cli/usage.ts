@@ -26,7 +26,7 @@ export function durationOf(option: string, text: string, leastMs: number, mostMs
   );
 }
 
-/** The first lines of a tool's help. Each form lists arguments. After a line break, they go on below the first one. */
+/** Formats a tool's usage lines, one per form. Continuation lines are aligned with the first argument. */
 export function usageOf(tool: string, ...forms: readonly string[]): string {
   const start = 'Usage: ';
   const indent = ' '.repeat(start.length + HOME.command(tool, '|').indexOf('|'));

@@ -18,8 +18,8 @@ export function endWithNpmShell(command) {
 }
 
 /**
- * Whether a script of npm ends with `command`, in the foreground. Otherwise the server may be meant to outlive its
- * parent: the script starts it with `&`, or it starts another program that has passed the variable on.
+ * Whether an npm script ends by running `command` in the foreground. If not, the server may be meant to outlive its
+ * parent: it was started with `&`, or by another program from which it inherited `npm_lifecycle_script`.
  */
 export function waitsFor(script, command) {
   const last = script.split(/&&|;/).at(-1).trim();

@@ -47,7 +47,7 @@ export function commandLine(command, options) {
   return `${COMMANDS[command].line} ${options}`;
 }
 
-/** The command line `args` with one option added or replaced. Without the others, it would start another server. */
+/** Returns the command line with one option added or replaced, keeping the user's other options. */
 export function changedCommandLine(command, args, option) {
   const options = Object.entries({ ...parse(args), ...parse(option.split(' ')) });
   const words = options.flatMap(([name, values]) => [values].flat().map((value) => wordsOf(name, value)));
@@ -129,7 +129,7 @@ export async function runCommand(command, start, subcommands = []) {
 export function readStartOptions(args, env) {
   const { help = false, https = false, host, port, origin = [], config = null, ...rest } = parse(args);
   const { redis = null, log = 'text', serve: appDir = null, stun } = rest;
-  // It may hold a password, so the message does not repeat it.
+  // The URL may contain a password, so the message must not include it.
   if (redis !== null && !(/^rediss?:\/\/[^/]/.test(redis) && URL.canParse(redis)))
     throw new UsageError('--redis: expected an address such as redis://10.0.0.5:6379');
   if (log !== 'text' && log !== 'json') throw new UsageError(`--log is "${log}": expected text or json`);
@@ -157,7 +157,7 @@ export function readStartOptions(args, env) {
 }
 
 function parse(args) {
-  // parseArgs knows no option whose value may be left out.
+  // parseArgs does not support optional values, so give a bare --stun its default.
   const isBare = (arg, at) => arg === '--stun' && (args[at + 1] ?? '-').startsWith('-');
   const { values } = parseArgs({
     args: args.map((arg, at) => (isBare(arg, at) ? `--stun=${STUN_PORT}` : arg)),
@@ -219,7 +219,7 @@ function isProxyRange(text) {
   return family !== 0 && Number(prefixBits) <= (family === 4 ? 32 : 128);
 }
 
-/** Has the rule of src/config/page-origin.ts, which this file cannot import. */
+/** Duplicates the logic of src/config/page-origin.ts, which this file cannot import. */
 function readOrigin(text) {
   if (text === '*') return text;
   const { protocol, host } = URL.canParse(text) ? new URL(text) : { protocol: '', host: '' };

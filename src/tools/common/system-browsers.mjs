@@ -14,7 +14,7 @@ const CHROMIUM = {
     '/Applications/Chromium.app/Contents/MacOS/Chromium',
     'C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe',
     'C:\\Program Files (x86)\\Google\\Chrome\\Application\\chrome.exe',
-    // Chrome installs itself here for a user who is no administrator.
+    // Chrome installs itself here for users without administrator rights.
     join(homedir(), 'AppData/Local/Google/Chrome/Application/chrome.exe'),
   ],
 };
@@ -65,8 +65,8 @@ export function findChromium(playwrightsOwn) {
 }
 
 /**
- * The system's Chromium without the browser's own windows, which needs a seventh less CPU for a tab. Undefined if there is
- * none, or if CHROMIUM_PATH names the browser to test.
+ * Returns the path of the system's headless shell, which uses a seventh less CPU per tab than a full Chromium. Returns
+ * undefined if it is not installed, or if CHROMIUM_PATH is set.
  */
 export function findHeadlessShell() {
   if (findNamed(CHROMIUM) !== undefined) return undefined;

@@ -10,7 +10,7 @@ const START_TIMEOUT_MS = 60_000;
 const POLL_MS = 50;
 const SHOWN_OUTPUT_LENGTH = 2000;
 
-/** Chromium's last words where Linux allows it no user namespace, as in Docker and under Ubuntu's AppArmor rules. */
+/** Chromium's fatal error when Linux denies it a user namespace, as Docker and Ubuntu's AppArmor rules do. */
 export const SANDBOX_FAILURE =
   /No usable sandbox|SUID sandbox helper|Failed to move to new namespace|sandbox\/linux\//;
 

@@ -9,8 +9,8 @@ import { killTree } from './process-tree.ts';
 const LOAD_TIMEOUT_MS = 60_000;
 
 /**
- * A Chromium like that of a person. It has a profile on disk. Its tabs share one window, so all but the front one are
- * hidden and throttled. Its process can be killed. Playwright's own launch makes every tab look visible.
+ * A Chromium that behaves like a user's browser: it has a profile on disk, its process can be killed, and its tabs
+ * share one window, so background tabs are hidden and throttled. Playwright's own launch makes every tab look visible.
  */
 export class RealBrowser {
   private constructor(
@@ -78,7 +78,7 @@ export class RealBrowser {
   /** Kills the tab's process and closes the tab. */
   async crash(page: Page): Promise<void> {
     const crashed = page.waitForEvent('crash');
-    // The navigation never ends or fails, because the page crashes.
+    // Wait for the crash event instead, because this navigation cannot complete.
     page.goto('chrome://crash').catch(() => undefined);
     await crashed;
     await page.close();

@@ -44,12 +44,9 @@ export interface DrivenOptions {
 const READY_TIMEOUT_MS = 90_000;
 const GRACE_MS = 3000;
 const OTHERWISE_MS = 10_000;
-/** How long to wait for the answer to a simple question. */
+/** The timeout for a simple query to a page. */
 const RESPONSE_TIMEOUT_MS = 5000;
-/**
- * How often to collect traces. A killed tab takes its last events with it. Most of them come back when the tab is
- * opened again.
- */
+/** How often to collect traces. A killed tab's last events are missed, but most are recovered when it reopens. */
 const TRACE_PERIOD_MS = 500;
 const CHANGE_RETRY_MS = 100;
 
@@ -64,9 +61,7 @@ interface Tab {
 
 const newTab = (): Tab => ({ page: null, name: null, isFrozen: false, unnamed: [] });
 
-/**
- * Drives a cluster of tabs in a separate browser from outside. It can do to a tab everything that may happen to one.
- */
+/** Drives a cluster of tabs in a separate browser. It can also reload, freeze and kill the tabs. */
 export class DrivenCluster implements ClusterPort {
   readonly #tabs: Tab[] = [];
   readonly traces = new TraceMonitor({
@@ -160,7 +155,7 @@ export class DrivenCluster implements ClusterPort {
   }
 
   async links(): Promise<LinkCounters[]> {
-    // Asks every tab, because a tab's counters of the others are a second old and end with its page.
+    // Ask every tab, because a tab's view of the others' counters lags by a second and is lost when it unloads.
     const pages = this.#tabs.flatMap(({ page, isFrozen }) => (page === null || isFrozen ? [] : [page]));
     const asked = pages.map(async (page) => {
       const links = page.evaluate(() => window.tabraft.faults.links()).catch(() => null); // still loading
@@ -313,7 +308,7 @@ async function callInPage([method, args]: readonly [string, readonly unknown[]])
   }
 }
 
-/** Runs in the page. A call from outside costs more than a page does, so it joins pages for a quarter of a second. */
+/** Runs in the tab. Batches trace pages for up to 250 ms, because a Playwright call costs more than reading one. */
 async function joinTracePages(after: number): Promise<TracePage> {
   const deadline = performance.now() + 250;
   const joined = await window.tabraft.trace.page(after);

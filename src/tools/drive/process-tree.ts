@@ -26,7 +26,7 @@ export function killTreeOf(pid: number): void {
     spawnSync('taskkill', ['/pid', String(pid), '/T', '/F'], { stdio: 'ignore' });
     return;
   }
-  // A process that a wrapper script has started leads no group.
+  // Try the process group and then the process, which is not a group leader if a wrapper script started it.
   for (const target of [-pid, pid]) {
     try {
       process.kill(target, 'SIGKILL');

@@ -19,7 +19,7 @@ export interface BackupFile {
   readonly records: readonly Fields[];
   /** Null: the header has none, as in release 0.6.0 and older. */
   readonly roomId: string | null;
-  /** False for a rollback, and for `export()` without that option. */
+  /** False for a rollback, and for an `export()` that did not include invitations. */
   readonly hasInvitations: boolean;
 }
 
@@ -49,7 +49,10 @@ function recordsIn(text: string): Fields[] {
   }
 }
 
-/** The kept rooms that a second room from this backup would fork. The strongest evidence that finds a room decides. */
+/**
+ * Returns the kept rooms that this backup belongs to, which restoring it as a separate room would fork. A direct match
+ * of the room id takes precedence over weaker evidence, such as matching backup contents.
+ */
 export async function keptRoomsOf(backup: BackupFile, deps: KeeperDeps): Promise<string[]> {
   const kept = (await deps.file.rooms()).map(({ id }) => id);
   const named = [backup.roomId, roomOfBackup(backup.path)];

@@ -14,7 +14,7 @@ export interface KeeperDeps {
   readonly print: (report: KeptReport) => void;
 }
 
-/** What the health check prints about one line. */
+/** The health check's report for one line of the links file. */
 export interface HealthReport extends KeptReport {
   /** The keeper has never had the room's data, and waits for a member that has it. */
   readonly awaitsHost?: true;
@@ -30,7 +30,7 @@ interface ListedRoom {
 const REMOVED =
   'The room was closed because it is no longer in the links file. It cannot write without its keeper. Put the line back, then use --release or --forget.';
 
-/** The open rooms of one profile. `sync` makes them those of the file of links. */
+/** Manages the open rooms of one profile. `sync` reconciles them with the links file. */
 export class Keeper {
   /** By their ids. */
   readonly #rooms = new Map<string, ListedRoom>();
@@ -56,7 +56,10 @@ export class Keeper {
     return this.#rooms.get(id)?.room ?? null;
   }
 
-  /** A new file would lack the rooms that are open, and so close them. */
+  /**
+   * Throws unless the links file is writable. It must already exist if rooms are open, because a new file would omit
+   * them and so close them.
+   */
   expectWritableFile(): Promise<void> {
     return this.deps.file.expectWritable(this.#rooms.size === 0);
   }
@@ -99,7 +102,7 @@ export class Keeper {
     return ended.then(() => result);
   }
 
-  /** `isQuiet`: only a task needs the room, so its states are not printed. */
+  /** Set `isQuiet` if the room is opened only for a task, so that its state changes are not printed. */
   open(link: RoomLink, isQuiet = false): KeptRoom {
     const { deps } = this;
     if (this.#isStopped) throw new Error('The keeper is stopping.');
@@ -122,7 +125,7 @@ export class Keeper {
     await open?.room.stop();
   }
 
-  /** Opens no further room, and writes a last backup of each that has data. */
+  /** Stops opening rooms, and writes a final backup of each room that has data. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     const backUp = async ({ link, room, backups }: ListedRoom): Promise<void> => {
@@ -144,7 +147,7 @@ export class Keeper {
     const { file, limits, journal, print } = this.deps;
     const busy = new Set(this.#tasks.keys());
     const given = parseLinks(await file.text());
-    // A room that has a backup was kept before this start, and so keeps its place.
+    // A room with a backup was kept before this start, so it has priority over new rooms under --max-rooms.
     const kept = new Set([...this.#rooms.keys(), ...busy]);
     for (const { id } of limits.maxRooms === null ? [] : given.filter((line) => 'id' in line))
       if (

@@ -15,8 +15,8 @@ const SILENCE_MS = 2000;
 const IS_WINDOWS = process.platform === 'win32';
 
 /**
- * `answer` gets a request of one line, and never rejects. Each command listens before it looks for others. So of two that
- * start together, at least one sees the other.
+ * Locks the profile. Each command listens before it looks for others, so if two start together, at least one sees the
+ * other. `answer` handles a one-line request, and must not reject.
  */
 export async function lockProfile(
   folder: string,
@@ -44,7 +44,7 @@ export async function lockProfile(
   }
 }
 
-/** Empty: the client has sent no whole line in time. */
+/** Reads a one-line request. Resolves with an empty string on timeout. */
 function requestOf(socket: Socket): Promise<string> {
   return new Promise((resolve) => {
     let received = '';
@@ -56,7 +56,10 @@ function requestOf(socket: Socket): Promise<string> {
   });
 }
 
-/** Null: no command holds the profile. `timeoutMs` 0: the holder has deadlines of its own. */
+/**
+ * Sends a request to the lock's holder, or returns null if there is none. A `timeoutMs` of 0 disables the timeout, for
+ * tasks that the holder times out itself.
+ */
 export async function askHolder(folder: string, request: string, timeoutMs: number): Promise<string | null> {
   for (const path of await socketsOf(folder)) {
     const socket = await reach(path);

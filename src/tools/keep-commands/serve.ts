@@ -10,7 +10,7 @@ export type KeeperRequest = { readonly kind: 'health' } | (RoomTask & { readonly
 /** Release 0.5.0 answers every request with its reports. */
 export type KeeperAnswer = HealthReport[] | { readonly result: TaskResult } | { readonly error: string };
 
-/** The file of links is read this often. A mounted file tells no watcher of its changes. */
+/** The links file is polled, because file watchers miss changes to a mounted file. */
 const POLL_MS = 1000;
 /** An unfinished command is tried again this often. Its site may be down. */
 const RETRY_MS = 600_000;
@@ -33,7 +33,7 @@ export async function serve(
   let resumeAt = clock.now();
   while (!keeper.isStopped) {
     const text = await read();
-    // An editor may empty the file before it writes it, so a change counts once it has lasted.
+    // An editor may truncate the file before writing it, so a change counts only once two polls agree.
     const hasChanged = text === seen && text !== synced;
     const isDue = clock.now() >= resumeAt;
     if (isDue) {
@@ -69,7 +69,7 @@ export async function answer(
   }
 }
 
-/** A room that waits for its first host fails the check of all rooms only if no other one is ready. */
+/** Ignores rooms that are still waiting for their first host, unless there is nothing else to report. */
 export function isHealthy(reports: readonly HealthReport[]): boolean {
   const others = reports.filter(({ awaitsHost }) => awaitsHost !== true);
   return (others.length > 0 ? others : reports).every(({ state }) => state === 'ready');

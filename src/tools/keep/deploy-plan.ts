@@ -86,7 +86,8 @@ export class DeployPlan {
     const now = this.deps.clock.now();
     const retries = this.#failure === null || this.#hasUntriedCode ? 0 : this.#failure.retries + 1;
     const retryAt = now + backoffMs(RETRY_MS, retries);
-    // A trial without new code was for the actions. Its failure is no bad deploy, and `#reloadAt` times its repetition.
+    // Without new code, the trial was for the actions. A failure is then not a bad deploy, and `#reloadAt` schedules
+    // the retry.
     const isDeploy = this.#newCode.length > 0;
     this.#failure = cause !== null && isDeploy ? { cause, retries, retryAt } : null;
     this.#triedCode = this.#newCode;

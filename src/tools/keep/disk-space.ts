@@ -6,7 +6,7 @@ import type { KeptState } from './room-state.ts';
 export type DiskSpace = 'enough' | 'low' | 'full';
 
 const FULL_BYTES = 64e6;
-/** Space is `low` within this share of the disk above `FULL_BYTES`, but at most within `WARNING_BYTES`. */
+/** Space is `low` below `FULL_BYTES` plus a margin: this fraction of the disk, capped at `WARNING_BYTES`. */
 const WARNING_SHARE = 0.1;
 const WARNING_BYTES = 2e9;
 

@@ -5,7 +5,7 @@ const MINUTE_MS = 60_000;
 
 /** Bounds the rate of one room's errors, because a guest or a loop can cause any number of them. */
 export class ErrorLog {
-  /** The errors since the current minute began. A minute begins with an error. */
+  /** The number of errors in the current one-minute window, which starts with the first error. */
   #count = 0;
 
   constructor(

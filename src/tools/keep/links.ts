@@ -18,7 +18,7 @@ export interface BadLink {
   readonly line: number;
   /** What is wrong. It never quotes the line, which may contain a secret. */
   readonly problem: string;
-  /** The rooms that the line seems to name. One that is kept already stays open. */
+  /** The rooms that the line appears to refer to. Any that are already open stay open. */
   readonly ids: readonly string[];
 }
 

@@ -15,7 +15,7 @@ export interface PageTiming {
 
 /** A poll of an idle page returns after this time. These polls are much of the CPU time that an idle room costs. */
 const IDLE_POLL_MS = 10_000;
-/** The shorter wait while a page loads its actions, because no event tells that it has got them. */
+/** The shorter poll interval while a page loads its actions, because no event signals that they have loaded. */
 const ACTIONS_POLL_MS = 500;
 /** The pause between two polls. A busy room changes all the time, and each poll costs CPU time. */
 const PAUSE_MS = 250;

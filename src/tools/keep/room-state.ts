@@ -29,14 +29,14 @@ export interface KeptState {
 
 /** One line of the output. */
 export interface KeptReport {
-  /** `error` is no state. Such a line reports an error of the app, which the health check ignores. */
+  /** `error` is not a room state. It marks an error in the app, which the health check ignores. */
   readonly state: KeptState['state'] | 'error';
   readonly message: string | null;
   /** When the state began. */
   readonly time: string;
   /** Null: the line has no usable link. */
   readonly room: string | null;
-  /** The room's line in the file of links. */
+  /** The room's line in the links file. */
   readonly line: number;
 }
 
@@ -74,8 +74,8 @@ export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none')
   if (signaling === 'connecting') return { state: 'starting', message: null };
   if (phase !== 'ready' && diagnosis.hasSuccessor)
     return { state: phase, message: `${REPLACED} ${successorStepOf(diagnosis)}` };
-  // A tab without a name is no member yet, and without a peer link it cannot become one. The library gives a message
-  // once the tab has had time to find the others.
+  // A tab without a name is not a member yet, and cannot join without a peer link. The library sets `message` once the
+  // tab has had time to find its peers.
   if (phase === 'joining' && name === null && message !== null && diagnosis.links.length === 0)
     return { state: phase, message: NO_COPY };
   if (phase !== 'ready') return { state: phase, message };
@@ -105,7 +105,7 @@ function forkStepOf(diagnosis: Diagnosis): string | null {
   return message;
 }
 
-/** The step for a keeper that could move to another version, which may be older. A page of 0.5.0 gives no advice. */
+/** The advice for a keeper that could join the other side, whose data may be older. 0.5.0 pages omit `advice`. */
 function successorStepOf({ advice = 'join-other-side', node }: Partial<Diagnosis>): string {
   if (node?.lastIndex === 0) return MOVE_WITHOUT_DATA;
   if (advice === 'join-other-side') return JOIN;

@@ -9,7 +9,7 @@ import { NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';
 
 /** A new page must work for this long. An app may hang or close its room just after it has opened it. */
 const MUST_WORK_MS = 2000;
-/** The shorter timeout for a page that has thrown an error and does not work. It will hardly recover. */
+/** The shorter timeout for a page that has thrown an error and does not work. It is unlikely to recover. */
 const AFTER_ERROR_MS = 10_000;
 const POLL_MS = 250;
 
@@ -49,7 +49,8 @@ export async function verifyTrialPage(
   for (;;) {
     const { value: state } = await states.next();
     const now = clock.now();
-    // Joining takes time in proportion to the data. So the timeout starts after it, or after `BULK_FACTOR` timeouts.
+    // Joining time grows with the data, so the timeout starts after the join, or at the latest after `BULK_FACTOR`
+    // times `timeoutMs`.
     const isJoining =
       state.kind === 'open' ? /starting|joining/.test(state.diagnosis.phase) : state.kind === 'opening';
     if (isJoining && now - loadedAt < BULK_FACTOR * timeoutMs) joinedAt = now;

@@ -159,7 +159,7 @@ export type TraceDetail =
   | { readonly kind: 'paused' | 'resumed' | 'campaign' }
   /** The tab slept: nothing ran for `ms`. A device whose clock is set forward looks the same. */
   | { readonly kind: 'gap'; readonly ms: number }
-  /** A leader stopped leading, because it hears from no majority. */
+  /** The leader stepped down because it could not reach a majority. */
   | { readonly kind: 'quorum-lost'; readonly term: number }
   | {
       readonly kind: 'transfer';

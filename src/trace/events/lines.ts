@@ -89,7 +89,7 @@ function problemOf(value: Record<string, unknown>, checks: Checks): string | nul
   return null;
 }
 
-/** Checks the fields that must fit together. */
+/** Checks the constraints between fields. */
 function listProblem(value: Record<string, unknown>): string | null {
   const event = value as unknown as TraceEvent;
   if (event.clock[event.node] !== event.seq) return 'the clock must have the event’s own number for its node';

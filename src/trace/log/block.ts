@@ -91,7 +91,7 @@ export class BlockWriter {
     this.#timeUs = Math.max(timeUs, this.#timeUs);
     this.#writeClock(counts);
     const values = detail as unknown as Readonly<Record<string, unknown>>;
-    // `forEach`, here and below: in unoptimised code, an iterator creates an object for each element.
+    // Use `forEach` here and below, because in unoptimized code an iterator allocates an object per element.
     kind.fields.forEach(({ name, type }) => this.#write(type, values[name]));
     this.count += 1;
   }
@@ -154,7 +154,7 @@ export class BlockWriter {
     }
   }
 
-  /** Writes the terms of entries. The list has one number for each write. */
+  /** Writes the terms of appended entries, one number per entry. */
   #writeCounts(counts: readonly number[]): void {
     const { length } = counts;
     this.#writer.integer(length);

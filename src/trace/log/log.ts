@@ -54,10 +54,7 @@ export class TraceLog {
   #waiting: Waiting[] = [];
   #block: BlockWriter | null = null;
   #recent: TraceChunk[] = [];
-  /**
-   * The events since an observer last asked. `next` is the number of the first event after that. Null: nobody
-   * observes.
-   */
+  /** The events buffered for an observer, or null if there is none. `next` is the first event it has not received. */
   #watched: { readonly events: TraceEvent[]; readonly next: number; readonly since: number } | null = null;
   /** The time of the newest event. */
   #time = 0;
@@ -107,7 +104,7 @@ export class TraceLog {
   recent(after: number): TraceEvent[] {
     this.#settle();
     const kept = this.#watched;
-    // An observer that asks again continues after its last event. Then nothing needs to be decoded.
+    // An observer usually resumes after its last event, in which case nothing needs to be decoded.
     const isAtHand = kept !== null && (kept.events[0]?.seq ?? kept.next) <= after + 1;
     const events = isAtHand ? kept.events.filter(({ seq }) => seq > after) : this.#decode(after);
     this.#watched = { events: [...events], next: (events.at(-1)?.seq ?? after) + 1, since: this.#time };

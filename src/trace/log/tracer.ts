@@ -16,8 +16,8 @@ export interface Stamp {
 }
 
 /**
- * The tracer compares its clock with the device's before each event, but at most once in this period. A message between
- * a sleep and the sleep's event would seem to disprove the sleep.
+ * The minimum interval between comparisons with the device's clock, which detect sleep. It is short because a message
+ * recorded after waking, but before the `gap` event, would appear to contradict the sleep.
  */
 const COMPARE_PERIOD_MS = 1;
 /** A smaller difference may be a correction of the device's clock. */

@@ -4,16 +4,16 @@ import { firstAt } from '../../base/first-at.ts';
 import { SIGN_MS, type Offset } from './offsets.ts';
 
 /**
- * Estimates are inexact, so a message may seem to arrive shortly before it was sent. Its arrival is then moved by at
- * most this much. A larger error means that the next stretch of the receiver's clock has begun, or that a clock is
- * broken. A broken clock must not distort the times of other nodes.
+ * Offsets are estimates, so a message may appear to arrive just before it was sent. Its arrival is then moved by at
+ * most this much. A larger error means that the receiver's clock offset has changed, or that a clock is broken. A
+ * broken clock must not distort the times of other nodes.
  */
 const MAX_MOVED_MS = 1000;
 const MAX_MOVED_SENDS = 10_000;
 
 type Place = Pick<TraceEvent, 'node' | 'seq' | 'time'>;
 
-/** When an event happened by the common clock. `sentAt`: when its message was sent, if it is a received one. */
+/** An event's time on the common clock. For a `receive` event, `sentAt` is when the message was sent. */
 export interface EventTimes {
   readonly time: number;
   readonly sentAt: number | null;
@@ -99,8 +99,8 @@ export class CommonTime {
   }
 
   /**
-   * Starts the node's next stretch at this event, if that explains why its message seems `earlyMs` too early. The
-   * estimate only shows that the stretch began shortly before its first event.
+   * Applies the node's next clock offset from this event on, if that explains why its message appears `earlyMs` too
+   * early. The offset may have changed shortly before the event at which the estimate places it.
    */
   #leap({ stretches }: Node, { seq, time }: TraceEvent, earlyMs: number): number | null {
     const at = stretches.findIndex((stretch) => stretch.seq > seq);

@@ -6,7 +6,7 @@ import { ClockLead } from './clock-offset.ts';
 const CELL_MS = 1000;
 /** A message that seems this much faster than the earlier ones follows a sleep. It is always kept. */
 const LEAST_SLEEP_MS = 1000;
-/** The next message from a device that was awake reveals a sleep. It arrives within this time after the sleep. */
+/** After a device wakes, a message from a device that stayed awake reveals the sleep within this time. */
 export const SIGN_MS = 500;
 /** Contradictions within this time may all result from one sleep. */
 const ONE_SLEEP_MS = 2000;
@@ -24,9 +24,9 @@ const OWN_WORD_MS = 1000;
 export interface Offset {
   readonly node: MemberId;
   readonly run: number;
-  /** The first event of the run to which this applies, counted from 1. A sleep of the device begins another stretch. */
+  /** The first event of the run that has this offset, counted from 1. Each device sleep starts a new offset. */
   readonly from: number;
-  /** The time of that event by this clock. 0: the run begins. */
+  /** The time of the event `from` on the node's clock, or 0 for the start of the run. */
   readonly since: number;
   /** How many milliseconds this clock is ahead of the reference clock. */
   readonly offsetMs: number;
@@ -64,10 +64,10 @@ interface Passage {
   readonly receivedAt: number;
 }
 
-/** A part of a process in which its clock never stood still. */
+/** A part of a run in which the node's clock never stopped, and so has a single offset. */
 interface Stretch {
   readonly process: Process;
-  /** The number of its first event, and its time by this clock. 0: the run begins. */
+  /** The stretch's first event: its number, and its time on the node's clock. Both are 0 at the start of a run. */
   readonly from: number;
   readonly since: number;
   /** By this clock, events after this time may already belong to the next stretch. */
@@ -276,10 +276,7 @@ function newProcess(node: MemberId, run: number): Process {
   return { node, run, lastSeq: 0, lastTime: 0, pause: { from: 0, to: 0 }, sleeps: [] };
 }
 
-/**
- * The clock of a node that was only paused has counted that time. If the node reports a longer sleep, its clock stood
- * still.
- */
+/** Records a sleep if the reported gap is longer than the node's clock measured. A mere pause does not stop it. */
 function noteSleep(
   { lastTime, pause, sleeps }: Process,
   { seq, time, ms }: TraceEvent & { kind: 'gap' },
@@ -344,7 +341,7 @@ function stretchAt(stretches: readonly Stretch[] | undefined, seq: number): Stre
   return found;
 }
 
-/** Only the first stretch of a run has the time of its device. Later ones lack the duration of the sleep. */
+/** Chooses the reference clock among each run's first stretch. Later stretches lag by the time spent asleep. */
 function referenceOf(stretches: readonly Stretch[]): Stretch | undefined {
   const firsts = stretches.filter(({ from }) => from === 0);
   const most = Math.max(...firsts.map(({ links }) => links.length));

@@ -40,7 +40,7 @@ export function effectDigest(effects: readonly AnyEffect[]): string {
 
 /** Adds the effects to a hash that the caller reuses. It covers the same data as `effectDigest`. */
 export function addEffects(hash: TraceHash, effects: readonly AnyEffect[]): void {
-  // `forEach`, here and below: in unoptimised code, an iterator creates an object for each element.
+  // Use `forEach` here and below, because in unoptimized code an iterator allocates an object per element.
   effects.forEach((effect) => addEffect(hash, effect));
 }
 

@@ -74,7 +74,7 @@ type AnyEffect = Effect | RegisterEffect;
 
 const EFFECT_TYPES = new Map(Object.entries(EFFECT_CODES).map(([type, code]) => [code, type]));
 
-/** The number of segments. It is small, because each segment starts with a state that keeps released memory alive. */
+/** The number of segments. It is small, because each segment's initial state retains memory that the node released. */
 const SEGMENTS = 2;
 /** The recording pauses if inputs arrive so fast that it would cover less than this time. */
 const MIN_HELD_MS = 10_000;

@@ -32,7 +32,7 @@ export function writeInput(writer: Writer, input: AnyInput): void {
       writer.integer(input.sequence);
       return;
     case 'message':
-      // The codec of messages leaves out what the driver has measured.
+      // Fall back to JSON, because the message codec omits `growth`, which the driver measures.
       if (input.message.type === 'forwardRequest' && 'growth' in input.message.operation) break;
       writer.byte(TAGS.message);
       writeMessage(writer, input.message);

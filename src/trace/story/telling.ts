@@ -21,7 +21,7 @@ export type EventOf<K extends TraceEvent['kind']> = TraceEvent & { readonly kind
 /** The client and the node report the end at slightly different times. */
 export const SLACK_MS = 250;
 
-/** “A, B and C” */
+/** Formats names as “A, B and C”. */
 export function listOf(names: readonly string[]): string {
   const last = names.at(-1) ?? '';
   return names.length < 2 ? last : `${names.slice(0, -1).join(', ')} and ${last}`;

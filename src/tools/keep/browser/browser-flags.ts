@@ -24,12 +24,12 @@ export function keepersFlags(earlier: readonly string[]): string[] {
   return [...own.filter((arg) => !FEATURE_FLAGS.some((flag) => arg.startsWith(flag))), ...lists];
 }
 
-/** The flags that Playwright and the system's start script pass. Only a browser can tell them, so one starts without a page. */
+/** Returns the flags that Playwright and the system's launch script pass, by starting a browser and querying it. */
 export async function defaultFlagsOf(
   chromium: Pick<BrowserType, 'launch'>,
   options: Parameters<BrowserType['launch']>[0],
 ): Promise<string[]> {
-  // Without this flag, the browser does not tell its command line.
+  // The browser reports its command line only with this flag.
   const browser = await chromium.launch({ ...options, args: ['--enable-automation'] });
   try {
     const session = await browser.newBrowserCDPSession();

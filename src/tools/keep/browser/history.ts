@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Where Chromium notes the addresses of its pages. A database may have a journal beside it. */
+/** The files in which Chromium records visited URLs, including the journals of its databases. */
 const HISTORY = [
   ...['History', 'Top Sites', 'Favicons'].flatMap((name) => [`Default/${name}`, `Default/${name}-journal`]),
   ...['Sessions', 'Sessions_Encrypted', 'Session Storage'].map((name) => `Default/${name}`),

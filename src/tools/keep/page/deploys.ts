@@ -20,7 +20,7 @@ export interface ServedFile {
 export interface LoadedPage {
   /** The HTML, and the scripts of its own site that the page has loaded. */
   readonly code: readonly CodeFile[];
-  /** Requests a file as the page would, but past the browser's cache. */
+  /** Requests a file as the page would, but bypasses the browser's cache. */
   fetch(url: string, headers: Record<string, string>): Promise<ServedFile>;
 }
 
@@ -31,7 +31,7 @@ const ATTRIBUTES = /([^\s=]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S*))/g;
 /** A script element of any other type is a data block, which the browser does not run. */
 const CODE_TYPE = /^(?:|module|importmap|(?:text|application)\/(?:x-)?(?:java|ecma)script)$/i;
 const NONCE = /\snonce=["']?([^\s"'>]+)/i;
-/** These statuses of a script are no error, because a deploy may remove the scripts of the one before. */
+/** These statuses are not errors for a script, because a deploy may remove the previous version's scripts. */
 const REMOVED = [403, 404, 410];
 
 /** One digest for each piece of code in a file. The text of a page, its data and its nonce do not count. */
@@ -57,7 +57,7 @@ function typeIn(attributes: string): string {
 export class DeployWatch {
   /** The new code that the last check has found. */
   #seen: readonly string[] = [];
-  /** The last check has found new code, but none that the check before it had found too. */
+  /** Whether the last check found new code, none of which matched the previous check's. */
   #wasUnsure = false;
   readonly #cache = new WeakMap<CodeFile, { readonly etag: string; readonly digests: readonly string[] }>();
 
@@ -77,7 +77,7 @@ export class DeployWatch {
     // One file that fails must not hide the new code of the others.
     const failure = results.find((result) => result.status === 'rejected');
     if (failure && stable.length === 0) throw failure.reason;
-    // Null comes only once in a row. Code that differs in every check is a token, and the result is then "no new code".
+    // Never return null twice in a row. Code that differs in every check contains a token, and is not a deploy.
     const wasUnsure = this.#wasUnsure;
     this.#wasUnsure = fresh.length > 0 && stable.length === 0;
     return this.#wasUnsure && !wasUnsure ? null : stable;

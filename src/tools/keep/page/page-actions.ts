@@ -84,7 +84,7 @@ export function installActionsAgent(
       // quorum.
       if (known === 'some' || phase !== 'ready') return { roomActions: known, newerRequests };
       const seam = Reflect.get(room, Symbol.for(name)) as MemberSeam;
-      // After the first read, this tab's copy is recent enough.
+      // After the first read, this tab's replica is recent enough.
       const consistency = known === 'unknown' ? 'linearizable' : 'local';
       const items = await seam.read([versionKey], { consistency, timeoutMs: 2000 }).catch(() => null);
       if (items !== null) known = items.length > 0 ? 'some' : 'none';
