@@ -32,12 +32,12 @@ import { Executor } from './executor/executor.ts';
 import { TimerFailureReporter } from './executor/timer-failures.ts';
 import { ExecutorVacancy } from './executor/vacancy.ts';
 
-/** A member whose guests wait says so each second. This is how long that counts. */
+/** How long a `guests-wait` message stays valid. A member repeats it each second while its guests wait. */
 const GUESTS_WAIT_MS = 2500;
 /** A member mirrors all keys of actions, because it may become the executor at any time. */
 const FIXED_SCOPES = [{ prefix: BACKED_UP_PREFIX }];
 
-/** The actions of one member's opening. It connects their parts with the mirror, the other pages and the time. */
+/** The action runtime of one member's opening. It connects the components to the mirror, other pages and the clock. */
 export class MemberRuntime implements MemberContext {
   readonly mirror: Mirror;
   readonly timers = new TimerIndex();
@@ -95,7 +95,10 @@ export class MemberRuntime implements MemberContext {
     });
   }
 
-  /** A guest of 0.4.0 learns only from this response that no member can execute. So does the guest of a member without actions. */
+  /**
+   * Rejects a guest's request if no member can execute it. Guests that run 0.4.0, or whose member has no actions, have
+   * no other way to find out.
+   */
   #onRequest(request: CallRequest, page: string): void {
     if (this.#vacancy.health !== 'no-executor' || request.grant === undefined) {
       this.#executor.onRequest(request, page);
@@ -109,7 +112,7 @@ export class MemberRuntime implements MemberContext {
 
   /** Resolves once the views show the change. A message without a change is the executor's alarm. */
   #onMirror(hasChanged: boolean): Promise<void> | undefined {
-    // An early copy may name the executor and the failed timers of another day. So only the views use it.
+    // An `early` replica may contain a long-outdated executor and timer failures, so only the views use it.
     if (this.mirror.standing === 'early') return this.views.refresh('mirror-changed');
     this.views.confirmation.review();
     const shown = hasChanged ? this.#onMirrorChange() : undefined;

@@ -11,7 +11,10 @@ import { useStatus as useAnyStatus } from './react/views.ts';
 
 export * from './react/common.ts';
 
-/** Null: the options name a guest. Like a member's link, a guest's link yields to `roomId` once the tab has opened it. */
+/**
+ * Returns null if the tab should open as a guest. As with a member's link, `roomId` takes precedence over a guest's
+ * link that the tab has already opened.
+ */
 async function openIfMember(
   members: () => Library | Promise<Library>,
   options: AnyOptions,
@@ -24,7 +27,7 @@ async function openIfMember(
   if (use === 'other-app') return open();
   if (use === 'new' || !options.roomId) return null;
   return open().catch((error: unknown) => {
-    // The browser does not have that room. A link that was built from the host's address contains the host's id.
+    // This browser does not have the room. The `roomId` may come from a guest link that was built from the host's URL.
     if ((error as Partial<ClusterError>).code === 'bad-invitation') return null;
     throw error;
   });

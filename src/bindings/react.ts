@@ -17,5 +17,5 @@ export function ClusterProvider(props: ClusterProviderProps): ReactNode {
 /** Returns a provider that knows the app's options and actions, and hooks that have their types. Call it outside components. */
 export const createHooks = ((config: unknown) => bindHooks(ClusterProvider, config)) as CreateHooks;
 
-/** Under a guest, it returns the guest's status. `tabraft/guest/react` has the type for that. */
+/** If the provider has a guest, this returns a guest's status. Import it from `tabraft/guest/react` for that type. */
 export const useStatus = useAnyStatus as () => ClusterStatus;

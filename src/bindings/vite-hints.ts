@@ -18,7 +18,7 @@ export interface HintTag {
 
 /** The options of the library's `new Worker` follow the file's name within this many characters. */
 const OPTIONS_CHARS = 120;
-/** Names the global in which `tabraft/guest` looks for an open socket. So only a guest's code contains this text. */
+/** The name of the global in which `tabraft/guest` looks for an open socket. The string also identifies guest code. */
 const EARLY_SOCKET = 'tabraft/early-socket';
 /** The option `signaling`, if it is written as a path on the page's own server. */
 const SIGNALING_PATH = /\bsignaling: ?["'`](\.?(?:\/[\w.-]+)+)["'`]/;
@@ -30,7 +30,7 @@ const FIND_ROLE = [
   String.raw`const isGuest = /\bg=[\w-]{40}/.test(link);`,
 ];
 
-/** The tags that let a page start early what its scripts will need (docs/decisions/guests.md). */
+/** Returns tags that preload the files, or open the socket, that a page will need (docs/decisions/guests.md). */
 export function hintsOf(
   entry: BuiltFile,
   bundle: BuiltFiles,
@@ -47,13 +47,16 @@ export function hintsOf(
     }));
   }
   const children = scriptOf(memberFilesOf(loaded, bundle).map(urlOfFile), SIGNALING_PATH.exec(code)?.[1]);
-  // Any other inline script would wait for the page's style sheets or scripts.
+  // Only an async module script runs without waiting for the page's style sheets or other scripts.
   return children === null
     ? []
     : [{ tag: 'script', attrs: { type: 'module', async: '' }, children, injectTo: 'head' }];
 }
 
-/** Only a script can see the link, and so the role. A wrong guess costs only time. Null: neither role needs a hint. */
+/**
+ * Builds an inline script, because only a script can read the link to tell guests from members. A wrong guess costs
+ * only time. Returns null if neither role needs a hint.
+ */
 function scriptOf(memberUrls: readonly string[], signalingPath: string | undefined): string | null {
   const lines: string[] = [];
   if (signalingPath !== undefined)
@@ -82,7 +85,7 @@ function memberFilesOf(loaded: readonly BuiltFile[], bundle: BuiltFiles): string
   return [...new Set(chunks.map(({ fileName }) => fileName)), ...workersOf([...loaded, ...chunks], bundle)];
 }
 
-/** The chunk, and all that load with it. */
+/** The chunk and its transitive static imports. */
 function withImports(chunk: BuiltFile, bundle: BuiltFiles): BuiltFile[] {
   const loaded = new Set([chunk]);
   for (const { imports = [] } of loaded) for (const name of imports) loaded.add(bundle[name] ?? chunk);

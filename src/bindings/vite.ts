@@ -72,7 +72,7 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
       return;
     }
     const base = config.base?.startsWith('/') === true ? config.base.replace(/\/$/, '') : '';
-    // Vite checks no names under HTTPS, where the certificate does that.
+    // Vite does not check host names under HTTPS, because the certificate already restricts them.
     const allowedHosts = hosts.https ? true : (hosts.allowedHosts ?? true);
     const path = ['/signaling', `${base}/signaling`];
     const attached = createSignalingServer({ path, allowedHosts, ...signaling, server });

@@ -10,7 +10,7 @@ export class MirrorConfirmation {
   #finishedRound = 0;
   /** The round that the newest view needs. */
   #neededRound = 0;
-  /** That round has begun in the code that still runs, so the page cannot have heard of a later write. */
+  /** True until the microtask after a round starts. Until then, the page cannot have learned of a later write. */
   #hasJustBegun = false;
 
   constructor(

@@ -11,9 +11,9 @@ export interface PendingCall {
   readonly calledAt: number;
   /** When its timeout ends, by the monotonic clock. */
   readonly deadline: Deadline;
-  /** A recent revision when the call was first sent. It never changes then. Null: no executor can have the call. */
+  /** A recent revision, fixed when the call is first sent. Null while no executor can have received the call. */
   since: number | null;
-  /** How many executors have got the call. */
+  /** How many executors the call has been sent to. */
   executors: number;
   /** Null: the call has not been predicted yet. */
   prediction: Prediction | null;

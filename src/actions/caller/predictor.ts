@@ -16,7 +16,7 @@ import type { PendingCall } from './pending-call.ts';
 /** A member watches at most 128 scopes for a guest's actions, and the guest's views need some of them. */
 const MAX_GUEST_READ_SCOPES = 60;
 
-/** Reads of the mirror take no time, so a prediction must end before the next timer. */
+/** Mirror reads resolve in microtasks, so a prediction must finish before a zero-delay timer fires. */
 const PREDICTION_MS = 0;
 
 /** The predicted writes of actions by key, each with the `order` of its call. */
@@ -26,7 +26,7 @@ export type PredictedWrites = Map<string, Write & { readonly order: number }>;
 export class Predictor {
   /** The scopes that predictions have read outside the views, by `scopeId`. The mirror should have them. */
   readonly readScopes = new Map<string, KeyScope>();
-  /** Actions also read this tab's earlier puts and updates. Null: no view of actions shows those. */
+  /** Lets predicted actions read this tab's earlier puts and updates. Null if no action view shows those writes. */
   pendingWrites: MemberSeam['pendingWrites'] | null = null;
 
   constructor(
@@ -49,7 +49,8 @@ export class Predictor {
       return;
     }
     const fitsMirror = missing.length === 0 || this.#addReadScopes(missing);
-    // An action that waits for anything but its reads would hold up the views. One that reads too much would add scopes for ever.
+    // Stop predicting an action that awaits anything other than its reads, because it would delay the views, or one
+    // that reads too much, because it would keep adding scopes.
     const isFinal = result.kind === 'late' || !fitsMirror;
     call.prediction = { writes: writesOf(result, call, missing), basis: isFinal ? 'final' : basis };
   }
@@ -81,7 +82,7 @@ export class Predictor {
     };
   }
 
-  /** False: they are more than the mirror may keep. */
+  /** Returns false if the scopes would exceed the mirror's limit. */
   #addReadScopes(scopes: readonly KeyScope[]): boolean {
     const { kind, limits } = this.context.seam;
     const maxScopes = Math.min(limits.predictedScopes, kind === 'guest' ? MAX_GUEST_READ_SCOPES : Infinity);

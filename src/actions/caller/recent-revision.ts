@@ -1,20 +1,21 @@
 import { EXECUTOR_KEY } from '../../cluster/addon.ts';
 import type { ActionContext } from '../common/context.ts';
 
-/** Both are shares of the age at which receipts are deleted. They make 10 and 30 minutes. */
+/** Fractions of the age at which receipts are deleted: 10 and 30 minutes by default. */
 const RENEWAL_AGE = 1 / 12;
 const MAX_AGE = 1 / 4;
 /**
- * A tab that renews on time has not slept, and has a majority. So its copy is recent, and a local read leaves a resting room
- * in peace. This share of the age makes one more minute.
+ * A tab that renews on time has a quorum and has not slept, so its replica is recent. It can use a local read, which
+ * does not wake an idle room. By default, a renewal may be one minute late.
  */
 const ON_TIME_AGE = 1.1 * RENEWAL_AGE;
-/** The read has no caller who waits for its end, so it takes its time on a slow link. */
+/** No caller awaits this read directly, so its timeout is generous enough for slow links. */
 const READ_MS = 120_000;
 
 /**
- * A revision that the leader has confirmed lately. A tab that starts or wakes may have a copy from hours ago. A call with the
- * revision of that copy would be in doubt, because receipts have been deleted since (docs/decisions/actions.md).
+ * A revision that the leader has recently confirmed. A tab that starts or wakes may have a replica that is hours old.
+ * The executor could not deduplicate a call sent with such an old revision, because receipts have been deleted since
+ * (docs/decisions/actions.md).
  */
 export class RecentRevision {
   /** `askedOn` is the device's date. Null: the leader has not responded yet. */
@@ -41,7 +42,10 @@ export class RecentRevision {
     void this.#ask();
   }
 
-  /** A member asks the leader when it admits a guest or starts a new watch. So a guest's next message replaces the read. */
+  /**
+   * Treats a guest's next mirror message as the confirmation, because a member consults the leader when it admits a
+   * guest or starts a watch.
+   */
   expectFromMirror(): void {
     this.#expectedOn = this.context.seam.clock.deviceNow();
   }
@@ -55,7 +59,7 @@ export class RecentRevision {
     if (wasMissing) this.onConfirmed();
   }
 
-  /** The revision belongs to another cluster. */
+  /** Discards the revision after a move to another cluster. */
   forget(): void {
     this.#confirmed = null;
   }
@@ -65,9 +69,10 @@ export class RecentRevision {
     const askedOn = seam.clock.deviceNow();
     const consistency = this.#age <= ON_TIME_AGE ? 'local' : 'linearizable';
     this.#isAsking = true;
-    // A guest's mirror has no other receipts, so its revision stands still while others call. Their receipts are deleted next.
+    // A guest mirrors only its own receipt, so other callers do not advance its revision. Advance it explicitly, before
+    // their receipts are deleted.
     mirror.watch.ask();
-    // After a failure, the next second asks again.
+    // After a failure, the next call of `renew` retries.
     const items = await seam.read([EXECUTOR_KEY], { consistency, timeoutMs: READ_MS }).catch(() => null);
     this.#isAsking = false;
     if (items === null) return;
@@ -79,7 +84,7 @@ export class RecentRevision {
     this.onConfirmed();
   }
 
-  /** The date counts, because the monotonic clock may stop while the device sleeps. */
+  /** Uses the wall clock, because the monotonic clock may stop while the device sleeps. */
   get #age(): number {
     const askedOn = this.#confirmed?.askedOn ?? -Infinity;
     const { clock, limits } = this.context.seam;

@@ -27,8 +27,8 @@ interface OpenView extends ViewParts {
 }
 
 /**
- * The live views of actions: the mirror, with the predicted writes of the pending calls on top. The mirror also has this
- * tab's receipt. So a prediction goes in the same snapshot in which the real writes come.
+ * The live views of actions: the mirror, overlaid with the predicted writes of pending calls. The mirror includes this
+ * tab's receipt, so the real writes replace a prediction in a single snapshot.
  */
 export class ActionViews {
   readonly confirmation: MirrorConfirmation;
@@ -57,7 +57,7 @@ export class ActionViews {
   constructor(
     private readonly context: ActionContext,
     private readonly pendingCalls: () => Iterable<PendingCall>,
-    /** The further scopes that the mirror always has. */
+    /** The additional scopes that the mirror always watches. */
     private readonly fixedScopes: readonly KeyScope[],
   ) {
     this.#index = context.seam.createScopeIndex();
@@ -111,7 +111,7 @@ export class ActionViews {
     if (error !== null) for (const view of this.#open) view.fail(error);
   }
 
-  /** A guest has learnt its rights. A needless update would bring a message, behind which a receipt has to wait. */
+  /** Called once a guest knows its permissions. Avoids needless updates, whose responses would delay a receipt. */
   dropForbiddenScopes(seam: GuestSeam): void {
     const scopes = [...[...this.#open].map(({ scope }) => scope), ...this.#predictor.readScopes.values()];
     if (scopes.some((scope) => seam.refusal(scope) !== null)) this.updateScopes();

@@ -12,7 +12,7 @@ import { executorIn, versionIn, type ExecutorRecord } from './stored-state.ts';
 import type { TimerIndex } from './timers.ts';
 import type { ActionMap, ActionsOptions } from './types.ts';
 
-/** A tab that waits for the executor asks it this often. */
+/** How often a waiting tab polls the executor. */
 export const TICK_MS = 1000;
 
 export type AnyActionsOptions = ActionsOptions<ActionMap<unknown>>;
@@ -46,7 +46,7 @@ export function standingOf({ mirror, options }: ActionContext): VersionStanding 
   return options.version < executed ? 'outdated' : 'newer';
 }
 
-/** Why this tab can call no action, and what helps. Null: it is not outdated. The status learns the same by this call. */
+/** Returns the error message for an outdated tab, or null. Also reports the version to the status. */
 export function reviewVersion(context: ActionContext): string | null {
   const highest = versionIn(context.mirror.items.get(VERSION_KEY));
   const remedy = context.seam.noteVersion(highest, standingOf(context) === 'outdated');

@@ -35,8 +35,8 @@ function textOf(field: unknown): string {
 }
 
 /**
- * The library and the JavaScript engine quote keys and values in their errors, which a guest may not be allowed to read.
- * So a guest gets only the errors that the app has worded.
+ * Errors from the library and the JavaScript engine may quote keys and values that a guest must not read, so guests
+ * receive only the messages of the app's own errors.
  */
 export function errorForGuest(thrown: unknown, action: string): unknown {
   const builtIn = [ClusterError, TypeError, RangeError, SyntaxError, ReferenceError, DOMException];

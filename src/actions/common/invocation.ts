@@ -16,7 +16,7 @@ export function invocationOf(context: ActionContext, action: string, args: reado
   return { action, args: jsonOf(context, `The arguments of "${action}"`, given) };
 }
 
-/** Throws `invalid` if the app has no such action. An inherited name such as `toString` is none. */
+/** Throws `invalid` if the app has no such action. Inherited properties such as `toString` do not count. */
 export function functionOf({ options }: ActionContext, action: string): ActionFunction {
   const { actions } = options;
   const found = Object.hasOwn(actions, action) ? actions[action] : undefined;

@@ -7,7 +7,7 @@ import { errorForGuest, failed, invalid, storedError } from './errors.ts';
 import { argumentsOf, functionOf, jsonOf } from './invocation.ts';
 import type { NumberWatcher } from './watched-reads.ts';
 
-/** Timers count too. */
+/** The maximum number of changes per action, including timers. */
 const MAX_CHANGES = 4096;
 
 /** Only an action that has returned has writes. `late`: it has not ended within its limit, and may still run. */
@@ -20,9 +20,9 @@ export interface RunSetup {
   readonly source: Source;
   readonly watcher?: NumberWatcher;
   readonly limitMs: number;
-  /** True: the node is slow, and not the action, so its limit starts again. */
+  /** Returns true if the node caused the delay rather than the action. The time limit then restarts. */
   readonly isExcused?: () => boolean;
-  /** True: the node has failed a read, so the outcome goes to nobody, and the action runs again. */
+  /** Returns true if a node read has failed. The outcome is then discarded, and the action runs again. */
   readonly isVoid?: () => boolean;
 }
 
@@ -84,7 +84,7 @@ async function run(
       value: copyOfResult(context, action, value),
       writes: [...writes.values()],
     };
-    // A timer whose schemas reject its arguments could never run. They may be asynchronous, so `schedule` cannot ask them.
+    // A timer with invalid arguments could never run. `schedule` cannot check them, since schemas may be async.
     for (const timer of [...timers.values()]) await argumentsOf(context, timer, rethrow);
     return result;
   } catch (thrown) {
@@ -92,12 +92,12 @@ async function run(
   }
 }
 
-/** The error of a timer goes to the members, and that of a prediction goes nowhere. */
+/** Whether a guest receives the run's error. Timer errors go to the members, and prediction errors are discarded. */
 function goesToGuest({ invitation, timer, isPrediction }: RunFacts): boolean {
   return invitation !== null && timer === null && !isPrediction;
 }
 
-/** The action may keep its result, and change it before the commit. */
+/** Copies the result, because the action could keep a reference and mutate it before the commit. */
 function copyOfResult(context: ActionContext, action: string, value: unknown): unknown {
   if (value === undefined || value === null) return value;
   return JSON.parse(jsonOf(context, `The result of "${action}"`, value));

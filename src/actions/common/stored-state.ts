@@ -17,7 +17,7 @@ import {
 export const TIMERS_PREFIX = `${BACKED_UP_PREFIX}timers/`;
 /** The last failures of timers. */
 export const FAILURES_KEY = `${TRANSIENT_PREFIX}failures`;
-/** Names the timers that an executor has begun to run alone, and has not ended. */
+/** Lists the timers that an executor has started to run in isolation and has not finished. */
 export const TRIALS_KEY = `${TRANSIENT_PREFIX}trials`;
 /** Lists the last calls that were in progress when their executor's page became blocked. */
 export const BLOCKS_KEY = `${TRANSIENT_PREFIX}blocks`;
@@ -31,7 +31,7 @@ export interface ExecutorRecord {
   readonly wasBlocked: boolean;
   /** This executor records a blocking call in `BLOCKS_KEY`. Absent in 0.6.0 and older. */
   readonly hasWatchdog?: true;
-  /** The cluster's time of the takeover. Absent: the executor is of 0.5.0 or older. */
+  /** The cluster time of the takeover. Absent if the executor runs 0.5.0 or older. */
   readonly since?: number;
 }
 
@@ -50,7 +50,10 @@ export interface CallOutcome {
   readonly error?: StoredError;
 }
 
-/** It is written together with the writes of the calls. So each call takes effect once, and its result survives the executor. */
+/**
+ * Records a caller's executed calls. It is committed with their writes, so each call takes effect once and its result
+ * survives an executor change.
+ */
 export interface Receipt {
   /** The number of the last call that was executed. No call up to it may run again. */
   readonly last: number;

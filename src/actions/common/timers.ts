@@ -11,11 +11,11 @@ interface IndexedTimer extends TimerPlace {
   readonly position: number;
 }
 
-/** The timers of the mirror, in the order of their times. They are apart from its other keys, so no action has to scan them. */
+/** The mirror's timers, sorted by time. They are kept separate from its other keys, so no action has to scan them. */
 export class TimerIndex implements MirrorTable {
   readonly prefix = TIMERS_PREFIX;
   readonly #byKey = new Map<string, IndexedTimer>();
-  /** Null: the mirror is loading its state, which is then sorted at once. */
+  /** Null while the mirror loads its state, so that the timers are sorted only once. */
   #sorted: IndexedTimer[] | null = null;
   #lastPosition = 0;
 

@@ -35,7 +35,7 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   cancel(id: string): void;
   /** The `self.id` of the browser that has called the action, or whose action has set the timer. */
   readonly caller: string;
-  /** The invitation with which that browser came. Null: it is a member. */
+  /** The invitation that the caller used to join. Null if the caller is a member. */
   readonly invitation: { readonly id: string; readonly label: string | null } | null;
   /** The cluster's time when this run began. */
   readonly now: number;

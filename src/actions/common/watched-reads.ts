@@ -1,4 +1,7 @@
-/** Tells the executor whose numbers an action uses. Most actions use only values, and those need not wait for a commit. */
+/**
+ * Tells the executor which entries' version or revision numbers an action reads. Most actions read only values, and so
+ * need not wait for earlier writes to commit.
+ */
 
 import type { Write } from '../../cluster/addon.ts';
 import type { Entry, TransactionScope } from '../../cluster/index.ts';
@@ -8,7 +11,7 @@ type Reads = Pick<TransactionScope<unknown>, 'get' | 'entries'>;
 export interface NumberWatcher {
   /** The action has read the entry's `version`, `revision` or `createdRevision`, perhaps only to copy it. */
   onNumber(key: string): void;
-  /** The action has found no such key, which it may take for version 0. */
+  /** The action found the key missing, which it may treat as version 0. */
   onAbsent(key: string): void;
 }
 

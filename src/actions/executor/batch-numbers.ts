@@ -3,11 +3,11 @@ import { TIMERS_PREFIX } from '../common/stored-state.ts';
 import type { NumberWatcher } from '../common/watched-reads.ts';
 
 /**
- * Keeps the numbers of entries true within a batch (docs/decisions/actions.md). A write gets its numbers from its commit, and a
- * commit counts all its writes of a key as one.
+ * Keeps entries' version and revision numbers correct within a batch (docs/decisions/actions.md). These numbers are
+ * assigned at commit, and all writes of a key in one commit count as one.
  */
 export class BatchNumbers implements NumberWatcher {
-  /** An action has read a number that no commit has given yet. That run does not count. */
+  /** An action has read a version or revision of an uncommitted write, so its run must be discarded. */
   hasReadUnknown = false;
   /** The keys whose version an action of this batch knows. */
   readonly #known = new Set<string>();

@@ -14,12 +14,15 @@ import {
 
 /** A batch reads ahead only after it has waited this long. On an idle page, single reads are cheaper. */
 const SLOW_MS = 5;
-/** A batch reads at most so many prefixes ahead for its next actions. One read takes this much. */
+/** The maximum number of prefixes that a batch prefetches for later actions, and the maximum size of each prefetch. */
 const MAX_PREFIXES = 8;
 const MAX_CHARS = 256 * 1024;
 /** The first reads of an action predict those of the next one. */
 const MAX_NOTED_READS = 32;
-/** An action that has needed this many trips probably reads in a loop. Each further trip reads ahead, up to the second number. */
+/**
+ * After `LOOP_TRIPS` round trips to the worker, an action is probably reading in a loop. Each later trip prefetches, up
+ * to `MAX_LOOP_TRIPS`.
+ */
 const LOOP_TRIPS = 4;
 const MAX_LOOP_TRIPS = 64;
 
@@ -49,7 +52,7 @@ export class BatchReader implements Source {
   #openTrips = 0;
   #waitingSince = 0;
   readonly #items = new Map<string, Promise<ItemView | undefined>>();
-  /** Null: no key waits for its trip. */
+  /** The keys to fetch in the next trip to the worker, if any. */
   #nextRequest: KeysRequest | null = null;
   readonly #regions: Region[] = [];
   readonly #prefixes = new Set<string>();
@@ -131,7 +134,7 @@ export class BatchReader implements Source {
       this.#readPrefixAhead(prefix);
       return;
     }
-    // The prefix has more keys than one read takes, so this one continues in the direction of the loop.
+    // The prefix did not fit into one read, so continue in the direction of the loop.
     const { from, to } = boundsOfPrefix(prefix);
     const isReversed = key < (earlier.findLast((each) => each.startsWith(prefix)) ?? '');
     void this.#readAhead(isReversed ? { from, to: key } : { from: key, to }, isReversed);

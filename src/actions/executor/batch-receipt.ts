@@ -7,13 +7,13 @@ export function receiptKeyOf({ header }: CallerQueue): string {
   return RECEIPTS_PREFIX + header.opening;
 }
 
-/** A caller's stored receipt, with its calls of one batch, and without the outcomes that it has taken. */
+/** A caller's stored receipt, plus its calls in this batch, minus the outcomes that it has already received. */
 export class BatchReceipt {
   /** The number of the last call that was executed. */
   last: number;
   /** False: no call of this queue may run now. */
   readonly isUsable: boolean;
-  /** Roughly what the receipt takes in the state. */
+  /** The receipt's approximate size in the replicated state. */
   chars: number;
   readonly #storedChars: number;
   readonly #outcomes: Record<number, CallOutcome>;
@@ -45,7 +45,7 @@ export class BatchReceipt {
     return writeOf(receiptKeyOf(this.queue), { last: this.last, at: this.#at, outcomes: this.#outcomes });
   }
 
-  /** How much more the state would hold with this outcome. `isFirst`: the batch has not changed this receipt yet. */
+  /** How much this outcome would grow the state. `isFirst`: the batch has not changed this receipt yet. */
   growthBy(outcome: CallOutcome, isFirst: boolean): number {
     const before = isFirst ? this.#storedChars : Math.max(this.#storedChars, this.chars);
     return this.chars + charsOf(outcome) - before;

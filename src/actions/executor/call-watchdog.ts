@@ -2,7 +2,7 @@ import { EXECUTOR_KEY, unchangedIn } from '../../cluster/addon.ts';
 import { isExecutor, type MemberContext } from '../common/context.ts';
 import { BLOCKS_KEY, blocksIn, writeOf, type BlockRecord, type CallPhase } from '../common/stored-state.ts';
 
-/** While an action waits, the page shows its worker this often that it is responsive. */
+/** The interval of the page's heartbeats to its worker while an action is waiting. */
 const RENEW_MS = 500;
 const MAX_RECORDS = 4;
 /** A message costs about as much as a small action, so a batch reports only the first calls of each action. */
@@ -27,7 +27,10 @@ export class CallWatchdog {
 
   constructor(private readonly context: MemberContext) {}
 
-  /** Whether the call has blocked another executor. A dialog can open while a call waits, so that must happen twice. */
+  /**
+   * Whether the call has blocked another executor. A `waiting` call needs two records, because something else, such as
+   * a dialog, may have blocked the page.
+   */
   hasBlocked(runId: string): boolean {
     const page = this.context.seam.page();
     const records = this.#records.filter((record) => record.runId === runId && record.page !== page);
@@ -47,7 +50,10 @@ export class CallWatchdog {
     this.report('running');
   }
 
-  /** Another call usually follows at once, so this saves a message. Otherwise, `report` or `disarm` must follow in this task. */
+  /**
+   * Does not notify the worker, because another call usually follows immediately. If none does, call `report` or
+   * `disarm` in the same task.
+   */
   endCall(): void {
     this.#runId = null;
   }

@@ -5,17 +5,17 @@ export interface ArrivedCall {
   readonly invocation: Invocation;
   /** When it arrived, by the monotonic clock. */
   heardAt: number;
-  /** The same by the cluster's time. Null: no batch has looked at the call yet. Only a batch is sure of that time. */
+  /** The arrival in cluster time. Null until a batch examines the call, because only a batch is sure of that time. */
   arrivedAt: number | null;
-  /** It has put off a timer, and its caller has paid for that. If its batch is lost, it goes before the timer again. */
+  /** The call has delayed a timer, and its caller was charged for that. It still precedes the timer when retried. */
   isPaid: boolean;
 }
 
 /**
- * The calls of one opening, as the executor has them. Requests may come late, twice, or not at all.
+ * The executor's queue of one opening's calls. Requests may be delayed, duplicated or lost.
  *
- * A call arrives with the last request that it needs in order to run. Otherwise a caller could send several calls that
- * cannot run yet, choose one of them later, and keep the early time.
+ * A call's arrival time is that of the last request that it needs in order to run. Otherwise a caller could send
+ * several calls that cannot run yet, choose one of them later, and keep the early time.
  */
 export class CallerQueue {
   /** From the newest request. `first` never falls, so a late request cannot bring back a call that has ended. */
@@ -24,9 +24,9 @@ export class CallerQueue {
   page: string;
   /** When that request came, by the monotonic clock. */
   heardAt = 0;
-  /** The call with this number does not run again. Later ones wait until the caller has given it up. -1: there is none. */
+  /** The number of a call that must not run again, or -1. Later calls wait until the caller abandons it. */
   rejected = -1;
-  /** A batch has found that the receipt lets no call run. Only a further request can change that. */
+  /** A batch has found that the receipt blocks all calls. Only a new request can change that. */
   isHeld = false;
   readonly #calls = new Map<number, ArrivedCall>();
   /**
@@ -95,13 +95,13 @@ export class CallerQueue {
     this.#takenUpTo = null;
   }
 
-  /** A caller that has given up a call which was not executed has chosen the later ones only then. */
+  /** If the caller has abandoned an unexecuted call, its later calls count as arriving at that moment. */
   #noteWithdrawal(): void {
     if (this.#takenUpTo !== null && this.#takenUpTo + 1 < this.header.first)
       this.#postponeArrivals(this.#firstRoseAt);
   }
 
-  /** No call from this number on has arrived before the time. */
+  /** Raises the arrival time to at least `heardAt` for all calls from `fromNumber` on. */
   #postponeArrivals(heardAt: number, fromNumber = 0): void {
     for (const call of this.#calls.values()) {
       if (call.number < fromNumber || call.heardAt >= heardAt) continue;

@@ -1,9 +1,9 @@
 import type { Instruction } from '../../cluster/addon.ts';
 
-/** A node takes 16 MiB in one command. The rest is for the receipts. */
+/** A node accepts commands of up to 16 MiB. The remainder is reserved for receipts. */
 export const MAX_MEBIBYTES = 12;
 
-/** The tag and the numbers of an instruction take at most this. */
+/** An upper bound on the size of an instruction's tag and numeric fields. */
 const FIXED_BYTES = 24;
 
 /** The size of a commit so far. */
@@ -14,7 +14,7 @@ export interface CommitSize {
 
 export const EMPTY_COMMIT: CommitSize = { instructions: 0, bytes: 0 };
 
-/** The size with further instructions. Null: the commit would be too large. */
+/** Returns the size after adding `more`, or null if the commit would be too large. */
 export function grown(
   size: CommitSize,
   more: readonly Instruction[],

@@ -21,7 +21,7 @@ import { isLasting } from '../common/errors.ts';
 import { deletionOf, receiptIn, writeOf } from '../common/stored-state.ts';
 
 const RETRY_MS = 1000;
-/** A leader that another tab has replaced as the executor waits this long, because that tab may not reach it. */
+/** How long after its own takeover a leader waits to reclaim the role. The tab that replaced it may not reach it. */
 const REPLACED_MS = 10_000;
 const MAX_STALE_CHARS = 256 * 1024;
 
@@ -30,7 +30,7 @@ type TakeoverReason = 'blocked' | 'other';
 
 /** Decides when this tab becomes the executor. It takes over by replacing the `ExecutorRecord`. */
 export class ExecutorElection {
-  /** For how many ticks this tab has asked the executor in vain. */
+  /** The number of consecutive ticks in which the executor has not responded. */
   #silentTicks = 0;
   #isTakingOver = false;
   /** After a failed takeover, the next one waits until this time. */
@@ -39,7 +39,7 @@ export class ExecutorElection {
 
   constructor(
     private readonly context: MemberContext,
-    /** The cluster rejects the takeover, so no call can be executed. */
+    /** Called if the cluster rejects the takeover, which means that no call can be executed. */
     private readonly onRejected: (error: ClusterError) => void,
   ) {}
 
@@ -88,7 +88,7 @@ export class ExecutorElection {
     const isLeader = cluster.status.role === 'leader';
     if (!seam.isReachable(executor.page)) return isLeader || this.#silentTicks > 1 ? 'other' : null;
     if (this.#silentTicks * TICK_MS > seam.patienceMs()) return 'blocked';
-    // A takeover in the middle of a timer would count against that timer.
+    // A takeover while a timer is running would make that timer a suspect for blocking the executor.
     if (isTimerDue(this.context)) return null;
     return isLeader && seam.clock.now() > this.#tookOverAt + REPLACED_MS ? 'other' : null;
   }

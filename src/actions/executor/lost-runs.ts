@@ -2,10 +2,10 @@ import type { ClusterError } from '../../cluster/addon.ts';
 import type { MemberContext } from '../common/context.ts';
 import { failed } from '../common/errors.ts';
 
-/** A claim needs up to three attempts until no write from before it is left. These are above that. */
+/** Both limits exceed the three attempts that a claim may need to outlast the writes that preceded it. */
 const MAX_SHARED_LOSSES = 4;
 const MAX_OWN_LOSSES = 5;
-/** An action that has lost no commit for this long has ended elsewhere, or its caller has given it up. */
+/** An action without a failed commit for this long has finished elsewhere, or its caller has abandoned it. */
 const FORGET_MS = 300_000;
 
 interface Losses {
@@ -20,8 +20,8 @@ interface Losses {
 }
 
 /**
- * Ends an action whose commit never succeeds, because all others wait for it. A lost commit does not say which of its
- * actions is the cause. So they first run alone, and only one that still loses fails.
+ * Fails an action whose commit never succeeds, because it blocks all others. A failed commit does not identify the
+ * responsible action, so its actions are first retried separately, and only one that still cannot commit fails.
  */
 export class LostRuns {
   /** By the id that a batch gives a call or a timer. */
@@ -59,7 +59,7 @@ export class LostRuns {
     return losses.rejection ?? failed('conflict', message);
   }
 
-  /** A leader can lose many commits before its claim reaches a distant writer, so quick losses prove nothing. */
+  /** Ignores brief series of failures: many commits can fail before the leader's claim reaches a distant writer. */
   #lastingLossesOf(id: string): Losses | null {
     const losses = this.#losses.get(id);
     return losses !== undefined && losses.lastAt - losses.firstAt > this.context.seam.patienceMs()

@@ -1,12 +1,12 @@
 import { invitationOfOpening, RECEIPTS_PREFIX } from '../../cluster/addon.ts';
 import { itemsUnder, type MemberContext } from '../common/context.ts';
 
-/** What a receipt takes besides its outcomes: its key, and its other fields. */
+/** A receipt's size without its outcomes: the key and the other fields. */
 export const EMPTY_RECEIPT_CHARS = 150;
 
 /** Bounds what the guests of an invitation can leave in the replicated state, whatever their actions write. */
 export class ReceiptQuota {
-  /** By the invitation's id. Null: they have to be counted. */
+  /** Keyed by invitation id. Null if the usage must be recounted. */
   #usedChars: Map<string, number> | null = null;
 
   constructor(private readonly context: MemberContext) {}
@@ -20,7 +20,7 @@ export class ReceiptQuota {
     return true;
   }
 
-  /** Call this each second. Receipts also shrink, and are deleted. */
+  /** Forces a recount, because receipts also shrink or are deleted. Call this each second. */
   forget(): void {
     this.#usedChars = null;
   }

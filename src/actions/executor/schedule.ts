@@ -8,7 +8,7 @@ import type { TimerGate } from './timer-gate.ts';
 const SILENT_MS = 5000;
 /** The executor keeps calls for longer, because one that has arrived in time must count. */
 const EXECUTOR_SILENT_MS = 30_000;
-/** The calls of one caller may put off the timers that are due for this long. */
+/** The maximum time by which one caller's calls may delay due timers. */
 const MAX_DELAY_MS = 1000;
 
 /** A call that may run now. */
@@ -22,9 +22,9 @@ export interface ScheduledCall {
 export class CallSchedule {
   /** By opening. */
   readonly #queues = new Map<string, CallerQueue>();
-  /** It has each queue whose next call has arrived. The one that was served longest ago is first. */
+  /** Contains every queue whose next call has arrived, least recently served first. */
   readonly #turns = new Set<CallerQueue>();
-  /** How long each caller has put off the timers up to the time `#delayedUpTo`, by its id. */
+  /** How long each caller has delayed the timers due up to `#delayedUpTo`, keyed by caller id. */
   readonly #delaysMs = new Map<string, number>();
   #delayedUpTo = -Infinity;
   /** When the first run of a postponed call began. */
@@ -48,7 +48,7 @@ export class CallSchedule {
     return queue;
   }
 
-  /** Null: no call goes before the timer, which is due. Without a timer, no call waits. */
+  /** Returns the next call to run, or null if no call is waiting or the due `timer` must run first. */
   next(timer: TimerPlace | null, skipped: ReadonlySet<CallerQueue>): ScheduledCall | null {
     if (timer !== null && timer.at > this.#delayedUpTo) {
       this.#delaysMs.clear();
@@ -74,12 +74,15 @@ export class CallSchedule {
     return queues;
   }
 
-  /** The call puts off a timer, and has to run again in a later batch. Its caller pays for that wait too. */
+  /** Records that a call which delays a timer must rerun in a later batch. Its caller is charged for that wait too. */
   notePostponed({ call }: ScheduledCall, startedAt: number): void {
     if (!this.#postponedAt.has(call)) this.#postponedAt.set(call, startedAt);
   }
 
-  /** `delaysSince`: since when the run has put off a timer. Null: none was due. A caller pays once, because conflicts are not its fault. */
+  /**
+   * `delaysSince`: when the run started to delay a timer, or null if none was due. Each call is charged only once,
+   * because conflicts are not the caller's fault.
+   */
   noteRun({ queue, call }: ScheduledCall, delaysSince: number | null): void {
     const { caller } = queue.header;
     if (delaysSince !== null && !call.isPaid) {
@@ -90,7 +93,9 @@ export class CallSchedule {
     if (this.#turns.delete(queue)) this.#turns.add(queue);
   }
 
-  /** Batches have been lost, so any call may have to run again. `first` go first, because the executor's claim is for their keys. */
+  /**
+   * Requeues all calls after failed batches. The `first` queues get priority, since the executor claimed their keys.
+   */
   rewind(first: readonly CallerQueue[]): void {
     const known = new Set(this.#queues.values());
     const order = new Set([...first.filter((queue) => known.has(queue)), ...this.#turns, ...known]);

@@ -2,25 +2,30 @@ import type { Write } from '../../cluster/addon.ts';
 import { executorOf, TICK_MS, timeOf, type MemberContext } from '../common/context.ts';
 import { TRIALS_KEY, trialsIn, writeOf } from '../common/stored-state.ts';
 
-/** Tabs may order timers of one time differently, so several trials can be open. That of a cancelled timer never ends. */
+/**
+ * Several trials can be open, because tabs may order simultaneous timers differently. The trial of a cancelled timer
+ * never ends, so their number is capped.
+ */
 const MAX_OPEN_TRIALS = 16;
 
 /**
- * `trusted`: no former executor has begun the timer, as far as this tab knows. `suspect`: one may have, so the timer needs a
- * trial. `on-trial`: this tab has committed that it runs the timer now. `guilty`: a former executor has, and never ended it.
+ * `trusted`: as far as this tab knows, no previous executor started the timer. `suspect`: one may have, so the timer
+ * needs a trial. `on-trial`: this tab has recorded that it is running the timer. `guilty`: a previous executor recorded
+ * a trial and never finished it.
  */
 export type TimerStanding = 'trusted' | 'suspect' | 'on-trial' | 'guilty';
 
 /**
- * Finds the timer that blocks its executors (docs/decisions/actions.md). A blocked page can tell nobody what it runs. So the next
- * executor commits the name of each timer that was left over, and then runs that timer alone.
+ * Identifies a timer that blocks its executors (docs/decisions/actions.md). A blocked page cannot report what it is
+ * running, so the next executor gives each leftover timer a trial: it commits the timer's name, and then runs that
+ * timer in isolation.
  */
 export class TimerSuspects {
   /** The timers up to this cluster time were due under a former executor. */
   #upTo = 0;
-  /** The same for the executor that this tab knows now. */
+  /** The timers up to this cluster time were due under the current executor. */
   #dueUnderExecutor = 0;
-  /** Trials are slow, and all calls wait for them. So an executor holds only as many as a batch has actions. */
+  /** Trials are slow and block all calls, so each executor runs at most `limits.batchActions` of them. */
   #trialsLeft = 0;
   #ownTrial: string | null = null;
   #hintedUpTo = 0;
@@ -75,7 +80,7 @@ export class TimerSuspects {
     return trialsIn(this.context.mirror.items.get(TRIALS_KEY));
   }
 
-  /** A deploy may have mended the action, so each version has its own trial. */
+  /** A deploy may have fixed the action, so each version has its own trial. */
   #nameOf(runId: string): string {
     return `${runId} ${this.context.options.version}`;
   }

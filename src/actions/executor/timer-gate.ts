@@ -1,26 +1,26 @@
 import { EXECUTOR_KEY, sleep } from '../../cluster/addon.ts';
 import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
 
-/** A page that is later than this has had a long task. */
+/** A timer that is overdue by more than this indicates a long task in the page. */
 const LONG_TASK_MS = 50;
 /** After a long task, the messages that have piled up get at most this long to be decrypted. */
 const MAX_PAUSE_MS = 100;
 /** If the cluster's time gains this much on the monotonic clock, the device has slept. */
 const SLEEP_MS = 250;
-/** A call may wait for its turn through many drains. */
+/** The length of the drain history. A queued call may wait through many drains. */
 const MAX_KEPT_DRAINS = 1024;
 
-/** The page handles the messages that were waiting when it noticed a due timer. */
+/** A period in which the page handles the messages that were queued when it noticed a due timer. */
 interface Drain {
   readonly timerAt: number;
-  /** By the monotonic clock. `until` is first the latest end, and then the real one. */
+  /** Monotonic times. `until` starts as the deadline, and becomes the actual end. */
   readonly from: number;
   until: number;
 }
 
 /**
- * Holds back a due timer until the page has handled the messages that already wait (docs/decisions/actions.md). A page cannot
- * tell when they came, so their calls count as in time.
+ * Delays a due timer until the page has handled its queued messages (docs/decisions/actions.md). The page cannot tell
+ * when they arrived, so their calls count as arriving before the timer.
  */
 export class TimerGate {
   /** The timers up to this cluster time need no further drain. Null: this page was not watching the timers. */
@@ -67,7 +67,7 @@ export class TimerGate {
     return this.#heldFrom !== null && timerAt >= this.#heldFrom;
   }
 
-  /** The latest cluster time of arrival for a call from another page that was heard at this monotonic time. */
+  /** An upper bound, in cluster time, on the arrival of a remote call that was handled at monotonic time `heardAt`. */
   latestArrivalOf(heardAt: number): number {
     const drain = this.#drains.findLast(({ from }) => from <= heardAt);
     return drain !== undefined && heardAt <= drain.until ? Math.ceil(drain.timerAt) - 1 : Infinity;
@@ -83,7 +83,7 @@ export class TimerGate {
 
     await this.#afterWaitingTasks();
     const lateMs = timeOf(this.context) - timerAt;
-    // With only half of it, a series of timers catches up.
+    // Pause for only half of the delay, so that a series of timers can catch up.
     if (lateMs > LONG_TASK_MS) await this.#pauseFor(Math.min(MAX_PAUSE_MS, lateMs / 2));
     // A relayed message takes a second task, after its decryption.
     await this.#afterWaitingTasks();

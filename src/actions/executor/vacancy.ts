@@ -1,15 +1,15 @@
 import type { ActionsHealth } from '../../cluster/addon.ts';
 import { executorOf, reviewVersion, standingOf, TICK_MS, type MemberContext } from '../common/context.ts';
 
-/** A member with the current version takes over within this time once it hears that somebody waits. Its commit takes longer. */
+/** The time within which an up-to-date member starts a takeover when asked. It excludes the commit. */
 const TAKEOVER_MS = 3 * TICK_MS;
 
 /**
- * Notices in an outdated tab that no open member can execute. Members do not announce their versions. So this tab asks them
- * to replace a missing executor, and waits whether one does (docs/decisions/actions.md).
+ * Lets an outdated tab detect that no open member can execute actions. Members do not announce their versions, so it
+ * asks them to replace the missing executor, and waits to see whether one does (docs/decisions/actions.md).
  */
 export class ExecutorVacancy {
-  /** For how many ticks this tab has asked in vain. */
+  /** The number of consecutive ticks in which this tab has asked for an executor without success. */
   #ticks = 0;
 
   constructor(private readonly context: MemberContext) {}

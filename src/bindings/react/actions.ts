@@ -31,7 +31,7 @@ export function useAction(name: string): ActionState<unknown[], unknown> {
   return useSyncExternalStore(subscribe, read, read);
 }
 
-/** A store, because React renders a store's change in the same frame as that of a view. */
+/** Uses an external store, so that React renders its changes in the same frame as the views' changes. */
 function trackCalls(name: string, call: (...args: unknown[]) => Promise<unknown>) {
   const listeners = new Set<() => void>();
   let calls = 0;

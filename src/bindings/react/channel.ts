@@ -28,7 +28,7 @@ export function useChannel<T = Json>(name: string, listener?: (message: ChannelM
     } catch (thrown) {
       keep(thrown);
     }
-    // A guest learns its rights from its first member. Only from then on does `subscribe` throw.
+    // `subscribe` throws `forbidden` only once a guest knows its permissions, so check again when it is ready.
     if (isGuest(client))
       client
         .ready({ signal: mounted.signal })
@@ -41,7 +41,7 @@ export function useChannel<T = Json>(name: string, listener?: (message: ChannelM
       channel.close();
     };
   }, [client, name, keep]);
-  // A child's effect may send before the effect above has run, and a handler after it has ended.
+  // `send` opens its own channel, because it may be called before the effect above runs or after its cleanup.
   return useMemo(() => {
     const send: Channel<T>['send'] = (value) => {
       const channel = client.channel<T>(name);

@@ -41,7 +41,7 @@ function checkInterval(hook: string, intervalMs: number): void {
     throw new TypeError(`${hook}: intervalMs: expected a number above 0, received ${intervalMs}`);
 }
 
-/** Each timeout ends where the value changes by the cluster's time. So all tabs change together, and none drifts. */
+/** Schedules each update for the cluster time at which the value changes, so all tabs update together without drift. */
 function useClock<T>(readAt: (now: number) => Reading<T>, dependencies: readonly unknown[]): T {
   const cluster: Pick<Cluster<Json>, 'now'> = useClient();
   const { subscribe, read } = useMemo(() => {

@@ -105,7 +105,7 @@ export interface CreateHooks<K extends ClientKind = 'member'> {
   ): Hooks<V, S, A, C, K>;
 }
 
-/** `passed` names the further parts of the configuration, which go to the provider as they are. */
+/** `passed` lists additional configuration properties, which are forwarded to the provider unchanged. */
 export function bindHooks(
   Provider: (props: ClusterProviderProps<'any'>) => ReactNode,
   config: unknown,

@@ -21,11 +21,11 @@ export class FieldDraft {
   readonly #listeners = new Set<() => void>();
   #state: DraftState = { kind: 'none', error: null };
   #newest: { readonly text: string; readonly save: SaveDraft } | null = null;
-  /** The stored form of a saved draft. Null: the next stored text will tell. */
+  /** The stored form of a saved draft. If null, it is taken from the next stored text. */
   #savedAs: string | null = null;
   /** Since the last change, the field has neither lost the focus nor been overwritten by another write. */
   #isEditing = false;
-  /** An input method is composing a word. Another text in the field would break that off. */
+  /** An input method is composing a word. Changing the field's text would interrupt it. */
   #isComposing = false;
 
   constructor(private readonly client: object) {}

@@ -31,10 +31,13 @@ export interface FieldState {
   readonly loaded: boolean;
 }
 
-/** As long as an action may take, so that typed text outlasts an election. */
+/** Matches the default action timeout, so that typed text survives an election. */
 const SAVE_TIMEOUT_MS = 30_000;
 
-/** Binds a text field to a key, or to a property of its value. A function stands for `{ save }`. The last writer wins. */
+/**
+ * Binds a text field to a key, or to a property of its value. Passing a function is short for `{ save }`. The last
+ * writer wins.
+ */
 export function useField(key: string, options: SaveText | FieldOptions = {}): FieldState {
   const { path, save } = parseOptions(options);
   const client = useClient<unknown>();

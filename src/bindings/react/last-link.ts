@@ -7,7 +7,7 @@ interface LastLink {
   readonly invitation: string;
 }
 
-/** The options, with the provider's last link in place of a fragment that has none. So an anchor or a route changes nothing. */
+/** Reuses the provider's last link if the fragment has none, so that anchors and routes do not change the room. */
 export function useLastLink(options: AnyOptions | undefined, isNew: boolean): AnyOptions | undefined {
   const [last, setLast] = useState<LastLink | null>(null);
   if (options === undefined || isNew || typeof options.invitation !== 'string') {

@@ -6,7 +6,7 @@ import { acquire, identityOf, namesOf, type AnyOptions, type Open } from './shar
 
 interface OpeningState {
   readonly identity?: string | undefined;
-  /** The identities of options with this cluster's link or id. */
+  /** The `identityOf` values that refer to this cluster by its link or its id. */
   readonly names?: readonly string[];
   readonly cluster?: Client<unknown>;
   /** Keeps `cluster` open until the returned function is called. */

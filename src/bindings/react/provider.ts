@@ -8,7 +8,7 @@ import { useSchemas } from './schemas.ts';
 import type { Library, Open } from './shared-openings.ts';
 
 export interface ProviderSettings {
-  /** Founds a new cluster in place of the one that `options.invitation` names. */
+  /** Creates a new cluster instead of opening the one that `options.invitation` names. */
   readonly create?: boolean;
   /** Gets the invitation of the new cluster. */
   readonly onCreate?: (invitation: string) => void;
@@ -23,7 +23,7 @@ export interface ProviderSettings {
 export interface KindSettings {
   readonly member: unknown;
   readonly any: {
-    /** Loads the library for `create`, and for a link that is no guest's: `() => import('tabraft')`. Absent: both fail. */
+    /** Loads the member library: `() => import('tabraft')`. It is required for `create` and for non-guest links. */
     readonly members?: () => Library | Promise<Library>;
   };
 }

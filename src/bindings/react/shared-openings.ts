@@ -35,13 +35,16 @@ const MAX_SAVING_MS = 60_000;
 const page = globalThis as Record<symbol, Map<string, Opening> | undefined>;
 const OPENINGS = Symbol.for('tabraft/openings');
 
-/** Equal for options that name one cluster. A hash router changes the rest of the fragment. */
+/**
+ * Returns a key that is equal for options that refer to the same cluster. It ignores the rest of the fragment, which a
+ * hash router may change.
+ */
 export function identityOf({ app, signaling, invitation, roomId }: AnyOptions, isNew = false): string {
   if (isNew) return JSON.stringify([app, signaling]);
   return JSON.stringify([app, signaling, roomId ? { roomId } : targetOf(invitation ?? '')]);
 }
 
-/** The identities of these options with the link or the id of the cluster that they have opened. A guest has only its link. */
+/** The `identityOf` values that refer to an open cluster, by its link and by its id. A guest has only its link. */
 export function namesOf(options: AnyOptions, client: Client<unknown>): string[] {
   if (isGuest(client)) return [identityOf(options)];
   const { invitation, roomId } = client;
@@ -74,8 +77,8 @@ export function acquire(
   };
   const opening = (openings.get(identity) as Opening | undefined) ?? open();
   openings.set(identity, opening);
-  // Once all users name the cluster by its invitation, the next creation is another one. React releases and acquires in
-  // one task, so the count is final only after it.
+  // Once no remaining user has asked for a new cluster, the next such request must create another one. React releases
+  // and reacquires synchronously, so the count is checked in a microtask.
   const count = (change: number): void => {
     opening.users += change;
     if (isNew) opening.creators += change;
@@ -90,7 +93,7 @@ export function acquire(
     if (opening.users > 0) return;
     opening.timer = setTimeout(() => {
       forget();
-      // The users of an opening that failed have got its error.
+      // If the cluster failed to open, its users have already received the error.
       opening.opened.then(closeWhenSaved).catch(() => undefined);
     }, LINGER_MS);
   };
@@ -102,7 +105,7 @@ export function acquire(
   return [opening.opened, hold(), hold];
 }
 
-/** No caller waits for this close, so the last writes get longer than `close` itself gives them. */
+/** No caller awaits this, so pending writes can be given more time than `close` allows. */
 async function closeWhenSaved(client: Client<unknown>): Promise<void> {
   await seamOf(client).openWrites?.untilIdle(MAX_SAVING_MS);
   await client.close();
@@ -116,7 +119,7 @@ export function openMember(library: Library, options: AnyOptions, isNew: boolean
   return call({ ...commonOf(options), ...(isNew ? { from } : { invitation, roomId }) });
 }
 
-/** The options that every way to open takes. */
+/** The options shared by `openCluster`, `createCluster` and `openGuest`. */
 export function commonOf(options: AnyOptions): object {
   return Object.fromEntries(
     Object.entries(options).filter(([name]) => !['invitation', 'roomId', 'from'].includes(name)),

@@ -1,6 +1,6 @@
 /**
- * The seam: all that an open cluster or guest offers to an add-on such as `tabraft/actions`. An add-on is a separate bundle.
- * It gets these functions from the library at run time, so that an app ships no second copy of their code.
+ * The seam is the internal interface between an open cluster or guest and an add-on such as `tabraft/actions`. An
+ * add-on is a separate bundle, and gets these functions at run time so that an app does not ship their code twice.
  */
 
 import type { DeviceClock } from '../../base/clock.ts';
@@ -50,22 +50,22 @@ export interface CommonSeam {
   readonly limits: PageLimits;
   /** The best guess of the cluster's time. 0: it is not known yet. */
   clusterTime(): number;
-  /** Why all calls fail from now on. Null: they are served, or wait. */
+  /** The error with which all calls now fail. Null while calls are served or queued. */
   failure(): ClusterError | null;
-  /** The timeout of an action that is called now, and names none. It follows the round trip. */
+  /** The current default action timeout, which adapts to the round-trip time. */
   defaultTimeoutMs(): number;
   /** When a transfer that calls may be waiting for last advanced, by the monotonic clock. */
   transferAdvancedAt(): number;
   /** The writes that `close` waits for. */
   readonly openWrites: Pick<OpenWrites, 'begin' | 'beginSeries' | 'untilIdle'>;
-  /** Lets the status explain a call that waits long for the executor. Call the result when the wait has ended. */
+  /** Registers a wait for the executor, so that the status can report a long one. Call the result to end the wait. */
   beginWait(): () => void;
   /**
-   * Tells the status the highest version that has executed, and whether this page has a lower one. Returns what helps then, as
-   * sentences for the user. Null: the page is not outdated.
+   * Reports the highest version that has executed, and whether this page's version is lower. Returns advice for the
+   * user, or null if the page is not outdated.
    */
   noteVersion(highest: number, isOutdated: boolean): string | null;
-  /** What helps if the members are too old for a guest, as sentences for the guest's user. */
+  /** Advice for a guest's user when the members run an older version. */
   remedyForMembers(): string;
 
   /** The id of this page. Null: it has no connections now. */
@@ -110,7 +110,7 @@ export interface ViewParts extends ViewStore<unknown, PredictedSnapshot<unknown>
   readonly scope: KeyScope;
   readonly items: PredictedItems;
   readonly entries: ViewEntries<unknown>;
-  /** The add-on of release 0.4.0 gives all items each time. */
+  /** For the 0.4.0 add-on, which passes all items on each call. */
   decode(items: readonly ItemView[]): Pick<Snapshot<unknown>, 'entries' | 'error'>;
 }
 
@@ -125,39 +125,39 @@ export interface MemberSeam extends CommonSeam {
   onStatus(listener: () => void): () => void;
   /** The listener is called when a page has greeted over a new path. What was sent to it just before may be lost. */
   onGreeted(listener: (page: string) => void): void;
-  /** Whether this tab is connected to the page, and hears its node. */
+  /** Whether this tab is connected to the page and can reach its node. */
   isReachable(page: string): boolean;
-  /** The name of the page's member. Null: this tab does not reach the page, or that is no member. */
+  /** The name of the page's member. Null if the page is unreachable or is not a member. */
   nameOf(page: string): string | null;
-  /** A page that is silent for longer is blocked. By then, a node that has crashed counts as unreachable. */
+  /** How long a page may be silent before it counts as blocked. A crashed node is reported as unreachable by then. */
   patienceMs(): number;
 
-  /** Reads for a transaction, and collects its conditions. */
+  /** Creates a `ReadSet`, which collects a transaction's reads as commit conditions. */
   readSet(copy: Source, inFlight: Map<string, Write>): ReadSet;
   /** `first`: the commit does not wait for the claims of transactions. */
   commit(instructions: readonly Instruction[], place: 'first' | 'last'): Promise<TransactionResult>;
-  /** For a transaction that has lost a conflict. */
+  /** Takes a claim, which gives a transaction priority after a conflict. */
   takeClaim(): Claim;
-  /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
+  /** Notifies a waiting page of this tab's commit promptly. The leader would otherwise wait until the next tick. */
   pushCommitTo(page: string): void;
   /** The worker commits the transaction unless the page calls this again within two seconds. Null cancels it. */
   commitIfBlocked(instructions: readonly Instruction[] | null): void;
 
-  /** A page of this browser has begun to run the timers up to this cluster time. It is a hint. 0: none is known. */
+  /** A hint: the cluster time up to which a page of this browser has started running timers, or 0 if unknown. */
   timersBegunUpTo(): number;
-  /** The browser keeps the time, also if the page is blocked right afterwards. */
+  /** Stores that hint for `timersBegunUpTo`. It persists even if the page blocks immediately afterwards. */
   noteTimersBegun(upTo: number): void;
 
   /** Reads the `grant` of a guest's request from a source. A transaction that has read it fails after a revocation. */
   readGrant(grant: unknown, source: Source): Promise<InvitationAt>;
-  /** From now on, the requests of this member's guests go to the page that `executor` names. Before, they go to all. */
+  /** Routes this member's guest requests to the page that `executor` returns, instead of broadcasting them. */
   routeGuestCalls(executor: () => string | null): void;
   /** Makes the other members replace an executor that is gone, as they do while guests wait. */
   askForExecutor(): void;
 
-  /** The status shows it, and so do this member's guests. */
+  /** Reports the health of actions to the status and to this member's guests. */
   setHealth(health: ActionsHealth): void;
-  /** `diagnose()` calls the function. */
+  /** Registers the function that supplies the `actions` part of `diagnose()`. */
   onDiagnose(diagnose: () => ActionsDiagnosis): void;
 }
 
@@ -170,12 +170,12 @@ export interface CallerInvitation {
   readonly label: string | null;
 }
 
-/** A guest's invitation at a time of the cluster. Null: the guest is not invited then. */
+/** Returns a guest's invitation, or null if it is not valid at the given cluster time. */
 export type InvitationAt = (now: number) => CallerInvitation | null;
 
 export interface GuestSeam extends CommonSeam {
   readonly kind: 'guest';
-  /** The member gives all of this tab's calls this opening. */
+  /** The opening id that the member assigns to all of this tab's calls. */
   readonly opening: string;
   /** Null: the guest has none. */
   readonly cache: ViewCache | null;
@@ -186,8 +186,8 @@ export interface GuestSeam extends CommonSeam {
   /** The guest's member reports that all open members are too old to execute. */
   lacksExecutor(): boolean;
   /**
-   * The listener is called whenever another member starts to serve this guest. `isOtherOrigin`: a restore lies between
-   * the two members' clusters, so they share neither receipts nor revisions.
+   * The listener is called whenever another member starts serving this guest. `isOtherOrigin`: the old and new members'
+   * clusters are separated by a restore from backup, so they share neither receipts nor revisions.
    */
   onWelcome(listener: (isOtherOrigin: boolean) => void): void;
 }

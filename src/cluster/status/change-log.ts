@@ -22,7 +22,7 @@ export class ChangeLog {
   constructor(private readonly log: Log) {}
 
   update(run: NodeHandle | null, { phase, message, members }: ClusterStatus): void {
-    // The reason for a bad backup may quote a key. The caller of `createCluster` gets it.
+    // The error for a bad backup may quote a key, so it is not logged. The caller of `createCluster` receives it.
     if (run === null || run.hasBadBackup) return;
     const former = this.#run;
     this.#run = run;
@@ -57,7 +57,7 @@ export class ChangeLog {
       });
   }
 
-  /** Each failed attempt brings a new object. */
+  /** Compares by identity, because each failed attempt produces a new state object. */
   #onSignaling(signaling: SignalingState): void {
     if (signaling === this.#signaling) return;
     this.#signaling = signaling;

@@ -62,7 +62,7 @@ export interface StorageDiagnosis {
   readonly wasLost: boolean;
 }
 
-/** The actions, as this tab's copy has them. */
+/** The state of actions in this tab's replica. */
 export interface ActionsDiagnosis {
   /** The version that this tab has given to `withActions`. */
   readonly version: number;
@@ -74,12 +74,12 @@ export interface ActionsDiagnosis {
     readonly name: string | null;
     readonly isReachable: boolean;
   } | null;
-  /** `due` of them have reached their time. `firstAt` is the earliest time, or null without timers. */
+  /** `due` counts the timers whose time has come. `firstAt` is the earliest time, or null without timers. */
   readonly timers: { readonly count: number; readonly due: number; readonly firstAt: number | null };
 }
 
 export interface GuestsDiagnosis {
-  /** How many invitations hold. */
+  /** The number of valid invitations. */
   readonly invitations: number;
   /** The guests of all members that this tab reaches, once for each invitation that they use. */
   readonly connected: readonly { readonly id: string; readonly tabs: number }[];
@@ -88,7 +88,7 @@ export interface GuestsDiagnosis {
 }
 
 const TIMEOUT_MS = 1000;
-/** `tabraft keep` recognises this gap, also in the pages of other releases. */
+/** `tabraft keep` matches this text, including in pages of other releases. */
 export const SILENT_NODE = 'The node did not answer. Its figures are from its last report, if any.';
 
 /** Asks the node and the browser, and waits at most a second. `statusOf` is called after that. */

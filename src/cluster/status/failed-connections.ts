@@ -22,7 +22,7 @@ export class FailedConnections {
     return [...this.#pages.values()].filter((cancel) => cancel === null).length;
   }
 
-  /** A page that has greeted once is only cut off, and no ICE server can fix that. */
+  /** Ignores pages that have greeted before: they are merely partitioned, which no ICE server can fix. */
   update(peers: readonly PeerView[]): void {
     const pages = peers.filter((peer) => peer.memberId === null && !peer.isLocal).map(({ page }) => page);
     for (const [page, cancel] of this.#pages) {

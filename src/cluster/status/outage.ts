@@ -36,7 +36,7 @@ export interface Surroundings {
   readonly broken: ReadonlyMap<string, 'reload' | 'corrupt'>;
   /** The newest log of this tab and the connected ones. This tab's own configuration may be outdated. */
   readonly newestLog: LogView | null;
-  /** A member that this tab hears has a leader. */
+  /** A reachable member has a leader. */
   readonly hearsOfLeader: boolean;
   /** For several election timeouts, enough voters have been there, or another member has had a leader. */
   readonly isElectionOverdue: boolean;
@@ -72,7 +72,7 @@ function mayBeOpen({ id }: Voter, { voting }: NodeStatus, { signaling, listed }:
   return ['lost', 'connecting'].includes(signaling.state) || listed.includes(id) || listed.includes(null);
 }
 
-/** Whether enough of the missing voters may be open, behind a network that keeps them from this tab. */
+/** Whether enough of the missing voters for a quorum may be open behind a network partition. */
 export function mayBeSplit(status: NodeStatus, around: Surroundings): boolean {
   const { missing, needed } = outageOf(status, around);
   const voters = new Map(
@@ -85,8 +85,8 @@ export function mayBeSplit(status: NodeStatus, around: Surroundings): boolean {
 }
 
 /**
- * Finds absent voters such that any `needed` of them give each electorate a majority. While the configuration is joint,
- * a voter of both electorates counts twice. The list then has only as many of the others as keep `needed` lowest.
+ * Finds absent voters such that any `needed` of them restore a majority in each voter set. During joint consensus, a
+ * voter in both sets counts towards both, so voters in only one set are listed only if that does not raise `needed`.
  */
 function whoMustReturn(
   ballot: LogView['ballot'],
@@ -106,7 +106,7 @@ function whoMustReturn(
   let best = { missing: ranked, needed: Number.POSITIVE_INFINITY };
   for (let count = ranked.length; count >= 0; count -= 1) {
     const missing = ranked.slice(0, count);
-    // At worst, those that an electorate does not count return first.
+    // In the worst case, the voters outside a set return first.
     const needed = Math.max(
       ...short.map(({ voters, lack }) => lack + missing.filter(({ id }) => !hasId(voters, id)).length),
     );
@@ -115,7 +115,7 @@ function whoMustReturn(
   return best;
 }
 
-/** The members that this node hears. A newer log may name some of which it knows only the links. */
+/** The reachable members, including linked members that are not yet in this node's configuration. */
 function heardOf(status: NodeStatus): string[] {
   const linked = status.links.flatMap(({ memberId }) => memberId ?? []);
   return [...reachableOf(status), ...linked.filter((id) => !hasId(status.members, id))];
@@ -150,7 +150,7 @@ export function describeSilent(outage: Outage): string {
   return describeMissing(outage, outage.missing.length === 1 ? 'is not responding' : 'are not responding');
 }
 
-/** Waiting is safer than starting anew, which can fork the room, so the message suggests only that. */
+/** The message suggests only waiting, because `startAnew` can fork the room. */
 function describeMissing(outage: Outage, predicate: string): string {
   const { missing } = outage;
   const subject = missing.length === 1 ? `Tab ${missing.join()}` : `Tabs ${inWords(missing)}`;

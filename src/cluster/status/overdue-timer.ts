@@ -23,7 +23,7 @@ export class OverdueTimer {
     this.#limitMs = limitMs ?? 0;
     if (this.#since === null) return;
     const leftMs = this.#since + this.#limitMs - this.clock.now();
-    // A shorter limit may make the state overdue at once. The status was built before that.
+    // A shorter limit may make the state overdue immediately. Notify then too, because the status is already built.
     if (leftMs > 0 || !wasOverdue) this.#cancel = this.clock.after(Math.max(0, leftMs), this.onOverdue);
   }
 }

@@ -64,7 +64,7 @@ export function problemOf(phase: MemberPhase, outage: Outage | null, sources: St
   const { isSettled, status, stoppedReason } = sources;
   if (phase === 'joining' || phase === 'no-quorum') {
     if (status?.copies?.isOutdated === true) return wait(RENEWING);
-    // The missing voters may be open, on the other side.
+    // The missing voters may be open on the other side of the fork.
     if (sources.otherSide?.kind === 'copied-browser') return duringFork(sources);
     if (!isSettled) return null;
     if (status !== null && awaitsSilentSibling(status, sources)) return follow(SILENT_SIBLING);
@@ -117,7 +117,7 @@ function withoutMajority(message: string, cause: Outage['cause'], sources: Statu
   if (!isOutageLong) return wait(message);
   if (move === 'start-anew' && status !== null && !mayBeSplit(status, sources))
     return { message: `${message} ${FORK_STEPS[move]}`, advice: move };
-  // Only the owner knows whether a keeper is lost for good. They then open a new one.
+  // Only the owner knows whether a keeper is permanently lost, and would then open a new one.
   const isKeeperAway = cause === 'keeper-away';
   if (isKeeperAway && !(isKeeper && status?.role === 'joining')) return { message, advice: 'ask-owner' };
   if (move === null || move === 'start-anew') {
@@ -150,7 +150,7 @@ function whileJoining(sources: StatusSources): Problem {
     };
   }
   const outage = status && outageOf(status, sources);
-  // A newcomer leaves it to the members to start anew. A browser that has data may be the only one left.
+  // A new tab leaves `startAnew` to the members, unless it is a keeper or has data, which may be the last replica.
   const knowsVoters = outage !== null && outage.missing.length > 0;
   const mayStartAnew =
     knowsVoters && (sources.isKeeper || status?.lastIndex !== 0 || sources.standIns.length > 0);

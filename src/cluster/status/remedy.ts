@@ -1,4 +1,4 @@
-/** What helps a page whose code is too old. The advice moves on once it has been tried (docs/decisions/actions.md). */
+/** Advice for a page with outdated code. It escalates after each step has been tried (docs/decisions/actions.md). */
 
 import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import type { Platform } from '../supervisor/platform.ts';
@@ -14,7 +14,10 @@ export type RemedyPlatform = Pick<Platform, 'clock' | 'tabStorage' | 'browserSto
 
 const MUST_DEPLOY = 'the site’s owner must deploy a higher version.';
 
-/** A page cannot tell a cached build from a rollback, and its storage may be blocked. So each text names the last step too. */
+/**
+ * A page cannot distinguish a cached build from a rolled-back deploy, and its storage may be blocked, so every text
+ * also mentions the last resort.
+ */
 export const TRY_RELOAD: Remedy = {
   advice: 'reload',
   text: `Reload it. If that does not help, ${MUST_DEPLOY}`,
@@ -35,23 +38,26 @@ const AWAIT_HOSTS: Remedy = {
   text: `One of them has to update it. If that does not help, ${MUST_DEPLOY}`,
 };
 
-/** What a guest is told about hosts that are too old. `hasHostTried`: its own host is told to ask the owner. */
+/** Advice for a guest whose hosts are outdated. `hasHostTried`: its host has already failed to update. */
 export function remedyForHosts(hasHostTried: boolean): Remedy {
   return hasHostTried ? ASK_AFTER_RELOAD : AWAIT_HOSTS;
 }
 
-/** The highest version that an earlier page of this tab knew, and the highest for which this browser was told to close its tabs. */
+/**
+ * `knew`: the highest version seen by an earlier page of this tab. `closedFor`: the highest version for which this
+ * browser's user was told to close all tabs.
+ */
 interface EarlierPages {
   readonly knew: number;
   readonly closedFor: number;
 }
 
-/** By the page's clock, and then by the subject. A page may open a room again, and that is no reload. */
+/** Cached per page (identified by its clock) and subject, so that reopening a room does not count as a reload. */
 const earlierPages = new WeakMap<object, Map<string, EarlierPages>>();
 
 /**
- * Call this whenever the page learns of a version, also if it has that one. A page that was loaded after its tab knew of
- * a version, and still lacks it, gains nothing by a reload. Null: the page is not outdated.
+ * Returns advice, or null if the page is not outdated. Call it whenever the page learns of a version, even its own. If
+ * the tab knew of a version before this page loaded, and the page still lacks it, another reload will not help.
  */
 export function remedyFor(
   platform: RemedyPlatform,
@@ -70,7 +76,7 @@ export function remedyFor(
   earlierPages.set(clock, bySubject.set(subject, earlier));
 
   const wasReloaded = earlier.knew >= highest;
-  // This tab stores nothing, so a reload does not lead back to the earlier step.
+  // Return before storing the version, so that a reload does not go back to the previous advice.
   if (isOutdated && !wasReloaded && earlier.closedFor >= highest) return ASK_AFTER_CLOSING;
   if (highest > seen) tabStorage.setItem(seenKey, String(highest));
   if (!isOutdated) return null;

@@ -40,8 +40,8 @@ export interface StatusSources extends Surroundings, ForkSources {
   readonly permission: 'prompt' | 'denied' | null;
   /** The tab does not know the cluster's time yet. */
   readonly lacksTime: boolean;
-  /** A higher version of the app's actions has executed, and this helps. Null: none has. */
+  /** Advice for when a higher version of the app's actions has executed, or null if none has. */
   readonly outdated: Remedy | null;
-  /** Why a call has waited for long. */
+  /** Explains why a call has been waiting for a long time. */
   readonly waitMessage: string | null;
 }

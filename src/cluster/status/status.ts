@@ -46,7 +46,7 @@ export interface ClusterStatus {
   readonly fork: Fork | null;
   /** `fork` is not null. */
   readonly isForked: boolean;
-  /** What the cluster's founder chose. Null: this tab has not joined yet. */
+  /** The policy chosen by the cluster's creator. Null until this tab has joined. */
   readonly quorum: Quorum | null;
   /** This tab's role in Raft, such as `leader` or `follower`. */
   readonly role: Role;
@@ -115,7 +115,10 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   };
 }
 
-/** While a vote moves, the cluster still needs the old voters. Without a quorum, the outage follows the newest log. */
+/**
+ * During a handover, reports the old voters, which the cluster still needs. Without a quorum, reports the newest
+ * configuration instead, as `outage` does.
+ */
 function membersOf({ members, voting, hasQuorum }: NodeStatus): readonly ClusterMember[] {
   const former = voting?.formerVoters ?? [];
   const all = members.map((member) => ({

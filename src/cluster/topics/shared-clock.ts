@@ -5,18 +5,24 @@ export const CLOCK_TOPIC = 'clock';
 
 /** If the date and the monotonic clock move apart by more than this, the device has slept, or its date was set. */
 const JUMP_MS = 250;
-/** A tab asks again after the first time while it is unsure, and otherwise after the second. */
+/** The intervals between time requests, while the tab is unsure of the time and once it is sure. */
 const UNSURE_MS = 1000;
 const SURE_MS = 20_000;
-/** A time that a page has taken from its device's date is a guess, until another tab tells the time or the page has had a quorum for this long. */
+/**
+ * A time derived from the device's date counts as a guess until another tab supplies the time, or until the page has
+ * had a quorum for this long.
+ */
 const GUESS_MS = 20_000;
-/** A tab that guesses, and has no leader to ask, asks all this often. */
+/** The interval between broadcast requests while the time is a guess and there is no leader to ask. */
 const GUESS_ASK_MS = GUESS_MS / 4;
-/** A step back that nobody has undone for this long was itself the correction. */
+/** A backward step of the date that is not undone within this time is assumed to have been a correction. */
 const SET_BACK_MS = 24 * 3_600_000;
-/** A person may correct a date in several steps. A step forward undoes a step back if it has this share of its size. */
+/**
+ * A user may correct a date in several steps. A forward step counts as undoing a backward step if it is at least this
+ * fraction of its size.
+ */
 const UNDOING_SHARE = 0.5;
-/** A smaller step back is not stored, because the time since `seenDate` could pass for its correction. */
+/** Smaller backward steps are not stored, because the time since `seenDate` could be mistaken for their correction. */
 const MIN_STORED_MS = 3 * SURE_MS;
 
 /** The device's date was set back. */
@@ -27,7 +33,7 @@ export interface StepBack {
   readonly seenDate: number;
 }
 
-/** The asking tab's monotonic time and date. A response adds the time of the other tab. Tabs of 0.5.0 name no guess. */
+/** The requester's monotonic time and date. A response adds the responder's time and, after 0.5.0, `isGuess`. */
 type Message = readonly [askedAt: number, askedOn: number, time?: number, isGuess?: boolean];
 
 export interface TimeQuestion {
@@ -42,7 +48,7 @@ export function timeResponseOf({ askedAt, askedOn }: TimeQuestion, time: number)
 interface SharedClockDeps {
   readonly clock: DeviceClock;
   readonly topics: PeerTopics;
-  /** The page whose time counts. Null: this one, or none is known. */
+  /** The page to synchronize with. Null if that is this page, or if it is unknown. */
   reference(): string | null;
   hasQuorum(): boolean;
   /** Stores how far the shared time is ahead of the device's date, and a step back that may yet be undone. */
@@ -50,8 +56,9 @@ interface SharedClockDeps {
 }
 
 /**
- * The time that the tabs of a cluster share (docs/decisions/leases.md). It starts as the founder's date. Each tab then follows the
- * leader's page, by Cristian's algorithm. A time that has kept running outranks a guess, even the leader's (docs/decisions/leases.md).
+ * The cluster's shared time (docs/decisions/leases.md). It starts at the creator's date, and each tab then synchronizes
+ * with the leader's page by Cristian's algorithm. A clock that has kept running takes precedence over a guess, even the
+ * leader's.
  */
 export class SharedClock {
   /** The shared time minus the monotonic time. Null: it is not known yet. */
@@ -62,7 +69,7 @@ export class SharedClock {
   #jump: { readonly byMs: number; readonly until: number } | null = null;
   #stepBack: StepBack | null = null;
   #guessUntil = 0;
-  /** A response that takes longer than this has waited somewhere, so it gives only bounds. */
+  /** A response slower than this was delayed somewhere, so it only bounds the time. */
   #usualMs = Infinity;
   /** How long the last two responses took. */
   #tookMs: readonly number[] = [];
@@ -89,7 +96,7 @@ export class SharedClock {
     return this.deps.clock.now() < this.#guessUntil;
   }
 
-  /** The round trip to the tab that tells the time. One slow response does not count. Null: none has come. */
+  /** The round trip to the time source: the lower of the last two samples. Null before the first response. */
   get roundTripMs(): number | null {
     return this.#tookMs.length === 0 ? null : Math.min(...this.#tookMs);
   }
@@ -101,11 +108,11 @@ export class SharedClock {
     this.#guessUntil = this.deps.clock.now() + GUESS_MS;
     const undoneMs = this.#undoStepBack(date - (stepBack?.seenDate ?? date));
     this.#setOffset(date + aheadMs - undoneMs - this.#monotonic());
-    // A lone tab asks nobody, but it must notice a change of its date.
+    // Even a tab without peers needs this timer, to detect changes of the device's date.
     this.#askIn(GUESS_ASK_MS);
   }
 
-  /** Starts the time of a new cluster, which is the founder's date. */
+  /** Starts a new cluster's time at the creator's date. */
   found(): void {
     this.set(0);
     this.#guessUntil = 0;
@@ -136,7 +143,10 @@ export class SharedClock {
     return this.estimate() + (this.#jump?.byMs ?? 0);
   }
 
-  /** Asks the leader's page for the time. A tab asks all if it does not know the time, or has a guess and no leader to ask. */
+  /**
+   * Requests the time from the leader's page. Broadcasts instead if the time is unknown, or if it is a guess and there
+   * is no leader to ask.
+   */
   ask(): void {
     const { topics, clock } = this.deps;
     const message = [this.#monotonic(), clock.deviceNow()];
@@ -174,7 +184,7 @@ export class SharedClock {
     if (totalMs < 0)
       this.#stepBack = { byMs: (this.#stepBack?.byMs ?? 0) - totalMs, toDate: date, seenDate: date };
     const sleptMs = totalMs - this.#undoStepBack(totalMs);
-    // A date that a test has fixed falls behind again and again. That must not prolong the wait.
+    // A date frozen by a test keeps falling behind, which must not extend the wait.
     const until = byMs < 0 && this.#jump !== null ? this.#jump.until : this.deps.clock.now() + waitMs;
     if (sleptMs <= 0) this.#setOffset(offsetMs);
     else this.#jump = { byMs: sleptMs, until };
@@ -188,7 +198,7 @@ export class SharedClock {
     this.#setOffset(this.#offsetMs ?? 0);
   }
 
-  /** The part of a step forward that only undoes an earlier step back, and so is no sleep. */
+  /** Returns the part of a forward step that undoes an earlier backward step, and so does not count as sleep. */
   #undoStepBack(forwardMs: number): number {
     const back = this.#stepBack;
     if (back === null || forwardMs < UNDOING_SHARE * back.byMs) return 0;

@@ -51,7 +51,7 @@ export class Topics {
     this.transmit(page, message);
   }
 
-  /** A lossy message also waits for the pages to which this one is connecting. */
+  /** A lossy message is also queued for pages that are still connecting. */
   broadcast(topic: string, body: unknown, lossy = false): void {
     const connecting = lossy
       ? this.meshOf()
