@@ -1,8 +1,12 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { erase } from '../../src/cluster/browser/deletion.ts';
-import { listStoredMembers, openIndexedDbStorage } from '../../src/storage/indexeddb/indexeddb.ts';
-import { ROOT } from '../../src/storage/opfs.ts';
+import { erase, hasReplica } from '../../src/cluster/browser/deletion.ts';
+import {
+  deleteStoredMember,
+  listStoredMembers,
+  openIndexedDbStorage,
+} from '../../src/storage/indexeddb/indexeddb.ts';
+import { deleteOpfsMember, ROOT } from '../../src/storage/opfs.ts';
 
 const MEMBER = 'member-000000001';
 const keyOf = (clusterId: string): string => `tabraft/${clusterId}/note`;
@@ -39,4 +43,17 @@ it('erasing a room deletes all of its data, and none of a room with a similar id
     }),
     { seed: 1, numRuns: 10 },
   );
+});
+
+it.each([
+  ['OPFS', deleteStoredMember, deleteOpfsMember],
+  ['IndexedDB', deleteOpfsMember, deleteStoredMember],
+])('a page finds a replica in %s until it is deleted', async (kind, deleteOther, deleteLast) => {
+  const identity = { clusterId: `found-in-${kind}`, memberId: MEMBER };
+  await store(identity.clusterId);
+  await deleteOther(identity);
+  expect(await hasReplica(identity.clusterId)).toBe(true);
+  await deleteLast(identity);
+  expect(await hasReplica(identity.clusterId)).toBe(false);
+  await erase(identity.clusterId);
 });
