@@ -4,8 +4,8 @@ import type { SimBrowser, SimProfile } from '../../../src/sim/platform/device/br
 import { runTask } from '../../../src/tools/keep-commands/room-tasks.ts';
 import { roomIdOf } from '../../../src/tools/keep/links.ts';
 import { interruptEveryStep, type Attempt, type Interruptions } from '../interrupt.ts';
+import { StorageSteps } from '../interrupted/storage-steps.ts';
 import type { OpenTab, SimTabs } from '../sim-tabs.ts';
-import { watchSteps } from './browser-steps.ts';
 import { MemoryFiles } from './memory-files.ts';
 import { APP, BACKUPS, SimKeeper } from './sim-keeper.ts';
 import {
@@ -60,6 +60,7 @@ export async function interruptCommand(
 class CommandRun {
   readonly #files: MemoryFiles;
   readonly #browser: SimBrowser;
+  readonly #steps: StorageSteps;
   readonly #roomId: string;
   readonly #leaving: Promise<unknown>[] = [];
   readonly #closedPeers: SimBrowser[];
@@ -79,7 +80,11 @@ class CommandRun {
     this.#files = new MemoryFiles(world.files);
     MemoryFiles.mounted = this.#files;
     this.#files.onStep = (name) => this.#onStep?.(name);
-    watchSteps(this.#browser, this.#files.onStep);
+    this.#steps = new StorageSteps(this.#browser);
+    this.#steps.onStep = ({ name, kind }): undefined => {
+      // The other members may leave or return while a replica is being opened.
+      if (kind === 'change' || name === 'open a replica') this.#onStep?.(name);
+    };
   }
 
   async run(): Promise<void> {
@@ -164,7 +169,7 @@ class CommandRun {
     await Promise.all([...this.#leaving, this.tabs.sleep(100)]);
     this.#files.fullFolder = null;
     this.#browser.storage.quotaBytes = Infinity;
-    if (this.attempt.fault === 'a reverted profile') this.#browser.restore(this.world.olderProfile);
+    if (this.attempt.fault === 'a reverted profile') this.#steps.restore(this.world.olderProfile);
     const next = new SimKeeper(this.tabs, this.#browser, SETUPS[this.setup].openings);
     await next.serve();
     return next;
