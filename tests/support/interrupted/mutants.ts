@@ -105,3 +105,14 @@ export const STEP_MUTANTS: readonly StepMutant[] = [
     patchTabs: patch(Rollbacks.prototype, 'erase', (erase) => () => erase(() => Promise.resolve([]))),
   },
 ];
+
+/** No sweep corrupts a replica, so this mutant has a test of its own. */
+export const UNREADABLE_MUTANT: TabMutant = {
+  name: 'discards-unreadable',
+  bug: 'an unreadable replica counts as discarded, so a redirect hides it',
+  breaks: 'the old room is hidden',
+  patchTabs: patch(StoredCopies.prototype, 'readIfIntact', (read) => async (member) => {
+    const copy = await read(member);
+    return copy === 'unreadable' ? 'deleted' : copy;
+  }),
+};

@@ -4,6 +4,7 @@ import { StandIns } from '../../../../src/cluster/member/stand-ins.ts';
 import { ReplicaSweep } from '../../../../src/cluster/recovery/replica-sweep.ts';
 import { ANCESTORS_KEY } from '../../../../src/core/kv/reserved.ts';
 import { newerVersion } from '../../../../src/storage/common/errors.ts';
+import { UNREADABLE_MUTANT } from '../../../support/interrupted/mutants.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
@@ -428,19 +429,26 @@ it(
   }),
 );
 
-it(
-  'startAnew() does not hide a replica that it cannot read',
-  inTabs(async (tabs) => {
-    const [ada, bob, second] = await tabs.gather('abb');
-    const link = bob.cluster.invitation;
-    const disk = second.tab.browser.storage.diskOf(second.tab.worker?.replica?.raft.id ?? '');
-    assert(disk !== undefined);
-    for (const { tab } of [ada, second]) tab.closeWithGoodbye();
-    vi.spyOn(disk, 'open').mockImplementation(() => {
-      throw newerVersion();
-    });
-    await startAnew(tabs, bob);
-    const rooms = await bob.tab.listClusters({ app: 'test' });
-    expect(rooms.map(({ invitation }) => invitation)).toEqual([bob.cluster.invitation, link]);
-  }),
-);
+async function startAnewWithUnreadableReplica(tabs: SimTabs): Promise<void> {
+  const [ada, bob, second] = await tabs.gather('abb');
+  const link = bob.cluster.invitation;
+  const disk = second.tab.browser.storage.diskOf(second.tab.worker?.replica?.raft.id ?? '');
+  assert(disk !== undefined);
+  for (const { tab } of [ada, second]) tab.closeWithGoodbye();
+  vi.spyOn(disk, 'open').mockImplementation(() => {
+    throw newerVersion();
+  });
+  await startAnew(tabs, bob);
+  const rooms = await bob.tab.listClusters({ app: 'test' });
+  expect(
+    rooms.map(({ invitation }) => invitation),
+    'the old room is hidden',
+  ).toEqual([bob.cluster.invitation, link]);
+}
+
+it('startAnew() does not hide a replica that it cannot read', inTabs(startAnewWithUnreadableReplica));
+
+it(`the mutant ${UNREADABLE_MUTANT.name} hides a replica that it cannot read`, async () => {
+  onTestFinished(UNREADABLE_MUTANT.patchTabs());
+  await expect(inTabs(startAnewWithUnreadableReplica)()).rejects.toThrow(UNREADABLE_MUTANT.breaks);
+});
