@@ -93,11 +93,12 @@ function customPlan(
   const count = integerOf('--operations', String(scenario?.length ?? operations), 1, MAX_OPERATIONS);
   if (scenario !== null && among !== undefined)
     throw new UsageError('--among needs a number of --operations');
+  if (!/^(all|\d+)$/.test(slow)) throw new UsageError(`--slow: expected a number or all, received "${slow}"`);
   const bounds = {
     members,
     operations: scenario ?? count,
     ...(among !== undefined && { among: kindsOf('--among', among) }),
-    slow: slow === 'all' ? Infinity : integerOf('--slow', slow, 0),
+    slow: slow === 'all' ? Infinity : Number(slow),
     isOrdered: ordered,
   };
   return protocols

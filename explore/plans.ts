@@ -25,8 +25,10 @@ function planOf(rows: readonly Row[]): Bounds[] {
 export const GATE = planOf([
   ['1 1+1 2', 2, ALL, 'unordered'],
   ['3+1 5', 2, 1, 'unordered', BASIC],
-  ['3 1+2', 2, ALL, 'ordered'],
-  ['1 1+1', 3, 1, 'ordered'],
+  ['3', 2, ALL, 'ordered', BASIC],
+  ['1+2', 2, ALL, 'ordered'],
+  ['3', 2, 1, 'unordered'],
+  ['1 1+1', 3, 1, 'unordered'],
   ['2+1 3', 3, 1, 'unordered', BASIC],
   ['2', 3, ALL, 'ordered', [...BASIC, 'change']],
 ]);
@@ -36,12 +38,11 @@ export const DEEP = planOf([
   ['3+2 5', 1, 2, 'ordered'],
   ['3+1 5', 2, 2, 'ordered', BASIC],
   ['3+1', 2, 1, 'ordered'],
-  ['2+1', 2, ALL, 'ordered'],
-  ['3', 2, 2, 'unordered'],
+  ['2+1 3', 2, ALL, 'ordered'],
   ['3', 2, ALL, 'unordered', BASIC],
-  ['1+1 2', 3, 1, 'unordered'],
+  ['2', 3, 1, 'unordered'],
   ['1+1 2', 3, ALL, 'ordered'],
   ['3', 3, 2, 'ordered', BASIC],
-  ['1+2 3', 3, 1, 'ordered'],
+  ['1+2', 3, 1, 'ordered'],
   ['1+1 2', 4, 1, 'ordered', BASIC],
 ]);

@@ -28,17 +28,16 @@ export function run({ plan, mutant, timeLimitMs, replay: codes }: Options, termi
     if (codes !== null) return printReplay(bounds, mutant, codes, terminal);
     const outcome = explore(bounds, mutant, (states) => {
       terminal.progress(`${countOf(states)} states so far: ${flagsOf(bounds)}`);
-      if (performance.now() - began > timeLimitMs) return 'time limit';
-      return process.memoryUsage.rss() > MAX_MEMORY_BYTES ? 'memory limit' : null;
+      if (performance.now() - began > timeLimitMs) return 'the time limit is reached';
+      return process.memoryUsage.rss() > MAX_MEMORY_BYTES ? 'the memory limit is reached' : null;
     });
     total += outcome.states;
     terminal.print(`${outcome.verdict} ${countOf(outcome.states).padStart(10)} states  ${flagsOf(bounds)}`);
     if (outcome.verdict === 'violated') return printCounterexample(bounds, mutant, outcome, terminal);
     if (outcome.verdict === 'passed') continue;
-    const done = `${outcome.scenarios} of ${plural(scenariosOf(bounds).length, 'scenario')}`;
-    terminal.print(
-      `\nUnfinished: the search reached its ${outcome.reason} after ${done}. This is not a pass.`,
-    );
+    const all = scenariosOf(bounds);
+    const place = `scenario ${outcome.scenarios + 1} of ${all.length} (${String(all[outcome.scenarios])})`;
+    terminal.print(`\nUnfinished in ${place}: ${outcome.reason}. This is not a pass.`);
     return UNFINISHED;
   }
   const seconds = (performance.now() - began) / 1000;
@@ -102,7 +101,7 @@ function printReplay(
   terminal.print(
     isComplete
       ? '\nThese steps violate no invariant.'
-      : `\nUnfinished: step ${lines.length + 1} cannot happen with this code.`,
+      : `\nThis counterexample no longer applies: step ${lines.length + 1} cannot happen. Search again.`,
   );
   return isComplete ? PASSED : UNFINISHED;
 }

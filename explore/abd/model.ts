@@ -50,9 +50,9 @@ export function abdModel(
   const disk = NO_REGISTERS;
   return {
     ids: [...members, LOG],
-    peers: [voters, learners, [LOG]],
     setup: [change(voters)],
     emptyHistory: { calls: [], epochs: [], latest: null },
+    hasStarted: ({ epochs }) => epochs.length > 0,
     createNode: (id) =>
       id === LOG
         ? { disk, voters, epochs: null }

@@ -36,12 +36,12 @@ export function raftModel(
   const disk = firstDisk(topology);
   return {
     ids,
-    peers: [leader, voters.slice(1), learners],
     setup: [
       ...ids.map((at): NodeEvent => ({ kind: 'crash', at })),
       ...leader.flatMap((at) => eventsOf(at, [{ type: 'campaign' }, { type: 'heartbeat' }])),
     ],
     emptyHistory: { committed: [], leaders: {}, calls: {} },
+    hasStarted: ({ committed }) => committed.length > disk.entries.length,
     createNode: (id) => ({ raft: createRaft(optionsOf(id), disk), disk, writes: [], held: [] }),
     choices: ({ raft }, kind, request) =>
       kind === 'crash' ? [{ kind, at: raft.id }] : eventsOf(raft.id, actionsOf(raft, kind, request)),

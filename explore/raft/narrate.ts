@@ -3,6 +3,8 @@ import type { Operation, RaftMessage } from '../../src/core/raft/message.ts';
 import { sentence, wordsOf } from '../search/model.ts';
 import type { Action, NodeEvent, RaftNode, Turn } from './driver.ts';
 
+const NOUNS: Partial<Record<string, string>> = { command: 'write', noop: 'no-op' };
+
 /** Runs the event, and describes it together with its consequences for the node. */
 export function narrate(
   node: RaftNode,
@@ -10,18 +12,27 @@ export function narrate(
   run: (node: RaftNode, event: NodeEvent) => Turn,
 ): string {
   const cause = describeEvent(node, event);
-  const { role, term, commitIndex } = node.raft;
+  const { role, term, votedFor, commitIndex, requests } = node.raft;
+  const calls = new Map(requests);
   const pending = new Set(node.writes);
   const { facts } = run(node, event);
   const { raft, writes } = node;
   const results: string[] = [];
   if (raft.role !== role || raft.term !== term)
     results.push(`is now a ${wordsOf(raft.role)} in term ${raft.term}`);
+  if (raft.votedFor !== null && (raft.votedFor !== votedFor || raft.term !== term))
+    results.push(`votes for ${raft.votedFor === raft.id ? 'itself' : raft.votedFor}`);
   const appended = writes.flatMap((write) => (pending.has(write) ? [] : write.entries));
-  if (appended.length > 0) results.push(`appends ${describeEntries(appended)}`);
+  if (appended.length > 0)
+    results.push(
+      `appends ${describeEntries(appended)} (${appended.map(({ payload }) => NOUNS[payload.kind] ?? payload.kind).join(', ')})`,
+    );
   if (raft.commitIndex > commitIndex) results.push(`commits up to entry ${raft.commitIndex}`);
-  for (const fact of facts)
-    if (fact.kind === 'replied') results.push(`tells its client "${fact.result.outcome}"`);
+  for (const fact of facts) {
+    if (fact.kind !== 'replied') continue;
+    const kind = calls.get(fact.request)?.operation.kind ?? 'call';
+    results.push(`answers the ${NOUNS[kind] ?? kind} with "${fact.result.outcome}"`);
+  }
   return sentence(event.at, cause, results);
 }
 

@@ -54,11 +54,11 @@ export interface StoringNode {
 /** Connects a core to the search. Nodes and histories are plain data, and contain all state that can change. */
 export interface Model<Node extends StoringNode = StoringNode, E = Event, History = object, Fact = unknown> {
   readonly ids: readonly MemberId[];
-  /** Groups of members that start in the same role. */
-  readonly peers: readonly (readonly MemberId[])[];
   /** The events that lead to the start state. Each runs to completion without faults. */
   readonly setup: readonly E[];
   readonly emptyHistory: History;
+  /** Whether the setup has led to a working cluster. Otherwise, a search would check nothing. */
+  hasStarted(history: History): boolean;
   createNode(id: MemberId): Node;
   /** The ways in which an operation can start at this node. `request` is unique within a run. */
   choices(node: Node, kind: OperationKind, request: number): E[];

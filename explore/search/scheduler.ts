@@ -13,7 +13,6 @@ interface Slot {
   readonly bit: number;
   /** Operations of one kind are interchangeable, so each waits for the previous one, which has this bit. */
   readonly afterBit: number;
-  readonly nodes: readonly number[];
 }
 
 type Visit = (state: State) => void;
@@ -42,13 +41,10 @@ export class Scheduler {
     private readonly channels: Channels,
     private readonly allows?: (step: Step) => boolean,
   ) {
-    const { ids, peers } = transitions.model;
     this.#slots = operations.map((kind, at) => {
       const ordinal = at - operations.indexOf(kind);
-      // Symmetry: any run can be renamed so that its nth operation starts at one of the first n members of a role.
-      const nodes = peers.flatMap((group) => group.slice(0, at + 1)).map((id) => ids.indexOf(id));
       const request = 10 * OPERATIONS.indexOf(kind) + ordinal + 1;
-      return { kind, request, bit: 1 << at, afterBit: ordinal === 0 ? 0 : 1 << (at - 1), nodes };
+      return { kind, request, bit: 1 << at, afterBit: ordinal === 0 ? 0 : 1 << (at - 1) };
     });
   }
 
@@ -58,11 +54,11 @@ export class Scheduler {
     for (let at = transitions.backlogStart; at < state.length; at += 1)
       if (this.#isNext(state, at)) this.#choose(state.toSpliced(at, 1), state[at] ?? 0, 0, visit);
     const used = state[USED] ?? 0;
-    for (const { kind, request, bit, afterBit, nodes } of this.#slots) {
+    for (const { kind, request, bit, afterBit } of this.#slots) {
       if ((used & (bit | afterBit)) !== afterBit) continue;
       if (kind === 'duplicate') this.#duplicate(state, bit, visit);
       else
-        for (const node of nodes)
+        for (let node = 0; node < transitions.model.ids.length; node += 1)
           for (const event of transitions.choices(state, node, kind, request))
             this.#choose(state.slice(), event, bit, visit);
     }
@@ -89,9 +85,9 @@ export class Scheduler {
     const queue: number[] = [];
     state[USED] = (state[USED] ?? 0) | bit;
     this.#rewind(0);
-    // A step without effect only uses something up. It matters only if it lets another channel become slow.
-    if (this.#apply(state, step, queue) || (bit === 0 && this.channels.slow !== Infinity))
-      this.#settle(state, queue, visit);
+    // A step without effect only uses something up. That matters only if it frees a channel.
+    const freesChannel = bit === 0 && (this.channels.isOrdered || this.channels.slow !== Infinity);
+    if (this.#apply(state, step, queue) || freesChannel) this.#settle(state, queue, visit);
   }
 
   /** Applies the queued events of fast channels. Before each, its channel may become slow instead. */

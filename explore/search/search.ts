@@ -1,7 +1,7 @@
 import { Fingerprints, Integers } from './compact.ts';
 import { Violation } from './model.ts';
 import type { Scheduler, Step } from './scheduler.ts';
-import type { State } from './transitions.ts';
+import { Unsearchable, type State } from './transitions.ts';
 
 export type SearchResult = { readonly states: number } & (
   | { readonly verdict: 'passed' }
@@ -43,6 +43,8 @@ export function search(scheduler: Scheduler, limit: Limit): SearchResult {
     }
     return { verdict: 'passed', states: seen.size };
   } catch (error) {
+    if (error instanceof Unsearchable)
+      return { verdict: 'unfinished', reason: error.message, states: seen.size };
     if (!(error instanceof Violation)) throw error;
     const last = [...scheduler.trail];
     const path: number[] = [];

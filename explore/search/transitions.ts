@@ -11,6 +11,9 @@ const NODES = 2;
 /** One event leads to far fewer others, unless a bug causes a loop. */
 const MAX_CHAIN = 2000;
 
+/** The core has a liveness bug that prevents a verdict. */
+export class Unsearchable extends Error {}
+
 interface NodeRow {
   readonly frozen: Frozen<StoringNode>;
   readonly disk: number;
@@ -64,7 +67,8 @@ export class Transitions {
       const queue = [this.events.idOf(event)];
       for (const next of queue) this.apply(state, next, queue);
     }
-    return state;
+    if (model.hasStarted(this.#histories.row(state[HISTORY]).frozen.thaw())) return state;
+    throw new Unsearchable('the cluster commits nothing, even without faults');
   }
 
   choices(state: State, node: number, kind: OperationKind, request: number): readonly number[] {
@@ -86,8 +90,7 @@ export class Transitions {
     const { node: after, events, facts, changesDisk } = row.transitions.get(id) ?? this.#compute(row, id);
     state[NODES + node] = after;
     for (const each of events) queue.push(each);
-    if (queue.length > MAX_CHAIN)
-      throw new Error('The nodes exchange messages without end, so the search cannot finish.');
+    if (queue.length > MAX_CHAIN) throw new Unsearchable('the nodes exchange messages without end');
     if (event.kind === 'crash') this.#dropWrites(state, event);
     const history = state[HISTORY];
     if (facts !== null) state[HISTORY] = this.#recorded(state, facts);

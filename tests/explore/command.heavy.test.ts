@@ -14,11 +14,11 @@ describe('a failure', () => {
     const { status, output } = command(`--members 1+2 --operations change,write ${LOST_WRITE}`);
     expect(status).toBe(1);
     expect(stepsOf(output)).toEqual([
-      'A is asked to write. It appends entry 4.',
-      "B receives A's entry 4. It appends entry 4.",
+      'A is asked to write. It appends entry 4 (write).',
+      "B receives A's entry 4. It appends entry 4 (write).",
       'B stores entry 4 on disk.',
       "A receives B's acknowledgement of entry 4.",
-      'A is asked to demote A and promote B. It appends entry 5, commits up to entry 4, and tells its client "ok".',
+      'A is asked to demote A and promote B. It appends entry 5 (configuration), commits up to entry 4, and answers the write with "ok".',
     ]);
     expect(output).toContain(
       '"durability": if all nodes crashed now, A could be elected without the committed entry 4.',
@@ -63,7 +63,7 @@ it('a pass prints its bounds and the number of states', () => {
 it('an unfinished search is not a pass', () => {
   const { status, output } = command('--members 5 --operations 4 --slow all --time-limit 1ms');
   expect(status).toBe(3);
-  expect(output).toContain('reached its time limit after 0 of 715 scenarios');
+  expect(output).toContain('scenario 1 of 715 (campaign,campaign,campaign,campaign): the time limit');
 });
 
 it('--all adds the deeper bounds to the default ones', () => {

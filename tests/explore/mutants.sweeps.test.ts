@@ -31,7 +31,6 @@ const IN_GATE = [
   ['abd-volatile-replica', '1', 'write,crash', 'durability'],
   ['abd-no-tie-break', '2', 'write,write', 'durability'],
   ['abd-one-reply', '3', 'write,crash', 'durability'],
-  ['abd-counts-copies', '3', 'write,duplicate', 'durability'],
   ['abd-overwrites', '2', 'write,write', 'durability'],
   ['abd-any-epoch', '1+1', 'write,change', 'durability'],
   ['abd-unsealed-transfer', '1+1', 'write,change', 'durability'],
@@ -48,6 +47,7 @@ const IN_DEEP = [
   ['offers-to-anybody', '3+1', 'write,crash', 'durability'],
   ['question-confirms-all', '3', 'campaign,read,read', 'linearizable reads'],
   ['read-counts-learners', '3+1', 'campaign,read', 'linearizable reads'],
+  ['abd-counts-copies', '3', 'write,duplicate', 'durability'],
   ['refused-is-failed', '1+1', 'write,remove,duplicate', 'truthful results'],
 ];
 

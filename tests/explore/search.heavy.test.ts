@@ -8,7 +8,9 @@ import { idOf, type Event, type Model } from '../../explore/search/model.ts';
 import { Scheduler } from '../../explore/search/scheduler.ts';
 import { search } from '../../explore/search/search.ts';
 import { Transitions } from '../../explore/search/transitions.ts';
+import type { Rules } from '../../src/core/raft/rules.ts';
 import { createRaft } from '../../src/core/raft/state.ts';
+import type { Mutant } from '../../src/sim/common/mutant.ts';
 import { configuration, id, logOf, options } from '../support/core-cluster.ts';
 
 describe('the scheduler', () => {
@@ -17,9 +19,9 @@ describe('the scheduler', () => {
   /** A write sends two messages to each of two nodes, which remember the order of their arrival. */
   const broadcast: Model<{ disk: object; received: unknown[] }> = {
     ids: [sender, ...receivers],
-    peers: [[sender]],
     setup: [],
     emptyHistory: {},
+    hasStarted: () => true,
     createNode: () => ({ disk: {}, received: [] }),
     choices: () => [{ kind: 'action', at: sender, action: 'send' }],
     run: (node, event) => {
@@ -34,6 +36,16 @@ describe('the scheduler', () => {
     checkDisks: () => undefined,
     narrate: () => '',
   };
+
+  it('delivers a message behind one that its receiver ignores', () => {
+    const run: typeof broadcast.run = (node, event) =>
+      event.kind === 'message' && event.message === 1
+        ? { events: [], facts: [] }
+        : broadcast.run(node, event);
+    const channels = { slow: Infinity, isOrdered: true };
+    const scheduler = new Scheduler(new Transitions({ ...broadcast, run }), ['write'], channels);
+    expect(search(scheduler, () => null).states).toBe(1 + 3 * 3);
+  });
 
   // A receiver has nothing, 1, or 1 and 2. With reordering, it can also have 2, or 2 and 1.
   it.each([
@@ -68,6 +80,32 @@ it.each(['room', 'abd'] as const)(
     expect(states).toBe(explore(bounds).states);
   },
 );
+
+it('a bug that depends on the order of member ids is found', () => {
+  const mutant: Mutant = {
+    name: 'constant-counter',
+    breaks: 'linearizability',
+    bug: 'only the writer orders the tags',
+    registerRules: { nextTag: (_, writer, operation) => ({ counter: 1, writer, operation }) },
+  };
+  const bounds = { protocol: 'abd', members: '2', operations: 3, slow: 0, isOrdered: true } as const;
+  expect(explore(bounds, mutant)).toMatchObject({ invariant: mutant.breaks });
+});
+
+it.each<[string, Partial<Rules>]>([
+  ['the cluster commits nothing, even without faults', { mayCommit: () => false }],
+  ['the nodes exchange messages without end', { nextIndexAfterRejection: (_, rejected) => rejected + 1 }],
+])('a search does not pass if %s', (reason, rules) => {
+  const mutant = { name: 'stuck', breaks: 'liveness', bug: reason, rules: () => rules };
+  const bounds = {
+    protocol: 'lab',
+    members: '3',
+    operations: ['campaign', 'write'],
+    slow: 1,
+    isOrdered: false,
+  } as const;
+  expect(explore(bounds, mutant)).toMatchObject({ verdict: 'unfinished', reason });
+});
 
 it('values freeze to the same object exactly if they are equal, and thaw unchanged', () => {
   const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
