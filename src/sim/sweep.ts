@@ -60,14 +60,14 @@ export interface SweepResult {
   readonly shortcomings: readonly string[];
 }
 
-/** Coverage is checked only from this many seeds on. Fewer are for repeating a run. */
+/** Coverage is checked only in sweeps of at least this many seeds. Shorter sweeps are for reproducing a run. */
 const MIN_SEEDS_FOR_COVERAGE = 30;
 /** A shorter sweep may miss a rare event by chance, so its shortcomings are only warnings. */
 export const MIN_SEEDS_FOR_FULL_COVERAGE = 100;
 const MIN_OPERATIONS_PER_SEED = 50;
 /** In a run of days or waits, each tab makes only a call or two after each event. */
 const MIN_OPERATIONS_AFTER_EVENTS = 20;
-/** Each call wakes the room. */
+/** The `rest` workload makes few calls, because each one wakes the room. */
 const MIN_OPERATIONS_AT_REST = 2;
 /** What must happen in every sweep, besides all kinds of faults. */
 const MUST_HAPPEN = [

@@ -84,7 +84,7 @@ export class ActionClient {
     this.#watchNotes();
     void browseViews(app, this.#actions, () => (app.chance(0.5) ? SEATS : RULED));
     referee.finalChecks.push(() => this.#checkCalls());
-    // A receipt grows old only in a tab that is quiet, or awaits its calls.
+    // A receipt can expire only if its tab rarely calls, or awaits each call.
     const awaits = app.chance(0.6);
     app.keepCalling([1, app.chance(0.2) ? 25_000 : 3000], () => {
       if (awaits && this.#pendingActions > 0) return;

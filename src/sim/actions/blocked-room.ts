@@ -9,7 +9,7 @@ export const TIMER_BLOCKS = 'timer blocks';
 const OPTIONS = { app: 'sim', signaling: '/signaling' };
 const LOOP = 'loop';
 const SETTLING_MS = 15_000;
-/** Users replace three blocked pages within this time, and the timers that are left then fire. */
+/** Users replace three blocked pages within this time, and the remaining timers then fire. */
 const TROUBLE_MS = 90_000;
 const LIMIT_MS = 600_000;
 
@@ -22,8 +22,8 @@ interface Member {
 }
 
 /**
- * One of several timers never returns, and its users replace each page that it blocks. In half of the runs, another page crashes
- * meanwhile. This room has a network of its own, because no other workload can go on in a blocked page.
+ * One of several timers never returns, and the users replace each page that it blocks. In half of the runs, another
+ * page crashes meanwhile. This room has its own network, because no other workload can run in a blocked page.
  */
 export class BlockedRoom {
   readonly #members = new Map<SimTab, Member>();
@@ -93,7 +93,7 @@ export class BlockedRoom {
     }
   }
 
-  /** The node of a blocked page may go on, or the whole device may hang. */
+  /** The node of a blocked page may keep running, or the whole device may hang. */
   #block(tab: SimTab): Promise<never> {
     const { time } = this.network;
     this.#blocks += 1;

@@ -4,18 +4,18 @@ import type { StoredChange } from '../../core/kv/history.ts';
 import type { Referee } from '../workload/referee.ts';
 import { decide, FAILING_TIMER, readsOf, RULED, type RuleDecision, type RuleCall } from './rules.ts';
 
-/** Each run also writes a key with this prefix and its number. So the log shows which runs count. */
+/** Each run also writes a key made of this prefix and the run's number, so the log shows which runs were committed. */
 const JOURNAL = 'ran/';
 const TIMERS = `${BACKED_UP_PREFIX}timers/`;
 const FAILURES = `${TRANSIENT_PREFIX}failures`;
 
-/** One run of a rule. Of the runs of one deed, at most one may be committed. */
+/** One run of a rule. At most one run per call may be committed. */
 export interface Run {
   readonly deed: RuleCall;
   readonly result: string;
-  /** The entries whose numbers the run has read. */
+  /** The entries whose revisions and versions the run has read. */
   readonly numbered: readonly Entry<string>[];
-  /** Null: a transaction has run the rule, and not an action. */
+  /** Null if the rule ran in a transaction instead of an action. */
   readonly executor: {
     /** The ids that the page has had. */
     readonly pages: ReadonlySet<string>;
@@ -34,11 +34,11 @@ type State = ReadonlyMap<string, string>;
  * does, and each call has a position between its start and its end.
  */
 export class Ledger {
-  /** The deeds that have taken effect, by id. */
+  /** The calls that have taken effect, by id. */
   readonly effects = new Map<string, { readonly position: number; readonly result: string }>();
-  /** The timers that are set: the id of the deed that has set each, and its time. */
+  /** The pending timers, each with its due time and the id of the call that set it. */
   readonly timers = new Map<string, { readonly id: string; readonly at: number }>();
-  /** The deeds whose timers have thrown. */
+  /** The calls whose timers have thrown. */
   readonly failedTimers: string[] = [];
   /** The revision of the last write of each key, at the current position. */
   readonly #revisions = new Map<string, number>();
@@ -64,7 +64,7 @@ export class Ledger {
     return `${JOURNAL}${this.#runs.push(run) - 1}`;
   }
 
-  /** What the deed would decide at a position. */
+  /** What the call would decide at a position. */
   decideAt(position: number, deed: RuleCall): RuleDecision {
     const reads = readsOf(deed);
     const all = [...(this.#states[position] ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
@@ -119,7 +119,7 @@ export class Ledger {
     );
   }
 
-  /** A timer goes before the calls that arrive after its time, and before the later timers. */
+  /** A timer must run before later timers, and before any call that arrives after it is due. */
   #checkArrival({ deed, executor }: Run): void {
     if (executor === null) return;
     for (const { id, at } of this.timers.values())

@@ -20,14 +20,14 @@ const OPENING_BALANCE = 3;
 /** One call of a rule. */
 export type RuleCall = { readonly id: string } & (
   | { readonly kind: 'count' | 'audit' | 'sit' }
-  /** Counts, and also looks at the counter's revisions and version. */
+  /** Increments the counter, and also reads its revisions and version. */
   | { readonly kind: 'save' }
-  /** Reads so many keys one after the other, and writes them all. */
+  /** Reads `cells` keys in sequence, and writes them all. */
   | { readonly kind: 'fill'; readonly cells: number }
   | { readonly kind: 'transfer'; readonly from: number; readonly to: number; readonly amount: number }
   | { readonly kind: 'stand'; readonly reverse: boolean }
   | { readonly kind: 'note'; readonly list: string }
-  /** Sets or replaces a timer, or cancels it if there is no delay. The timer calls `ring` with the id of this deed. */
+  /** Sets or replaces a timer, or cancels it if there is no delay. The timer calls `ring` with the id of this call. */
   | { readonly kind: 'arm'; readonly timer: string; readonly delayMs: number | null }
   | { readonly kind: 'ring'; readonly timer: string }
 );

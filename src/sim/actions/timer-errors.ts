@@ -4,9 +4,9 @@ import { REJECTED } from './rules.ts';
 
 /** Checks what an app's `onTimerError` gets. */
 export class TimerErrors {
-  /** The message of a rule's error is the id of the deed that has set the timer. */
+  /** The message of a rule's error is the id of the call that set the timer. */
   readonly #reported = new Set<string>();
-  /** So many timers had failed when the tab got its first state. It need not report those. */
+  /** How many timers had already failed when the tab got its first state. It need not report those. */
   #earlier = Infinity;
 
   constructor(

@@ -1,10 +1,10 @@
-/** Faults that wait for a transition, and strike the tab that is in the middle of it. A random time would seldom meet one. */
+/** Aimed faults wait for a transition and hit the tab that is making it. Randomly timed faults would rarely do so. */
 
 import { createRandom, drawOne, nextFraction, nextInteger } from '../../core/common/random.ts';
 import type { ScheduledFault, ScheduledFaultKind, TabTransition } from './fault-kinds.ts';
 
 interface Aim {
-  /** One of these faults comes first, and brings the transition about. */
+  /** One of these faults is injected first, to trigger the transition. */
   readonly causes: readonly ScheduledFaultKind[];
   /** Half of the aimed faults have this kind, which takes away what the transition depends on. */
   readonly sharpest: ScheduledFaultKind;
@@ -53,7 +53,7 @@ export function drawAimedFaults(
     .filter(() => nextFraction(random) < 0.5)
     .flatMap((aim) => {
       const { causes, sharpest } = AIMS[aim];
-      // A long fault outlasts the short durations of a seed.
+      // A long fault outlasts the time limits that a seed has lowered.
       const isLong = nextFraction(random) < 0.2;
       const atMs = nextInteger(random, 1000, isLong ? untilMs / 2 : untilMs);
       const kinds = nextFraction(random) < 0.5 ? [sharpest] : KINDS;

@@ -68,7 +68,7 @@ export const PATH_FAULT_KINDS = [
   'server-restart',
   'sockets-cut',
 ] as const;
-/** The faults that concern actions and the cluster's time, in runs of whole tabs. */
+/** The faults that concern actions and cluster time, in runs of whole tabs. */
 export const APP_FAULT_KINDS = ['bad-messages', 'date-set', 'deploy'] as const;
 /** A device's date is set back while it sleeps. Runs of whole tabs draw it from a random stream of its own. */
 export const HIDDEN_SLEEP_KIND = 'date-back-in-sleep';
@@ -122,7 +122,7 @@ export interface ScheduledFault {
   readonly forMs: number;
   readonly pick: number;
   readonly strength: number;
-  /** Present: the fault waits from `atMs` on for this transition, and strikes the tab that makes it. */
+  /** If set, the fault waits for the first such transition after `atMs`, and hits the tab that makes it. */
   readonly aim?: TabTransition;
   /** The fault strikes the leading node, if there is one. */
   readonly hitsLeader?: true;

@@ -1,4 +1,4 @@
-/** One fault, again and again. Each round meets what the recovery from the last one has left behind. */
+/** Repeats one fault, so that each round runs into any state left over from the previous recovery. */
 
 import { createRandom, drawOne, nextFraction, nextInteger } from '../../core/common/random.ts';
 import type { ScheduledFault, ScheduledFaultKind, TabTransition } from './fault-kinds.ts';
@@ -20,7 +20,7 @@ const OTHERS: Series = {
 const RECOVERY_MS = [3000, 6000] as const;
 const ABSENCES: readonly ScheduledFaultKind[] = ['sleep', 'sleep', 'offline', 'page-blocked'];
 
-/** Three or four rounds from `fromMs` on. Mostly one tab misses them, and returns as the last one ends. */
+/** Draws three or four rounds after `fromMs`. Usually one tab misses them, and returns as the last one ends. */
 export function drawSeries(
   seed: number,
   fromMs: number,
@@ -47,7 +47,8 @@ export function drawSeries(
 
   const absence = { ...draw(ABSENCES), atMs: startMs, forMs: atMs + forMs - startMs };
   if (!transitions.includes('action-call')) return [absence, ...faults];
-  // A tab has most to lose when its call has arrived, and the response has not. That is about one delay of the network later.
+  // A tab is most vulnerable when its call has arrived but the response has not: about one network delay after the
+  // call.
   const aimed = { ...absence, aim: 'action-call', strength: 0.55 + 0.15 * absence.strength } as const;
   return [aimed, { ...draw(['burst']), atMs: startMs, forMs: 0 }, ...faults];
 }

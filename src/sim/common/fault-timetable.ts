@@ -11,13 +11,13 @@ export class FaultTimetable extends FaultsInForce {
     super();
   }
 
-  /** Calls `strike` at the time of each fault, which counts from now. */
+  /** Calls `strike` at each fault's start time, measured from now. */
   plan(faults: readonly ScheduledFault[], strike: (fault: ScheduledFault) => void): void {
     const { scheduler } = this;
     for (const fault of faults) scheduler.at(scheduler.now + fault.atMs, () => strike(fault));
   }
 
-  /** A fault has begun. `undo` ends it after its time. Null: it ends by itself. */
+  /** Registers an active fault, and calls `undo` after `forMs`. Pass null if the fault ends by itself. */
   during(forMs: number, undo: (() => void) | null): void {
     const endMs = this.scheduler.now + forMs;
     this.lastEndMs = Math.max(this.lastEndMs, endMs);

@@ -28,15 +28,15 @@ export interface Mutant {
   readonly lockRules?: LockRules;
   /** Changes the parts of a node before it runs. */
   readonly assembled?: (parts: AssembledParts) => void;
-  /** Changes the code of whole tabs. Returns the function that changes it back. */
+  /** Patches the code that whole tabs run. Returns a function that reverts the patch. */
   readonly patchTabs?: () => () => void;
-  /** The runs in which the simulator looks for a bug of whole tabs. Absent: `tabs`. */
+  /** The workload that should catch this whole-tab bug. Defaults to `tabs`. */
   readonly runs?: TabAlgorithm;
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly prepare?: (raft: Raft) => void;
   readonly storage?: (storage: Storage) => Storage;
   readonly disk?: (disk: Disk) => void;
-  /** Changes what the two files of a log do. Some runs have such logs. */
+  /** Changes the behavior of an OPFS log's two files. Only some runs use OPFS logs. */
   readonly files?: (files: LogFiles) => LogFiles;
   readonly machine?: (inner: InnerMachine) => SessionMachine;
   /** Changes what a node knows of the chunks of its snapshots. Only some runs have chunks. */

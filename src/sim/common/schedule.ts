@@ -96,9 +96,9 @@ export interface Mix {
   readonly levels: readonly number[];
   /** From this cluster version on, the state has a field that older nodes do not know. */
   readonly laterLevel?: number;
-  /** People act on this cluster and watch it. It has registers beside Raft, and sends fewer heartbeats. */
+  /** The cluster is interactive. It runs registers alongside Raft, and sends fewer heartbeats. */
   readonly isForPeople?: true;
-  /** No election timer runs out within a run. People or a script decide who campaigns. */
+  /** Election timers never fire. The user or a script decides which node campaigns. */
   readonly isPlain?: true;
   /** Adds two of a room's options to the `released` profile: offers to all voters, and yielding to rivals. */
   readonly hasAppRules?: true;
@@ -174,17 +174,17 @@ function drawFaultsOfTabs(seed: number, random: Random, hasGuests: boolean): Sch
   return [...first, ...drawSeries(seed, endMs, transitions)];
 }
 
-/** About one run of whole tabs in three goes on with a series of equal faults. */
+/** About one in three whole-tab runs continues with a series of identical faults. */
 export function hasSeries(seed: number): boolean {
   return seed % 17 >= 10 && !isCalm(seed);
 }
 
-/** In one run of whole tabs in three, the links of a tab differ in speed from start to end. */
+/** In one in three whole-tab runs, a tab's links have different speeds throughout the run. */
 export function hasUnevenLinks(seed: number): boolean {
   return seed % 9 >= 6;
 }
 
-/** A lease or a receipt runs out only under a long fault that no other one cuts short. */
+/** A lease or a receipt expires only during a long fault that no other fault cuts short. */
 function drawLastingFaults(seed: number, random: Random): ScheduledFault[] {
   return [0, 1].map((turn) => ({
     kind:
@@ -198,7 +198,7 @@ function drawLastingFaults(seed: number, random: Random): ScheduledFault[] {
   }));
 }
 
-/** Each run has only some kinds of faults, so that these meet each other often. One run in seven has none. */
+/** Each run uses only some fault kinds, so that those overlap often. One run in seven has no faults. */
 function drawTabFaults(seed: number, random: Random): ScheduledFault[] {
   if (hasLastingFaults(seed)) return drawLastingFaults(seed, random);
   const kinds = [...TAB_FAULT_KINDS, ...TIMING_FAULT_KINDS].filter(() => nextFraction(random) < 0.25);
@@ -248,7 +248,7 @@ function drawAppFaults(seed: number): ScheduledFault[] {
   );
 }
 
-/** One run with faults in four has a sleep that outlasts a lease, and that the date hides. */
+/** One in four runs with faults has a sleep that outlasts a lease, hidden by setting the date back. */
 function drawHiddenSleep(seed: number): ScheduledFault[] {
   const random = createRandom(seed ^ 0x51ee);
   if (isCalm(seed) || nextFraction(random) >= 0.25) return [];
@@ -335,16 +335,16 @@ const AMPLE_STATE = { maxStateBytes: 1_000_000 };
 const BURSTS = { hasBursts: true, appendBytes: 2048 };
 
 /**
- * In some runs, tabs of several releases meet. Half of the runs with locks begin with release 0.0.1, which has no locks.
- * Links to seeds must replay. So a list keeps its length: a new cluster version replaces the last one.
+ * Some runs mix tabs of several releases. Half of the runs with locks start with release 0.0.1, which has no locks.
+ * Links to seeds must replay, so each list must keep its length: a new cluster version replaces the last element.
  */
 function versionsOf(seed: number, algorithm: SimAlgorithm): Pick<Mix, 'levels' | 'laterLevel'> {
   if (algorithm === 'coordination')
     return { levels: seed % 16 < 8 ? [1, 2, 3, 4, CLUSTER_VERSION] : [CLUSTER_VERSION] };
-  // A quarter of the runs with bursts begin with a state machine that keeps no order.
+  // A quarter of the runs with bursts begin with a state machine that does not enforce command order.
   if (algorithm === 'raft' && seed % 20 === 12) return { levels: [3, 4, CLUSTER_VERSION] };
   if (seed % 16 !== 13) return { levels: [CLUSTER_VERSION] };
-  // This release meets the one before it, or an imaginary later one.
+  // Mixes this release with the previous one, or with an imaginary later one.
   const laterLevel = seed % 32 === 13 ? CLUSTER_VERSION + 1 : CLUSTER_VERSION;
   return { levels: [laterLevel - 1, laterLevel], laterLevel };
 }

@@ -108,8 +108,8 @@ function isBefore(a: ScheduledEvent, b: ScheduledEvent): boolean {
 const MAX_TIMERS_PER_INSTANT = 1000;
 
 /**
- * The clock and the life of one process. A dead process does nothing. In a frozen one everything waits, as in a tab
- * that the browser has frozen.
+ * The clock and lifecycle of one process. A dead process runs nothing. A frozen process defers its tasks, like a frozen
+ * browser tab.
  */
 export class Process implements Clock {
   #isAlive = true;

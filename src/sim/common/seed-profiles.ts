@@ -12,6 +12,6 @@ export function profileOf(seed: number, algorithm: SimAlgorithm, wanted: SweepPr
   if (wanted === 'released') return wanted;
   if (algorithm === 'abd') return 'lab';
   if (wanted !== 'shipped') return wanted;
-  // A remainder would correlate with the seed's other special cases.
+  // Choosing by `seed % n` would correlate with the seed's other special cases.
   return nextFraction(createRandom(seed ^ 0x9f0f)) < 0.6 ? 'room' : 'lab';
 }

@@ -23,7 +23,7 @@ export interface CoordinationParts {
   /** The calls of the clients, and their outcomes. */
   readonly history: HistoryEvent[];
   readonly scheduler: Scheduler;
-  /** Clients use only locks, and rest most of the time. So the log has long gaps. */
+  /** Clients use only locks and are mostly idle, so there are long pauses between log entries. */
   readonly isQuiet: boolean;
   /** Counts an event for the coverage of a sweep. */
   readonly count: (what: string) => void;
@@ -32,15 +32,15 @@ export interface CoordinationParts {
   readonly violate: (invariant: InvariantName, detail: string) => void;
 }
 
-/** The holder of a lock writes its token to this prefix and the lock's name. */
+/** A lock's holder writes its token to the key made of this prefix and the lock's name. */
 const GUARDED = 'guarded/';
 const POLL_MS = 200;
 /** Lock clients pause this many times longer than in whole tabs, because there are more nodes than tabs. */
 const SLOWDOWN = 4;
-/** In a quiet run, clients rest for the first part of each period. */
+/** In a quiet run, clients are idle for the first part of each period. */
 const QUIET_MS = { period: 30_000, rest: 22_000 };
 
-/** The invariants of the clients that have another name here. */
+/** Maps the clients' invariants to their names in this workload, where those differ. */
 const NAMES: Partial<Record<Invariant, InvariantName>> = {
   watch: 'a watch sees exactly the committed changes',
   mirror: 'a watch sees exactly the committed changes',
@@ -52,7 +52,10 @@ export class Coordination extends Referee {
   readonly #claims: LockClaims;
   readonly #tokens = new Tokens();
   readonly #pages = new Map<Process, NodePage>();
-  /** The pages whose node a person has paused. It then rejects calls, and its page may learn that after the pause. */
+  /**
+   * The pages whose node the user has paused. A paused node rejects calls, and the rejection may arrive after the
+   * pause.
+   */
   readonly #paused = new Set<NodePage>();
   /** For each node's state, the locks that its current entry has changed. */
   readonly #changed = new Map<object, Set<string>>();

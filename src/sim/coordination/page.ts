@@ -11,7 +11,7 @@ import type { VirtualTime } from '../platform/device/virtual-time.ts';
 /** A page for one run of a simulated node. It freezes and ends with the node, and its ports have no delay. */
 export class NodePage extends Thread {
   readonly cluster: Shared;
-  /** The revision at which the node has served the last read. The public calls do not tell it. */
+  /** The revision at which the node served the last read. The public API does not expose it. */
   readRevision = 0;
 
   /** `onTask` is called before each task of the page. */
@@ -21,7 +21,7 @@ export class NodePage extends Thread {
     onTask: () => void,
   ) {
     const { process, node, subscriptions } = parts;
-    // Tasks that have waited for a thaw stay separate tasks.
+    // Tasks that were deferred during a freeze still run as separate tasks.
     const whenAwake = (task: () => void): void => {
       if (process.isFrozen) process.run(() => time.after(0, () => whenAwake(task)));
       else if (process.isAlive) {

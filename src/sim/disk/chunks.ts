@@ -8,7 +8,7 @@ import { TraceHash } from '../../trace/events/hash.ts';
 /** The chunks of large snapshots on a simulated disk, as a browser's database holds them. */
 export class SimChunks {
   readonly #stored = new Map<number, Uint8Array>();
-  /** The chunks that the stored snapshot names. */
+  /** The chunks that the stored snapshot refers to. */
   #named: readonly StoredChunk[] = [];
   /** What the running process knows of the chunks. */
   #known: StoredChunks;
@@ -71,7 +71,7 @@ export class SimChunks {
     return { id, bytes: chunk.length, digest, checksum: crc32(chunk) };
   }
 
-  /** The batch with the whole snapshot. */
+  /** Returns the batch with its snapshot's data assembled from the chunks. */
   whole(batch: WriteBatch): WriteBatch {
     if (batch.snapshot?.data !== null) return batch;
     const { metadata } = batch.snapshot;

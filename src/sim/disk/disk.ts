@@ -22,11 +22,11 @@ export interface DiskOptions {
   readonly log: SimLogOptions | null;
   /** Determines how long the chunks of snapshots take. */
   readonly seed: number;
-  /** The time to write one chunk. Absent: so long that faults often hit a snapshot. */
+  /** The time to write one chunk. The default is long enough that faults often interrupt a snapshot. */
   readonly chunkMs?: readonly [number, number];
   /** A mutant may change what a process knows of the chunks on its disk. */
   readonly createChunks?: () => StoredChunks;
-  /** A batch broke the contract of a store, or the store broke it. */
+  /** Called when a batch or the store violates the storage contract. */
   onBreach(error: unknown): void;
 }
 
@@ -136,7 +136,7 @@ export class SimDisk {
     return { hardState, snapshot, compactTo: null, truncateFrom: null, entries: later };
   }
 
-  /** Stores the initial state of a founding member. */
+  /** Stores the initial state of a member that creates the cluster. */
   found(batch: WriteBatch): void {
     this.#apply(batch);
   }

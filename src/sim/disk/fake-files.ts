@@ -120,7 +120,7 @@ function applied(bytes: Uint8Array, change: Change): Uint8Array<ArrayBuffer> {
   return result;
 }
 
-/** The file has its new size, or a part of it, and some sectors of what was written. */
+/** Simulates a torn write: the file may grow only partly, and only some of the written sectors survive. */
 function tornly(
   bytes: Uint8Array,
   { at, bytes: written }: Extract<Change, { bytes: Uint8Array }>,

@@ -1,6 +1,6 @@
 /**
- * The last check of each seed, and of each test of the signaling server. A recovery may look complete, and still leave a
- * timer running or a part of a quota taken. Only the next fault would show that, or the hundredth.
+ * The final check of each seed and each signaling server test. A recovery can look complete but leak a timer or part of
+ * a quota, which might otherwise show only after many more faults.
  */
 
 import type { Replica } from '../../node/replica/replica.ts';
@@ -9,7 +9,7 @@ import type { Replica } from '../../node/replica/replica.ts';
 export interface Level {
   readonly what: string;
   readonly now: number;
-  /** The highest level of a system that has had no fault, and has nothing to do. Absent: 0. */
+  /** The highest level expected in an idle system that has had no faults. Defaults to 0. */
   readonly idle?: number;
 }
 
@@ -18,13 +18,13 @@ export interface HealedSystem {
   /** Does the system's usual work. It resolves with a description of each part that has failed. */
   work(): Promise<readonly string[]>;
   levels(): readonly Level[];
-  /** Lets a moment pass. False: the system has had enough time. */
+  /** Waits briefly. Resolves with false once the time limit is reached. */
   pause(): Promise<boolean>;
 }
 
 /**
- * The work must succeed, and then each level must fall to its idle one. The levels need not be there at the same moment,
- * because an idle system still sends heartbeats. Returns what has not come back.
+ * Checks that the work succeeds, and that each level then falls to its idle value. The levels need not do so at the
+ * same moment, because an idle system still sends heartbeats. Returns the failures, or the levels that stayed high.
  */
 export async function checkIdle(system: HealedSystem): Promise<readonly string[]> {
   const failures = await system.work();
@@ -41,7 +41,9 @@ function isHigh({ now, idle = 0 }: Level): boolean {
   return now > idle;
 }
 
-/** The queues and windows of a node. `present`: the ids of the nodes that run, because an append to any other stays in flight. */
+/**
+ * A node's queues and windows. `present` lists the running nodes, because an append to any other node stays in flight.
+ */
 export function levelsOfReplica({ raft, session, locks }: Replica, present: ReadonlySet<string>): Level[] {
   const followers = [...(raft.leadership?.progress ?? [])].flatMap(([id, progress]) =>
     present.has(id) ? progress : [],
@@ -51,7 +53,7 @@ export function levelsOfReplica({ raft, session, locks }: Replica, present: Read
     { what: 'pending commands', now: Math.max(0, session.lastSequence + 1 - session.lowestPending) },
     { what: 'bytes of pending commands', now: Math.abs(session.sentBytes) },
     { what: 'lock requests', now: Number(locks.isUsed) },
-    // The clients of a former leader wait until another entry has got the index of theirs.
+    // A former leader's clients keep waiting until another entry takes their entry's index.
     {
       what: 'clients that wait for an applied entry',
       now: raft.waiters.where((_, at) => at <= raft.appliedIndex).length,

@@ -37,8 +37,8 @@ interface Seen {
 }
 
 /**
- * Checks the invariants after every step: those of Figure 3, and those that they rest on. Each check examines only what
- * has changed, so it is fast enough.
+ * Checks the invariants after every step: those of Figure 3, and those that they depend on. Each check examines only
+ * what has changed, so it is fast enough.
  */
 export class Invariants {
   violation: Violation | null = null;
@@ -84,7 +84,10 @@ export class Invariants {
     if (!this.excused.has(invariant)) this.violation ??= { invariant, detail, ...(about && { about }) };
   }
 
-  /** Bounds the memory of a long run. A violation among the forgotten entries may be missed, but none is invented. */
+  /**
+   * Bounds the memory of a long run. A violation among the forgotten entries may be missed, but there are no false
+   * alarms.
+   */
   forgetBefore(index: number): void {
     this.firstKept = index;
     this.#logs.forgetBefore(index);
@@ -240,7 +243,7 @@ export class Invariants {
     const { commitIndex } = raft;
     const term = raft.log.termAt(commitIndex);
     if (term === null) return;
-    // A follower commits by an offer. It may have a later configuration by then, which the offer did not count on.
+    // A follower commits through an offer, which may predate the follower's latest configuration.
     const { configuration } =
       raft.role === 'leader' ? configurationInForce(raft) : configurationUpTo(raft, commitIndex);
     const holds = (member: MemberId): boolean => this.nodeOf(member)?.disk.holds(commitIndex, term) === true;

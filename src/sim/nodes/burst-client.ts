@@ -14,7 +14,7 @@ export interface BurstParts {
 }
 
 interface Write {
-  /** The run of the node that took the write. The order holds within one run. */
+  /** The run of the node that accepted the write. Order is guaranteed only within one run. */
   readonly process: Process;
   outcome: CommandResult['outcome'] | null;
   isApplied: boolean;

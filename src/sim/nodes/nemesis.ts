@@ -241,7 +241,7 @@ export class Nemesis {
     });
   }
 
-  /** The others take a node for an earlier release, until its next greeting. */
+  /** The other nodes believe that this node runs an earlier release, until its next greeting. */
   #greetAsOlder(fault: ScheduledFault, members: readonly SimNode[], node: SimNode): boolean {
     for (const { process, driver } of members.filter((other) => other !== node && other.isUp))
       process.run(() => driver.setMemberVersion(node.id, FIRST_CLUSTER_VERSION, false));

@@ -74,7 +74,7 @@ export class RoomVotes {
     return members.sort((a, b) => Number(b.isLeader) - Number(a.isLeader));
   }
 
-  /** A wiped member is gone at once. With a vote, it could take the quorum away for good. */
+  /** A wiped member counts as gone immediately. Giving it a vote could lose the quorum permanently. */
   #attendanceOf(id: MemberId, raft: Raft, leadership: Leadership): PlacedMember['attendance'] {
     const silent = silentTicks(leadership, id, raft.ticks);
     const isWiped = this.nodes().every((node) => node.id !== id);

@@ -21,9 +21,9 @@ export class Taps {
   /** Called for the transitions that the platform sees. */
   onTransition: (transition: TabTransition, page: Thread) => void = () => undefined;
   onGuestKeys: (guestKeys: GuestKeys) => void = () => undefined;
-  /** Called when a guest dials. Null: nobody listens to the wires. */
+  /** Called when a guest dials. Null if wires are not tapped. */
   onDial: ((guest: Thread) => WireTap) | null = null;
-  /** By the guest's first text. A member has nothing else by which to tell who has dialled it. */
+  /** Keyed by the guest's first message, which is the only way to tell on the member's side who has dialled. */
   readonly #listeners = new Map<string, WireTap>();
 
   tapMesh(page: Thread, handlers: MeshHandlers, open: (handlers: MeshHandlers) => PageMesh): PageMesh {

@@ -180,7 +180,7 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
   done(null);
 }
 
-/** Without a session, the write is one entry of the log, and nobody repeats it. */
+/** Without a session, the write is a single log entry, and is never retried. */
 function writeOnce(
   { driver }: SimNode,
   [, , instructions, timeoutMs]: Act & { 0: 'write' },

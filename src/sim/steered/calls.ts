@@ -31,7 +31,7 @@ export class Calls {
   readonly all: SteeredCall[] = [];
   /** The log entry of each acknowledged write. */
   readonly entries = new Map<SteeredCall, { readonly index: number; readonly term: number }>();
-  /** Each call twice: when it was made, and when it was answered. */
+  /** Lists each call twice: at its invocation and at its response. */
   readonly #order: SteeredCall[] = [];
   readonly #open = new Map<Done, Process | undefined>();
 
@@ -92,7 +92,7 @@ export class Calls {
   }
 }
 
-/** Null: the act is no call of a client. */
+/** Returns null if the act is not a client call. */
 function askedBy(act: Act): Omit<SteeredCall, 'askedMs' | 'answer'> | null {
   switch (act[0]) {
     case 'write': {

@@ -11,7 +11,7 @@ const MAX_JSON_BYTES = 1_000_000;
 /** Deflate shrinks by a factor of 1,032 at most. So this limit bounds the time that a link can take to read. */
 const MAX_LINK_LENGTH = 32_000;
 
-/** What scripts often contain. A change needs a new version letter. */
+/** A compression dictionary of strings that are common in scripts. Changing it requires a new version letter. */
 const DICTIONARY = new TextEncoder().encode(
   '"read-register""write-register""transfer""time-out""restart""crash""delay""campaign""hold","messages":["appendRequest","snapshotRequest"]' +
     '["clear-rules",["lesson:["set-rules",[{"id":"isolate:A:out","kind":"drop","from":"A"},{"id":"isolate:A:in","kind":"drop","to":"A"}]]],' +

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { parseFaultRule } from '../../config/schema.ts';
 import type { FaultRule } from '../../faults/rule.ts';
 
-/** Everything that decides a steered run: how it begins, and what a person has done to it. A link holds this. */
+/** Everything that determines a steered run: its setup and the user's acts. A link encodes this. */
 
 /** The virtual time after which a run ends. It bounds the memory of a run, and the time that a rewind takes. */
 export const MAX_RUN_MS = 30 * 60_000;
@@ -19,7 +19,7 @@ const Value = v.nullable(Text);
 const TimeoutMs = count(0, 2 ** 31);
 
 const SetupSchema = v.variant('kind', [
-  /** A calm cluster. `load`: what simulated clients use, if there are any. */
+  /** A cluster without scheduled faults. `load` selects the workload of the simulated clients, if any. */
   v.strictObject({
     kind: v.literal('free'),
     seed: Count,
@@ -28,8 +28,9 @@ const SetupSchema = v.variant('kind', [
     mutant: v.nullable(Text),
   }),
   /**
-   * Raft as the paper has it, for stories and challenges: no sessions, no registers, and no timer that runs out by itself.
-   * Messages and disks take fixed times, an append carries `appendBytes` at most, and a crash loses the write in flight.
+   * Raft as in the paper, for stories and challenges: no sessions, no registers, and no timer that fires by itself.
+   * Messages and disks take fixed times, an append carries `appendBytes` at most, and a crash loses the write in
+   * flight.
    */
   v.strictObject({
     kind: v.literal('plain'),

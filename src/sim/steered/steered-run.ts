@@ -168,7 +168,7 @@ export class SteeredRun implements Steering, TraceWatcher {
     return this.#violatedAt ?? (this.violation === null ? null : this.position);
   }
 
-  /** The run stands at the moment of its first violation. */
+  /** Whether the run is positioned at its first violation. */
   get isAtViolation(): boolean {
     return String(this.violatedAt) === String(this.position);
   }

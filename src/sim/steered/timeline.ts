@@ -14,7 +14,10 @@ export interface TimelineHooks {
   onSlice?(): Promise<void> | undefined;
 }
 
-/** A run that can be rewound. It keeps all acts. Those after the present stay until a person acts differently. */
+/**
+ * A run that can be rewound. It keeps all acts. Those after the current position stay until the user performs a new
+ * one.
+ */
 export class SteeredTimeline {
   run: SteeredRun;
   #steps: readonly Step[];
@@ -39,7 +42,7 @@ export class SteeredTimeline {
     return this.#end;
   }
 
-  /** All acts, also those after the present. */
+  /** All acts, including those after the current position. */
   get steps(): readonly Step[] {
     return this.#steps;
   }
@@ -65,7 +68,7 @@ export class SteeredTimeline {
     };
   }
 
-  /** Advances, and repeats the kept acts on the way. Resolves with whether the goal's milestone was reached. */
+  /** Advances, and replays the recorded acts on the way. Resolves with whether the goal's milestone was reached. */
   async advance(goal: Goal): Promise<boolean> {
     const { run } = this;
     const limit: Position = [goal.events ?? Infinity, goal.ms];

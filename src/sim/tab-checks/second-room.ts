@@ -15,7 +15,7 @@ interface StoredRoom extends Pick<SimProfile, 'disks' | 'rollbacks' | 'localStor
   readonly catalogEntry: CatalogEntry;
 }
 
-/** By app. All runs of a process share them. */
+/** Keyed by app, and shared by all runs in a process. */
 const storedRooms = new Map<string, StoredRoom>();
 
 /** Gives each browser a closed room of the same app, and checks that the workload leaves it untouched. */

@@ -35,9 +35,9 @@ export class App<C = Shared> {
   isFinal: (error: ClusterError) => boolean = () => false;
   /** Changes the length of each pause of `repeat`. */
   stretch = (pauseMs: number): number => pauseMs;
-  /** The timeout of a call that names none. It follows the round trip. */
+  /** The timeout of a call that specifies none. It scales with the round trip. */
   defaultTimeoutMs = (): number => DEFAULT_TIMEOUT_MS;
-  /** The timeout of a call that has no such option. It follows the election timeout. */
+  /** The timeout of a call that has no timeout option. It scales with the election timeout. */
   ownTimeoutMs = (): number => DEFAULT_TIMEOUT_MS;
   /** The locks that this app holds, and that no tab may steal. */
   heldLocks = 0;
@@ -64,7 +64,10 @@ export class App<C = Shared> {
     return this.page.sleep(this.referee.time.draw(span));
   }
 
-  /** Mostly empty. Sometimes it is so long that its message needs several parts, and fills the window of its path. */
+  /**
+   * Padding that is usually empty, but sometimes long enough to split its message into parts and fill the path's
+   * window.
+   */
   ballast(): string {
     return this.chance(0.02) ? ' '.repeat(40_000) : '';
   }

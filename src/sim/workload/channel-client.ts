@@ -14,7 +14,7 @@ export class ChannelClient {
     this.#channel = cluster.channel<string>('chat');
     this.#channel.subscribe(({ value }) => {
       const id = value.trimEnd();
-      // That fault repeats messages above the layer that promises this.
+      // This fault duplicates messages above the layer that guarantees at-most-once delivery.
       const isExcused = referee.hasStruck('bad-messages');
       referee.check(!this.#heard.has(id) || isExcused, 'channel', `${name} receives ${id} twice`);
       this.#heard.add(id);

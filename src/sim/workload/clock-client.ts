@@ -13,7 +13,7 @@ const WAKING_MS = 1100;
 export async function readClock(app: App<Pick<Cluster, 'now'>>, trueTime: TrueTime): Promise<void> {
   const { cluster, referee, page, name } = app;
   const last = { now: 0, sleptMs: referee.time.now - page.now(), wokeAt: page.now() };
-  // A guest's first time comes with its welcome, and is late by that message's way.
+  // A guest first gets the time in its welcome message, so it lags by that message's latency.
   let awaitsResponse = cluster.now() === 0;
   const read = (): void => {
     const now = cluster.now();

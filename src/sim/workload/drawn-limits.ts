@@ -11,7 +11,10 @@ export type DrawnLimits = Partial<
 /** The share of the seeds that lower a limit, and the range of its value there. */
 type Draw = readonly [share: number, min: number, max: number];
 
-/** A limit that hides other paths has a small share. A batch of one action, for example, has no order to get wrong. */
+/**
+ * A limit that hides other code paths is lowered in few seeds. A batch of one action, for example, cannot be
+ * misordered.
+ */
 const DRAWS: Readonly<Record<keyof DrawnLimits, Draw>> = {
   pendingCalls: [0.25, 3, 12],
   sentCallChars: [0.3, 1, 200],
@@ -42,8 +45,8 @@ const DRAWS: Readonly<Record<keyof DrawnLimits, Draw>> = {
 const OUTLASTED: readonly (keyof DrawnLimits)[] = ['historyChanges', 'receiptAgeMs'];
 
 /**
- * Each seed lowers other limits, so that a run of a minute reaches what takes an app hours or megabytes. `only`: the others keep
- * their values, because the run's checks depend on them.
+ * Each seed lowers different limits, so that a one-minute run reaches states that take an app hours or megabytes.
+ * Limits outside `only` keep their values, because the run's checks depend on them.
  */
 export function drawLimits(
   seed: number,
@@ -57,7 +60,7 @@ export function drawLimits(
     const isLowered = nextFraction(random) < share || (hasSeries(seed) && OUTLASTED.includes(name));
     if (isLowered) limits[name] = nextInteger(random, min, max);
   }
-  // The table has the members beyond the voters.
+  // The value in `DRAWS` excludes the voters.
   if (limits.maxMembers !== undefined) limits.maxMembers += config.servers.length;
   return { limits, config: configWith(config, limits) };
 }

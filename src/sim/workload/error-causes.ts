@@ -23,7 +23,7 @@ export function causesOfAction(
   const { pendingCalls = Infinity, receiptAgeMs = Infinity } = referee.limits;
   return {
     overloaded: () => pending >= pendingCalls,
-    // A date that is set forward may count as hours of sleep. A mirror that stands still is as old as one after a sleep.
+    // Setting the date forward can look like hours of sleep. A stalled mirror is as stale as one after a sleep.
     'session-expired': (calledAt) =>
       referee.time.now - calledAt >= receiptAgeMs / 2 ||
       referee.hasStruck('date-set') ||

@@ -5,7 +5,10 @@ const HOT = 'hot';
 const WRITE_EVERY_MS = 20;
 /** Thirty round trips of the slowest direct link. */
 const TIMEOUT_MS = 4000;
-/** The longest delay of an uneven link may be twice as long, and all messages have it, not half of it on average. */
+/**
+ * An uneven link's maximum delay can be twice as long, and every message takes that long instead of half as long on
+ * average.
+ */
 const UNEVEN_TIMEOUT_MS = 4 * TIMEOUT_MS;
 
 /** One tab writes a key all the time. Another tab's `update` of that key must still get its turn. */

@@ -6,12 +6,12 @@ import type { Referee } from './referee.ts';
 import { partsOf } from './tab-parts.ts';
 
 const LIMIT_MS = 90_000;
-/** No interval of the library is a multiple of this, so the polls meet each of its phases. */
+/** No library interval is a multiple of this, so the polls sample every phase of each interval. */
 const POLL_MS = 53;
 
 /** What an idle tab holds. It depends on the features that a kind of run uses, and not on the number of tabs. */
 export interface IdleTab {
-  /** Each socket has a further timer, and two further listeners. */
+  /** Each socket adds one timer and two listeners. */
   readonly pageTimers: number;
   readonly listeners: number;
   readonly sockets: number;
@@ -54,7 +54,7 @@ export async function checkIdleTabs(
   referee.check(left.length === 0, 'comesBack', left.join('; '));
 }
 
-/** Some faults of the network have no end of their own. */
+/** Some network faults never end by themselves. */
 function endLastingFaults({ links }: TabNetwork, tabs: readonly HealedTab[]): void {
   links.paths.unblockDirect();
   for (const { tab } of tabs) {
@@ -103,7 +103,7 @@ function resourcesOfTab(
     { what: 'sockets', now: sockets, idle: idle.sockets },
     { what: 'WebRTC connections', now: connections.length, idle: all.length - 1 },
     { what: 'workers', now: workers.length, idle: Math.max(1, browser.storage.members.length) },
-    // A resting node has one timer in place of its ticks and its pings.
+    // A quiescent node has one timer in place of its ticks and its pings.
     ...workers.map(({ thread, replica }) => ({
       what: 'timers of a worker',
       now: thread.timers,

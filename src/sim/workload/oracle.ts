@@ -20,12 +20,12 @@ export class Oracle {
   readonly versions = [this.latest];
   /** The latest keys. Their revisions and versions are computed here, and not taken from a state machine. */
   readonly items = new Map<string, NumberedValue>();
-  /** The entry from which on the cluster has revisions. */
+  /** The index of the entry at which the cluster starts to have revisions. */
   revisionsFrom = Infinity;
   onChange: (change: StoredChange) => void = () => undefined;
   /** Called after each entry, with all its changes. */
   onEntry: (changes: readonly StoredChange[]) => void = () => undefined;
-  /** All that `items` has had, by revision and key. */
+  /** Every value that `items` has held, keyed by revision and key. */
   readonly #formerItems = new Map<string, NumberedValue>();
   readonly #state = createState();
 
@@ -53,7 +53,7 @@ export class Oracle {
   }
 
   hasHad({ key, value, revision, createdRevision, version }: Entry<string>): boolean {
-    // A cluster without revisions gives its entries no numbers.
+    // In a cluster without revisions, entries have revision 0.
     if (revision === 0 && (this.changes[0]?.revision ?? Infinity) < this.revisionsFrom) return true;
     const item = this.#formerItems.get(`${revision} ${key}`);
     return item?.value === value && item.created === createdRevision && item.version === version;

@@ -30,7 +30,10 @@ export class PresenceClient {
     this.#presence.set(value).catch(this.onError);
   }
 
-  /** The cluster is idle. The state must have the last value of an open tab, and the view all entries. */
+  /**
+   * Call this once the cluster is idle. The state must hold an open tab's last value, and the view must show all
+   * entries.
+   */
   check(invariant: Invariant): void {
     const { referee, isOpen, name } = this.app;
     const isEntry = (key: string): boolean => key.slice(0, key.lastIndexOf('/')) === this.name;
@@ -45,7 +48,7 @@ export class PresenceClient {
 
   #change(): void {
     const { app } = this;
-    // `presence` throws then.
+    // `presence` throws in these phases.
     if (['stopped', 'revoked'].includes(app.cluster.status.phase)) return;
     if (app.chance(0.7)) this.set();
     else if (app.chance(0.4)) this.set(null);

@@ -29,7 +29,7 @@ export class Referee {
   readonly finalChecks: (() => void)[] = [];
   /** The limits that the seed has lowered. */
   limits: DrawnLimits = {};
-  /** Each makes the next call of one client. */
+  /** One callback per client, which triggers its next call. */
   readonly nextCalls = new Set<() => void>();
   /** Called when a page begins a transition. */
   onTransition: (transition: TabTransition, page: Thread) => void = () => undefined;
@@ -60,7 +60,7 @@ export class Referee {
       if (!this.oracle.hasHad(entry)) this.check(false, 'numbers', `${who} sees ${JSON.stringify(entry)}`);
   }
 
-  /** The node's disk is never restored or copied. */
+  /** Declares that the node's disk is never restored or copied, so withdrawing its replica is a false alarm. */
   trustDisk({ driver, raft }: Replica): void {
     driver.withdraw = () => this.check(false, 'falseAlarm', `${memberName(raft)} gives its copy up`);
   }

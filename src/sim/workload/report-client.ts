@@ -1,12 +1,12 @@
 import type { Cluster, Diagnosis, LogEvent } from '../../cluster/index.ts';
 import type { App } from './app.ts';
 
-/** Checks what a tab says of itself: in its log, its status and `diagnose()`. */
+/** Checks what a tab reports about itself in its log, its status and `diagnose()`. */
 export class ReportClient {
   readonly #events: LogEvent[] = [];
   readonly logger = (event: LogEvent): void => void this.#events.push(event);
 
-  /** The cluster is idle, and `apps` are all open tabs. So many `timers` are set. */
+  /** Call this once the cluster is idle. `apps` lists all open tabs, and `timers` is the number of pending timers. */
   async check(app: App<Cluster>, apps: readonly App<Cluster>[], timers: number): Promise<void> {
     const { cluster, referee } = app;
     const diagnosis = await cluster.diagnose();

@@ -1,11 +1,11 @@
 import type { Referee } from './referee.ts';
 
-/** A sleep or a step of the date that is shorter than this goes unnoticed, at each of some tabs. */
+/** Allows for sleeps and date changes that are too short to detect, in several tabs. */
 const UNNOTICED_MS = 600;
 
-/** The cluster's time starts as the founder's date. While nobody sets a date, only slow responses can move it from there. */
+/** Cluster time starts at the creator's date. Unless a date is changed, only slow responses can make it drift. */
 export class TrueTime {
-  /** The founder's date at virtual time zero. */
+  /** The creator's date at virtual time zero. */
   epochMs = 0;
   #longestResponseMs = 0;
 
@@ -21,7 +21,7 @@ export class TrueTime {
     const { referee } = this;
     if (now === 0 || referee.hasStruck('date-set')) return;
     const aheadMs = now - this.epochMs - referee.time.now;
-    // A hidden sleep is lost to a tab that reaches nobody, but it never puts the time ahead.
+    // An isolated tab cannot account for a hidden sleep, so its time may lag, but is never ahead.
     const errorMs = mayBeBehind || referee.hasStruck('date-back-in-sleep') ? aheadMs : Math.abs(aheadMs);
     referee.check(
       errorMs <= this.#longestResponseMs + UNNOTICED_MS,

@@ -7,7 +7,7 @@ import { EMPTY_WRITE } from './world-run.ts';
 
 const LIMIT_MS = 60_000;
 const POLL_MS = 50;
-/** The ticks, and the renewal of a lease. */
+/** One timer for ticks, and one for lease renewal. */
 const IDLE_TIMERS = 2;
 
 /** Ends the last fault of a run of nodes. Then each node must write, and become idle. */

@@ -47,7 +47,7 @@ export interface WorldOptions {
   readonly narrate: ((line: string) => void) | null;
   /** Absent: the world runs by itself. */
   readonly steering?: Steering;
-  /** The run continues after a violated invariant, so that people see the harm. */
+  /** The run continues after a violated invariant, so that users can see the consequences. */
   readonly outlivesViolations?: true;
 }
 
@@ -461,7 +461,7 @@ export class World {
       );
   }
 
-  /** A replica hands over only what is durable, and only once its seal on the old epoch is. */
+  /** A replica hands over only what is durable, and only after it has durably sealed the old epoch. */
   #checkHandover({ from, epoch, registers }: RegisterTransferResponse): void {
     const image = this.#everyone.get(from)?.disk.image;
     if (image === undefined) return;

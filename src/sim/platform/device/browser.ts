@@ -35,7 +35,7 @@ export class SimBrowser implements Device {
   readonly uplink: Uplink;
   readonly locks = new WebLocks();
   readonly localStorage = new Map<string, string>();
-  /** By the ids of their clusters. */
+  /** Keyed by cluster id. */
   readonly selfIds = new Map<string, string>();
   /** The open `BroadcastChannel`s, by their names. */
   readonly broadcasts = new Map<string, Set<SimBroadcast>>();
@@ -45,7 +45,7 @@ export class SimBrowser implements Device {
   extraDelayMs = 0;
   /** A service worker controls the site's pages. The scenario decides which version a page gets. */
   hasServiceWorker = false;
-  /** Each message on one of this browser's links takes this much longer still. */
+  /** An additional delay for each message, per link of this browser. */
   readonly linkDelaysMs = new Map<SimBrowser | 'server', number>();
   /** Messages between this browser and another one are kept until this virtual time, and then all arrive. */
   stalledUntil = 0;
@@ -83,7 +83,7 @@ export class SimBrowser implements Device {
     return this.#sleep !== null;
   }
 
-  /** The browser reaches no other one, and no server. */
+  /** Whether the browser is cut off from all other browsers and the server. */
   get isOffline(): boolean {
     return this.#isOffline;
   }
@@ -148,7 +148,7 @@ export class SimBrowser implements Device {
     };
   }
 
-  /** The profile may be another browser's. No tab of this one may be open. */
+  /** The profile may come from another browser. This browser must have no open tabs. */
   restore({ disks, rollbacks, localStorage, selfIds, catalogs }: SimProfile): void {
     this.clearSiteData();
     this.storage.restore(disks);

@@ -45,7 +45,7 @@ export class SiteStorage {
     );
   }
 
-  /** The ids of the stored members, of whatever cluster. */
+  /** The ids of the stored members, across clusters. */
   get members(): string[] {
     return [...this.#disks.keys()]
       .filter(this.#isOfWorkload)

@@ -7,7 +7,7 @@ const ROUNDING_MS = 1e-3;
 
 /** What the threads of one device share. */
 export interface Device {
-  /** Virtual time without the device's sleep. */
+  /** Virtual time, excluding the time that the device has slept. */
   readonly awakeMs: number;
   readonly dateMs: number;
   /** Runs the task now, or when the device wakes up. */
@@ -79,14 +79,14 @@ export class Thread extends Process implements DeviceClock {
     });
   }
 
-  /** Tasks that have waited for a thaw stay separate tasks. */
+  /** Tasks that were deferred during a freeze still run as separate tasks. */
   override run(task: () => void): void {
     this.device.whenAwake(() => {
       super.run(this.isFrozen ? () => this.time.after(0, () => this.run(task)) : () => this.enter(task));
     });
   }
 
-  /** The browser releases something when this thread ends. */
+  /** Registers a callback that releases a resource when this thread ends. */
   onEnd(release: () => void): void {
     this.#onEnd.add(release);
   }

@@ -11,7 +11,7 @@ const LIMIT_MS = 120_000;
 /** The event loop of all simulated pages and workers. Each event is one task, followed by all its microtasks. */
 export class VirtualTime {
   readonly random: Random;
-  /** Threads keep the readers of counters. It is off by default, because a reader keeps its closed object in memory. */
+  /** Whether threads keep their counter readers. Off by default, because a reader keeps its closed object in memory. */
   watchesCounters = false;
   readonly #uncaught: unknown[] = [];
   readonly #realWork: Promise<unknown>[] = [];
@@ -47,7 +47,10 @@ export class VirtualTime {
     return new Promise((resolve) => this.after(delayMs, resolve));
   }
 
-  /** Virtual time stands still during work that takes real time, such as reading a `Blob`. So the run still repeats. */
+  /**
+   * Pauses virtual time during work that takes real time, such as reading a `Blob`, so that the run stays
+   * deterministic.
+   */
   holdFor<T>(work: Promise<T>): Promise<T> {
     this.#realWork.push(work);
     return work;

@@ -1,6 +1,6 @@
 /**
- * Stands in for WebCrypto, which would answer in real time. It hides nothing, and is not secure. But a text decrypts only
- * if it is unchanged, and with the key and the IV that have encrypted it.
+ * Replaces WebCrypto, which would respond in real time. It is not secure and hides nothing, but a message decrypts only
+ * if it is unchanged and the key and IV match.
  */
 
 import type { WebCrypto } from '../../../cluster/platform.ts';
@@ -27,7 +27,7 @@ const DIGEST_BYTES = 16;
 /** A public key is its private key with these bits flipped. */
 const PUBLIC_BITS = 0x5a;
 
-/** What the library's digest of a text is in a simulated page. */
+/** The digest that the library computes for a string in a simulated page. */
 export function digestOf(text: string): string {
   return toBase64Url(hashOf(DIGEST_BYTES, new TextEncoder().encode(text)));
 }

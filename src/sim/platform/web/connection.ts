@@ -7,7 +7,7 @@ import type { Paths } from './paths.ts';
 const GATHERING_MS: DurationRange = [1, 5];
 /** ICE, DTLS and SCTP cross the path this often before the channels open. */
 const OPENING_WAYS = 6;
-/** After so long without a packet, ICE reports the connection as disconnected, and then as failed. */
+/** After this long without a packet, ICE reports the connection as disconnected, and then as failed. */
 const DISCONNECTED_MS = 5000;
 const FAILED_MS = 20_000;
 
@@ -24,7 +24,7 @@ export class SimConnection {
   #stage: 'signaling' | 'opening' | 'open' = 'signaling';
   #hasCandidate = false;
   #upAt = 0;
-  /** The last state that is on its way to the page. */
+  /** The last state dispatched to the page, which may not have received it yet. */
   #told: RTCIceConnectionState = 'new';
 
   /** `all`: the connections that are not closed, by their ids. */

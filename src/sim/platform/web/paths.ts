@@ -59,7 +59,7 @@ export class Paths {
     return this.carriesRelayed(one, other) && !this.#isBlocked(one, other);
   }
 
-  /** When a message between two browsers arrives that leaves now. The slower browser counts. */
+  /** The arrival time of a message sent now between two browsers. The larger `extraDelayMs` applies. */
   arrivalBetween(one: SimBrowser, other: SimBrowser): number {
     const { time, delayMs } = this;
     if (one === other) return time.now + time.draw(delayMs[0] > LOCAL_MS[1] ? LOCAL_MS : delayMs);
@@ -73,7 +73,7 @@ export class Paths {
     );
   }
 
-  /** The same between a browser and the server. That is half of the way to another browser. */
+  /** The arrival time of a message sent now between a browser and the server. Half of `extraDelayMs` applies. */
   arrivalAtServer(browser: SimBrowser): number {
     const { time } = this;
     const { stalledUntil, extraDelayMs, linkDelaysMs } = browser;

@@ -53,7 +53,7 @@ export class SimServer implements SocketServer {
     if (!this.paths.isServerDown) this.#tell(place, { type: 'peer-left', peer: place.peer });
   }
 
-  /** The server stops in order: it says so, and reports nobody as gone. */
+  /** Shuts down gracefully: notifies each client, and reports no peer as having left. */
   shutDown(): void {
     const sockets = [...this.#places.keys()];
     this.#places.clear();

@@ -63,12 +63,12 @@ export class SimSocket {
     this.#up.send(() => this.end());
   }
 
-  /** Sends a message of the server. */
+  /** Sends a server message to the page. */
   tell(message: ServerMessage | string): void {
     this.#deliver(typeof message === 'string' ? message : JSON.stringify(message));
   }
 
-  /** Sends a payload of a circuit. */
+  /** Forwards a circuit payload to the page. */
   pass(from: string, payload: Uint8Array): void {
     this.#deliver(writeCircuitFrame(from, payload).buffer);
   }

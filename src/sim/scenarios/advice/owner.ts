@@ -1,7 +1,7 @@
 import { APP, type DayPerson, type DayRoom, type Visit } from '../days/room.ts';
 import { statusOf, type OpenPage, type Site } from './site.ts';
 
-/** A keeper that runs with another link may be about to call its room's tabs. The owner waits this long for that. */
+/** A keeper that runs with another link may be about to contact its room's tabs. The owner waits this long for that. */
 const PATIENCE_MS = 45_000;
 
 /** The owner of the site and of the room. A user shows them a message, and they do what it says. */

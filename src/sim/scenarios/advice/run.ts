@@ -10,7 +10,7 @@ import { HABITS, Users } from './users.ts';
 
 const LIMIT_MS = 3 * 3_600_000;
 const ROUND_TRIPS_MS = [4, 20, 20, 60, 60, 200, 500, 1000, 1500, 3000];
-/** The users of a room need at most so many steps for each open tab, and so many more. */
+/** Users may need at most `STEPS_OF_TAB` steps per open tab, plus `FURTHER_STEPS`. */
 const STEPS_OF_TAB = 4;
 const FURTHER_STEPS = 4;
 /** How long a user waits before the next one acts. */
@@ -87,7 +87,7 @@ class AdviceStory {
     await checkIdleTabs(room.referee, room.network, room.visits);
   }
 
-  /** A closed copy that has forked is reported once it is found, which may be only now. */
+  /** A forked replica of a closed tab is reported once it is discovered, which may not happen until the next day. */
   async #checkNextDay(): Promise<void> {
     const { room, troubles } = this;
     const { present } = room;
@@ -102,7 +102,7 @@ class AdviceStory {
     return 60_000 + 20 * this.room.timeoutMs;
   }
 
-  /** All open tabs are in one room that writes, and none has anything to report. */
+  /** Whether all open tabs are in one writable room, and none reports a problem. */
   get #isUnited(): boolean {
     const { visits } = this.room;
     const rooms = new Set(visits.map(({ cluster }) => cluster.invitation));
@@ -112,7 +112,7 @@ class AdviceStory {
     );
   }
 
-  /** Tabs need some time to meet, so one room counts only once it has lasted. */
+  /** Tabs need time to find each other, so the condition must hold for a while. */
   #settles(holds: () => boolean): Promise<boolean> {
     return this.room.until(holds, this.#limitMs, 3000 + 2 * this.room.timeoutMs);
   }

@@ -40,7 +40,7 @@ export class Site {
   readonly links = new Map<DayPerson, string>();
   /** The clusters that descend from a restored backup. */
   readonly restored = new Set<string>();
-  /** A browser's storage has gone back or exists twice. */
+  /** Whether a browser's storage was restored from a backup, or copied. */
   hasCopies = false;
   #guestLink = '';
   /** The version that each service worker has stored. */
@@ -87,7 +87,7 @@ export class Site {
     return visit;
   }
 
-  /** The people who have no tab open come one after the other, some of them with two tabs. */
+  /** The people without an open tab arrive one by one, some of them with two tabs. */
   async arrive(people: readonly DayPerson[]): Promise<void> {
     const { room } = this;
     for (const person of people.filter(({ visits }) => visits.length === 0)) {
@@ -104,7 +104,7 @@ export class Site {
 
   async inviteGuests(host: Cluster, count: number): Promise<void> {
     const { network } = this.room;
-    // A new link has no round trip yet that a default timeout could follow.
+    // A new link has no measured round trip yet on which to base a default timeout.
     const timeoutMs = 5000 + 4 * this.room.timeoutMs;
     this.#guestLink = await host.invite({ read: [''], actions: ['sign'], timeoutMs });
     for (let number = 1; number <= count; number += 1) {

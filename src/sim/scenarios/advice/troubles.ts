@@ -23,7 +23,7 @@ const NIGHTS_MS = [14, 14, 9 * 24].map((hours) => hours * 3_600_000);
 /** A tab that lacks its majority gets advice within this time. */
 const ADVICE_MS = 16_000;
 
-/** The outages and forks of one run. The users obey already while these last. */
+/** The outages and forks of one run. Users follow their advice even while these are in progress. */
 export class Troubles {
   readonly counts = new Map<string, number>();
   #profile: { readonly person: DayPerson; readonly profile: SimProfile } | null = null;
@@ -71,7 +71,7 @@ export class Troubles {
     await this.work();
   }
 
-  /** Everybody closes their tabs. The dates move on. */
+  /** Closes all tabs, and advances the devices' dates. */
   async night(): Promise<void> {
     const { room, site } = this;
     site.depart(room.people);
@@ -122,7 +122,7 @@ export class Troubles {
     }
   }
 
-  /** Only these people are there for a while. */
+  /** Only these people have tabs open for a while. */
   async #shift(people: readonly DayPerson[]): Promise<void> {
     const { room, site } = this;
     if (room.chance(0.3)) await this.night();
@@ -132,7 +132,7 @@ export class Troubles {
     await this.#obey();
   }
 
-  /** The new tab finds the browser's copy in use, and so starts without one. */
+  /** The new tab finds the browser's replica in use, and so starts without one. */
   async #changeTab(person: DayPerson): Promise<void> {
     const { room, site } = this;
     const former = [...person.visits];

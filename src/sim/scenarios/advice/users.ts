@@ -87,14 +87,14 @@ export class Users {
   #stepFor(page: OpenPage, advice: Advice): (() => Promise<void>) | null {
     const call = CALLS[advice];
     if (call !== undefined) {
-      // Nobody sits at a keeper. Its owner comes to move it, but any member must be able to end its report.
+      // A keeper is unattended. Its owner can move it, but any member must be able to dismiss its fork report.
       const isLeftAlone =
         advice === 'dismiss-fork' && this.#isKeeper(page) && !this.room.visits.every(this.#isKeeper);
       return 'cluster' in page && !isLeftAlone ? () => this.#click(page, advice, call) : null;
     }
     if (advice === 'ask-owner') return this.owner.stepFor(page);
     if (advice === 'reload') return () => this.site.reload(page);
-    // The other messages ask to check the network, which is a fault's job here.
+    // The other messages ask the user to check the network, which only fault injection controls here.
     const closesTabs = statusOf(page).message?.includes('Close all tabs') === true;
     return advice === 'follow-message' && closesTabs ? () => this.site.reopen(page) : null;
   }
@@ -234,7 +234,7 @@ export class Users {
     );
   }
 
-  /** The acknowledged keys of the tab's copy. Null: it has no copy to read. */
+  /** The acknowledged keys of the tab's replica. Null: it has no replica to read. */
   async #keysOf({ cluster }: Visit): Promise<string[] | null> {
     const { room } = this;
     const read = await room.settle(cluster.entries({}, { consistency: 'local', timeoutMs: 1000 }), CALL_MS);

@@ -2,8 +2,8 @@ import type { Entry, LiveView } from '../../../cluster/index.ts';
 import type { DayPerson, DayRoom, Visit } from '../days/room.ts';
 
 /**
- * Judges histories by the data that tabs show, and knows nothing of marks. Each write has a key of its own, so the keys
- * with lower revisions are the history in which it was made.
+ * Checks histories using only the data that tabs show, independently of marks. Each write has a unique key, so the keys
+ * with lower revisions identify the history in which it was made.
  */
 export class Histories {
   /** The keys that each browser has shown, and must keep. */
@@ -30,7 +30,7 @@ export class Histories {
     });
   }
 
-  /** The lasting keys that the tab shows, oldest first. */
+  /** The non-ephemeral keys that the tab shows, oldest first. */
   keysOf(visit: Visit): string[] {
     const entries: Entry<string>[] = [...(this.#views.get(visit)?.getSnapshot().entries.values() ?? [])];
     return entries
@@ -47,7 +47,7 @@ export class Histories {
     }
   }
 
-  /** Whether the browsers hold two keys of which neither was written after the other. */
+  /** Whether the browsers hold two keys from diverging histories. */
   get isForked(): boolean {
     const keys = [...new Set([...this.held.values()].flat())];
     return new Set(keys.map((key) => this.#before.get(key))).size < keys.length;
@@ -59,5 +59,5 @@ export class Histories {
   }
 }
 
-/** The value of ephemeral keys. They are no writes that a copy must keep. */
+/** The value of ephemeral keys, which a replica need not keep. */
 export const EPHEMERAL = 'ephemeral';

@@ -3,7 +3,10 @@ import type { DayPerson, DayRoom, Visit } from '../days/room.ts';
 
 const WAYS = ['closed', 'killed', 'browser killed'] as const;
 
-/** A browser keeps the room with two tabs, loses one, and leaves. It then returns as a person, with the lost tab's copy. */
+/**
+ * A keeper with two tabs loses one and leaves the room. It then returns as an ordinary member, with the lost tab's
+ * replica.
+ */
 export class KeeperVisit {
   constructor(private readonly room: DayRoom) {}
 
@@ -14,7 +17,7 @@ export class KeeperVisit {
   async play(): Promise<void> {
     const { room } = this;
     const person = room.addPerson('Kiosk');
-    // Beside another keeper, the browser has no vote to hand over.
+    // If there is another keeper, this browser has no vote to hand over.
     const others = room.chance(0.4) ? [room.addPerson('Server')] : [];
     room.keepers = [...others, person];
     for (const opener of [...room.keepers, person]) await this.#open(opener);

@@ -31,7 +31,7 @@ export class Life {
     const restored = room.chance(0.3) ? person.closedTabs.shift() : undefined;
     const visit = await room.open(person, restored ?? room.network.openTab(person.browser));
     this.histories.follow(visit);
-    // Nobody waits for it, as for a presence.
+    // Like a presence update, this write is not awaited.
     if (room.chance(0.3) && this.hasEphemeralKeys)
       void room.settle(visit.cluster.put(visit.name, EPHEMERAL, { ephemeral: true }), room.timeoutMs);
     return visit;
@@ -42,7 +42,7 @@ export class Life {
     for (const visit of people.flatMap(({ visits }) => visits)) room.close(visit, room.chance(0.8));
   }
 
-  /** All tabs close as soon as their disks have what they show, and before those record that it is committed. */
+  /** Closes all tabs once the data that they show is on disk, but before the commit index is. */
   async writeAndClose(): Promise<void> {
     const { room } = this;
     const writer = room.visits.findLast(isReady);

@@ -23,7 +23,7 @@ export class CopiesMeeting {
     return 30_000 + 20 * this.room.timeoutMs;
   }
 
-  /** False: the cluster cannot continue, and says so. */
+  /** Resolves with false if the cluster cannot continue and reports that. */
   async judge(): Promise<boolean> {
     const { room, histories, life } = this;
     const { referee, visits } = room;
@@ -82,10 +82,10 @@ export class CopiesMeeting {
     }
   }
 
-  /** The users agree on one tab's data. All that have other writes give them up. */
+  /** The users agree on one tab's data. Tabs with diverging writes discard them. */
   async #choose(): Promise<void> {
     const { room, histories } = this;
-    // A closed copy has the other side, and the browser's next tabs show it.
+    // If the open tabs agree, the fork's other side is in a closed replica. Opening more tabs reveals it.
     for (const person of histories.areEqual ? room.present : [])
       while (person.visits.length < person.browser.storage.members.length) await this.life.openTab(person);
     await room.sleep(2000 + 3 * room.timeoutMs);
@@ -101,7 +101,7 @@ export class CopiesMeeting {
       room.referee.check(result !== null && 'value' in result, 'fork', `${name} cannot change sides`);
       histories.held.set(person, chosen);
     }
-    // A closed copy may still have the other side. Its browser notices that when the copy is due for deletion.
+    // A closed replica may still hold the other side. Its browser notices when the replica is due for deletion.
     await room.sleep(SPARE_COPY_MS + 3 * room.timeoutMs);
     for (const { cluster, person } of room.visits.filter(isTold).filter(isReady))
       if (person.browser.storage.members.length > person.visits.length)

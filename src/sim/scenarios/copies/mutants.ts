@@ -65,7 +65,7 @@ const BUGS: readonly TabMutant[] = [
   },
 ];
 
-/** Bugs in the comparison of copies. */
+/** Bugs in the comparison of replicas. */
 export const COPY_MUTANTS = [
   ...BUGS.map((bug) => ({ ...bug, runs: 'copies' as const })),
   {

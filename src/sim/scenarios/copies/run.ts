@@ -57,7 +57,7 @@ class CopyStory {
   ) {
     this.#histories = new Histories(room);
     this.#life = new Life(room, this.#histories);
-    // Histories part most often in small rooms, where one browser is a large share of the votes.
+    // Histories diverge most often in small rooms, where one browser is a large share of the votes.
     room.people.splice(room.pick([2, 2, 3, 3, 6]));
     const { options } = room.network;
     const snapshots = { snapshotEntries: room.draw([5, 20]), retainedEntries: room.draw([0, 5]) };
@@ -91,7 +91,7 @@ class CopyStory {
     await life.open(room.people);
     const meeting = new CopiesMeeting(room, this.#histories, life, wiped);
     if (!(await meeting.judge()) || room.chance(0.6)) return;
-    // Closed copies must not bring the trouble back.
+    // Closed replicas must not reintroduce the problem.
     await life.work(room.people, 0);
     life.close(room.people);
     await life.open(room.people);
@@ -131,7 +131,7 @@ class CopyStory {
     return victim;
   }
 
-  /** Both sides may go on before they meet. Some people may be on the victim's side. */
+  /** Both sides may keep working before they reconnect. Some people may be on the victim's side. */
   async #liveApart(victim: DayPerson): Promise<void> {
     const { room } = this;
     const life = this.#life;

@@ -20,7 +20,7 @@ export const EVENT_KINDS = [
 ] as const;
 
 const MAX_TABS = 4;
-/** A window of many tabs leaves more copies than can run at once. */
+/** A window with this many tabs leaves more replicas than can run at once. */
 const MANY_TABS = 8;
 
 /** What people and their devices do during a day. Each event ends with a verdict. */
@@ -67,7 +67,7 @@ export class Events {
   async #openTab(person: DayPerson): Promise<void> {
     const { room } = this;
     const { closedTabs } = person;
-    // The oldest tab's copy may not know where the browser's vote has moved since.
+    // The oldest tab's replica may not know where the browser's vote has moved since.
     const restored = room.chance(0.5) ? closedTabs.splice(room.pick([0, -1]), 1)[0] : undefined;
     await room.sleep(room.draw([0, 300]));
     await this.judge.shown.check(await room.open(person, restored ?? room.network.openTab(person.browser)));
@@ -142,7 +142,7 @@ export class Events {
     await judge.await(promise);
   }
 
-  /** All but one person go without a word. The leader is among them, and may go on in its term when they return. */
+  /** All but one person leave without a goodbye. The leader is among them, and may resume its term when they return. */
   async loseMajority(): Promise<void> {
     const { room } = this;
     const leader = room.visits.find(({ cluster }) => cluster.status.role === 'leader')?.person;
@@ -150,7 +150,7 @@ export class Events {
     const others = room.present.filter((person) => person !== last);
     this.judge.table.onDeparture([]);
     for (const person of others) await this.go(person, room.chance(0.8) ? 'lid' : 'killed');
-    // A write of the last person could still reach the leader when that wakes up.
+    // The remaining person's write could still reach the leader when the leader wakes up.
     await room.until(() => room.visits.every(isStuck), 5 * room.timeoutMs);
     await this.judge.await(null);
   }

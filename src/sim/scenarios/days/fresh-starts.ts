@@ -57,7 +57,7 @@ export class FreshStarts {
     }
   }
 
-  /** A step that nobody can take gives way to the next kind. */
+  /** Falls back to the next kind of step if this one is impossible. */
   async #take(step: (typeof ANY_STEP)[number]): Promise<void> {
     const { room, events } = this;
     const callers = room.visits.filter((visit) => isStuck(visit) || visit.cluster.status.isForked);
@@ -76,7 +76,7 @@ export class FreshStarts {
     const { invitation } = cluster;
     const own = await room.settle(cluster.entries({}, { consistency: 'local' }), START_MS);
     const isCut = options === undefined && room.chance(0.15);
-    // Most of the steps of a fresh start lie within a few round trips.
+    // Most steps of `startAnew()` happen within a few round trips.
     const cutMs = room.draw([0, room.pick([100, 800 + 10 * room.roundTripMs, 6000])]);
     if (options?.successor === 'force') this.#forfeit(visit);
     const interruption = options === undefined && !isCut ? this.#interrupt(visit, cutMs) : null;
@@ -107,7 +107,7 @@ export class FreshStarts {
     }
   }
 
-  /** Something happens to the tab while it starts anew. */
+  /** May interrupt the tab during `startAnew()`. */
   async #interrupt(visit: Visit, afterMs: number): Promise<void> {
     const { room } = this;
     const { browser } = visit.person;
@@ -136,7 +136,7 @@ export class FreshStarts {
     }
   }
 
-  /** Resolves soon after the tab has checked its copy, and starts a member of the new cluster. */
+  /** Resolves soon after the tab has checked its replica, and starts a member of the new cluster. */
   async #midway({ tab }: Visit): Promise<void> {
     const { room } = this;
     const started = new Promise<void>((resolve) => this.#awaitedStarts.set(tab.page, resolve));
@@ -153,7 +153,9 @@ export class FreshStarts {
     await this.#start(visit, { successor });
   }
 
-  /** The caller gives up the writes of its cluster. */
+  /**
+   * Stops expecting the writes of the caller's cluster and its predecessors, which the caller has agreed to discard.
+   */
   #forfeit({ cluster }: Visit): void {
     const { acknowledged } = this.room;
     const given = new Set<string | undefined>();

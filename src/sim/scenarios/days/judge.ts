@@ -5,7 +5,7 @@ import { Table } from './table.ts';
 import type { Invariant } from '../../workload/referee.ts';
 import type { DayRoom, Visit } from './room.ts';
 
-/** A member that has come and gone waits up to 30 seconds for a vote. */
+/** A member that has repeatedly left and returned waits up to 30 seconds for a vote. */
 const PROBATION_MS = 30_000;
 const IDLE_MS = 1200;
 
@@ -58,7 +58,7 @@ export class Judge {
     return false;
   }
 
-  /** Waits until the votes are in their places and the cluster is idle. */
+  /** Waits until vote placement has finished and the cluster is idle. */
   async #awaitPlacement(): Promise<void> {
     const { room, table } = this;
     let before = '';

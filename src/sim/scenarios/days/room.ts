@@ -99,8 +99,8 @@ export class DayRoom extends SeededRoom {
   }
 
   #limits(trustsDisks: boolean): (keyof DrawnLimits)[] {
-    // A copy whose history has forgotten its last write may report a needless fork.
-    // A session that lasts only a few round trips expires during each call.
+    // A replica whose history has forgotten its last write may report a spurious fork. A session that lasts only a few
+    // round trips expires during each call.
     if (!trustsDisks) return this.roundTripMs > 1000 ? [] : ['sessionTtlMs'];
     // On a slow network, a member that joins would count as absent.
     return this.roundTripMs > 200

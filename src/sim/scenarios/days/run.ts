@@ -6,7 +6,9 @@ import { DayRoom } from './room.ts';
 
 const DAYS = 3;
 const NIGHT_MS = 14 * 3_600_000;
-/** Only the dates of the devices pass through the night. Connections and leases end within this time. */
+/**
+ * The night only advances the devices' dates. This much is actually simulated, so that connections and leases expire.
+ */
 const SIMULATED_NIGHT_MS = 7000;
 const LIMIT_MS = 3 * 3_600_000;
 

@@ -18,12 +18,12 @@ export class ShownData {
     await Promise.all(this.room.visits.map(record));
   }
 
-  /** The user has given up this tab's copy. */
+  /** The user has discarded this tab's replica. */
   forget(tab: SimTab): void {
     this.#keys.delete(tab);
   }
 
-  /** A tab whose copy is gone may show nothing yet. It must not show less. */
+  /** A tab that has lost its replica may show nothing yet, but must never show only part of its earlier data. */
   async check({ name, tab, cluster }: Visit): Promise<void> {
     const { room } = this;
     const before = this.#keys.get(tab);

@@ -32,7 +32,7 @@ export class Table {
     return among.filter((person) => people.includes(person)).length >= needed;
   }
 
-  /** Why the votes are not where the manual puts them. Null: they are. */
+  /** Describes how the vote placement differs from the manual. Null if it matches. */
   misplacement(): string | null {
     const { policy, keepers } = this.room;
     const present = this.#eligible;
@@ -70,7 +70,8 @@ export class Table {
   }
 
   /**
-   * Browsers are about to go, and `leavers` call `leave`. If votes can move meanwhile, only the present browsers together are certain to write.
+   * Browsers are about to depart, and `leavers` call `leave`. If votes can move meanwhile, only the present browsers
+   * together are guaranteed to be able to write.
    */
   onDeparture(leavers: readonly DayPerson[]): void {
     const { present } = this.room;

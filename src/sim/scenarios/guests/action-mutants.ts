@@ -11,7 +11,7 @@ function stampAnew(send: () => void, { pending, recentRevision }: ActionCaller):
   };
 }
 
-/** Bugs in the receipts of guests. An app meets them only after hours or megabytes. */
+/** Bugs in guests' receipts. A real app would hit them only after hours of use or megabytes of results. */
 export const RECEIPT_MUTANTS: readonly TabMutant[] = [
   {
     name: 'quota-only-grows',

@@ -1,4 +1,7 @@
-/** What the guests of a run may and may not see. Each key and value carries a tag, by which a wire shows a leak. */
+/**
+ * What the guests of a run may and may not see. Each key and value carries a tag, so that leaks can be detected on the
+ * wire.
+ */
 
 import type { Rights } from '../../../cluster/index.ts';
 
@@ -31,9 +34,9 @@ export const RIGHTS: readonly Rights[] = [
 export interface AreaTag {
   /** An area of keys, a presence, a channel, `own` for a guest's own key, or `result` for the result of an action. */
   readonly area: string;
-  /** The position of the write among all writes, by their start. 0: it is no write. */
+  /** The write's sequence number, in start order. 0 if the tag does not belong to a write. */
   readonly number: number;
-  /** The opening that has written it. Of a result or an own key: the `self.id` of the caller. */
+  /** The opening that wrote it. For a result or a guest's own key, this is the caller's `self.id`. */
   readonly owner: string;
 }
 
@@ -49,7 +52,7 @@ export function tagsIn(text: string): AreaTag[] {
   }));
 }
 
-/** The name of a key is hidden like its value. */
+/** Key names must stay hidden too, so they also carry a tag. */
 export function keyIn(area: string, number: number): string {
   return `${area}/${tagOf({ area, number: 0, owner: String(number) })}`;
 }

@@ -29,7 +29,7 @@ const LONG_RESULT_CHARS = 500;
 
 /** The calls of one opening of a guest, and their checks. */
 export class GuestClient {
-  /** The channels on which a member was heard. */
+  /** The channels on which a member's value has arrived. */
   readonly heard = new Set<string>();
   readonly #run;
   readonly #views: { readonly prefix: string; readonly view: LiveView<string> }[] = [];
@@ -157,7 +157,7 @@ export class GuestClient {
     app.referee.note(`guest action ${end instanceof ClusterError ? end.outcome : 'done'}`);
   }
 
-  /** The guest is served, and the cluster is idle. */
+  /** Call this once the guest is connected and the cluster is idle. */
   checkViews(): void {
     const { referee, name } = this.app;
     const { values } = referee.oracle.latest;
@@ -227,7 +227,7 @@ export class GuestClient {
     return channel;
   }
 
-  /** `forbidden` is no failure of the library, if the guest lacks the right. */
+  /** A `forbidden` error is expected if the guest lacks the permission. */
   async #call<T>(
     what: string,
     call: Promise<T>,

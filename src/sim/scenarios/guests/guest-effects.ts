@@ -7,7 +7,7 @@ import { tagOf, tagsIn, OWN, PRESENCES, type ActionName } from './areas.ts';
 import type { InvitationModel, Stay } from './invitation-model.ts';
 import { QuotaModel } from './quota-model.ts';
 
-/** Each action counts itself here. Some guests may read the key, and so they predict. */
+/** Each action increments this key. Some guests may read it, which lets them predict their actions. */
 export const COUNT = 'pub/count';
 const EFFECTS = 'vault/effects/';
 
@@ -59,7 +59,7 @@ export class GuestEffects {
     });
   }
 
-  /** The ids of one stay end with rising numbers. `isOrdered`: all its calls come from one tab. */
+  /** The call ids of one stay end in increasing numbers. `isOrdered` means that all its calls come from one tab. */
   begin(stay: Stay, id: string, isOrdered = true): GuestCall {
     const deed = { id, stay, isOrdered };
     this.#effects.set(id, deed);

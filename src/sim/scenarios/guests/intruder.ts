@@ -17,16 +17,17 @@ const PREFIXES = [
   ...[...KEY_AREAS, ...PRESENCES].map((area) => `${area}/`),
 ];
 const KEYS = [...NEIGHBOURS, ...KEY_AREAS.map((area) => `${area}/probe`)];
-/** It sends so many requests with one id, and then takes another invitation. */
+/** The intruder sends this many requests with one id, and then switches to another invitation. */
 const REQUESTS = 25;
 
 /**
- * A guest that does without the library, whose own checks would keep forbidden requests from the members. Its requests are
- * well-formed, but ignore its rights and claim the id of another guest. The wiretap and the log show what it achieves.
+ * A guest that bypasses the library, whose own checks would keep forbidden requests from the members. Its requests are
+ * well-formed, but ignore its permissions and claim the id of another guest. The wiretap and the log show what it
+ * achieves.
  */
 export class Intruder {
   #number = 0;
-  /** It is the same guest, and often the same tab, with every invitation. */
+  /** The intruder keeps its guest identity, and often its tab id, across invitations. */
   readonly #self: { readonly secret: string; readonly tab: string };
 
   constructor(

@@ -14,7 +14,7 @@ export interface Pass {
   readonly label: string;
   readonly rights: Rights;
   readonly expiresAt: number | null;
-  /** By the id of the removed guest, `REVOKED` or `EXPIRED`. */
+  /** Keyed by the removed guest's id, `REVOKED` or `EXPIRED`. */
   readonly endings: Map<string, Ending>;
 }
 
@@ -29,7 +29,7 @@ export interface Stay {
   id: string | null;
 }
 
-/** What the members of a run have allowed, as the checks know it. */
+/** The checks' model of the permissions that members have granted. */
 export class InvitationModel {
   readonly passes: Pass[] = [];
   readonly stays = new Map<string, Stay>();
@@ -44,7 +44,7 @@ export class InvitationModel {
 
   constructor(private readonly referee: Referee) {}
 
-  /** `invite` has returned this link. With a name, it may have done so before. */
+  /** Records a link that `invite` returned. A named invitation may return the same link again. */
   add(invitation: Omit<Pass, 'endings'>): Pass {
     const known = this.passes.find(({ link }) => link === invitation.link);
     if (known !== undefined) return known;
@@ -68,7 +68,7 @@ export class InvitationModel {
     return value;
   }
 
-  /** From now on, the guests may be locked out. Returns the function after which they must be. */
+  /** From now on, the guests may be locked out. Call the returned function once they must be. */
   beginEnding(pass: Pass, whom: string): () => void {
     const invariant = whom === REVOKED ? 'revoked' : whom === EXPIRED ? 'expired' : 'removed';
     const ending = pass.endings.get(whom) ?? { invariant, lastWrite: null };
@@ -80,7 +80,7 @@ export class InvitationModel {
     return [REVOKED, EXPIRED, id ?? ''].flatMap((whom) => pass.endings.get(whom) ?? []);
   }
 
-  /** The guest must not have got, or caused, what began as the write with this number. */
+  /** Checks that the write with this number, which the guest saw or caused, started before the guest's access ended. */
   checkStillInvited(stay: Stay, number: number, what: string): void {
     const awaited = this.#awaitedEndings.get(number);
     const endings = this.endingsOf(stay).filter((ending) => awaited === undefined || ending === awaited);

@@ -22,7 +22,7 @@ import { EXPIRED, REVOKED, type Pass } from './invitation-model.ts';
 import { ListClient } from './list-client.ts';
 import { ACTION_TIMEOUT_MS, OPTIONS, type GuestScenario } from './guest-scenario.ts';
 
-/** The clocks of two members that hear each other differ by less than this. */
+/** The clocks of two connected members differ by less than this. */
 const CLOCK_ERROR_MS = 1000;
 const LIFETIME_MS = [4000, 20_000] as const;
 const ROOM = 'room';
@@ -100,7 +100,7 @@ export class InvitingMember extends MemberPerson {
     this.scenario.invitations.add({ link, label, rights, expiresAt });
   }
 
-  /** Asks for the room's one link by its name. Sometimes the member takes that link back, and asks again. */
+  /** Requests the room's shared link by name. Sometimes the member revokes that link, and requests it again. */
   async #shareRoom(app: App<Cluster>): Promise<void> {
     const link = await app.call(
       'invite by name',
@@ -119,7 +119,7 @@ export class InvitingMember extends MemberPerson {
     const revoking = app.cluster.revoke(pass.link, whom === REVOKED ? {} : { guest: whom }).then(() => {
       done();
       this.referee.note(whom === REVOKED ? 'invitation revoked' : 'guest removed', `${pass.label} ${whom}`);
-      // This write follows the revocation as closely as one can.
+      // This write follows the revocation as closely as possible.
       void this.#write(app, pass.rights.read[0]?.slice(0, -1));
       for (const channel of pass.rights.channels)
         app.cluster

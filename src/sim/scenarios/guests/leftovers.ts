@@ -2,7 +2,10 @@ import { RECEIPTS_PREFIX } from '../../../cluster/addon.ts';
 import { GUESTS } from '../../../core/kv/reserved.ts';
 import type { Referee } from '../../workload/referee.ts';
 
-/** The cluster is idle. So it has deleted the names and the receipts whose invitation has ended, which would fill its state. */
+/**
+ * Checks that an idle cluster has deleted the names and receipts of ended invitations, which would otherwise
+ * accumulate.
+ */
 export function checkLeftovers(referee: Referee): void {
   const { values } = referee.oracle.latest;
   const has = (path: string | undefined): boolean => values.has(`${GUESTS}invitations/${path}`);

@@ -39,7 +39,7 @@ export class ListClient {
     const { referee, name } = this.app;
     const found = listed.find(({ link }) => link === pass.link);
     const ending = pass.endings.get(REVOKED) ?? pass.endings.get(EXPIRED);
-    // No check knows the exact moment at which it expires.
+    // The model does not know exactly when the invitation expires.
     if (ending?.lastWrite === null) return;
     const guests = connected.filter((stay) => stay.pass === pass).map(({ id }) => id);
     const expected = ending === undefined ? describe(guests, [...pass.endings.keys()]) : 'absent';

@@ -1,4 +1,4 @@
-/** Faults that hit at the moment when a call is most exposed. A fault at a random time would seldom meet it. */
+/** Faults that hit when a call is most vulnerable. Randomly timed faults would rarely do so. */
 
 import type { MEETING_FAULT_KINDS } from '../../common/fault-kinds.ts';
 import type { Inject } from '../tabs/nemesis.ts';
@@ -8,7 +8,7 @@ import { INJECT_ON_TIMING } from '../tabs/timing-faults.ts';
 const RESEND_MS = [1000, 2200] as const;
 
 export const INJECT_IN_CALLS: Record<(typeof MEETING_FAULT_KINDS)[number], Inject> = {
-  // A device falls asleep while requests or their responses are on their way.
+  // A device falls asleep while requests or their responses are in flight.
   'sleep-in-call': ({ tab: { browser }, referee }, _, { network: { time, options } }) => {
     referee.callEverywhere();
     time.after(time.draw([0, Math.min(4 * options.networkMs[1], 400)]), () => browser.sleep());

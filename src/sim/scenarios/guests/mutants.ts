@@ -21,7 +21,7 @@ import type { ItemView } from '../../../node/contract/item-view.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 import { RECEIPT_MUTANTS, TRIAL_MUTANTS } from './action-mutants.ts';
 
-/** The permit also allows what this accepts. */
+/** Makes every permit also allow the requests that `accepts` matches. */
 function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): TabMutant['patchTabs'] {
   return patch(Permit.prototype, 'allows', (allows) => (want) => allows(want) || accepts(want, allows));
 }

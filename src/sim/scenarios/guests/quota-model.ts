@@ -4,7 +4,7 @@ import { AFTERMATH_MS, type Referee } from '../../workload/referee.ts';
 
 /** The executor counts the stored results each second, and adds those of its runs since. */
 const RECOUNT_MS = 1500;
-/** What a receipt takes besides a result. */
+/** The size of a receipt, excluding its result. */
 const OVERHEAD_CHARS = 180;
 
 interface Amount {
@@ -16,7 +16,7 @@ interface Amount {
 /** Knows when the results of an invitation's guests may have reached their quota. Only then may a call be `overloaded`. */
 export class QuotaModel {
   readonly #storedChars = new Map<string, number>();
-  /** What was stored until each time. */
+  /** Earlier stored sizes, each with the time until which it applied. */
   readonly #formerly: Amount[] = [];
   readonly #runs: Amount[] = [];
   readonly #fullAt = new Map<string, number>();
@@ -36,7 +36,7 @@ export class QuotaModel {
   onRun(invitation: string, result: string): void {
     const { time, limits } = this.referee;
     this.#runs.push({ invitation, atMs: time.now, chars: result.length + OVERHEAD_CHARS });
-    // Under faults, the executor's copy may be old.
+    // Under faults, the executor's replica may be stale.
     const sinceMs = time.now - (this.referee.isCalmSince(time.now) ? RECOUNT_MS : AFTERMATH_MS);
     const recent = (amounts: readonly Amount[]): number[] =>
       amounts

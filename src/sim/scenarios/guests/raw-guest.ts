@@ -2,7 +2,7 @@ import { GUEST_PROTOCOL, IceServers, parseGuestLink, type MemberSearch } from '.
 import { SIGNALING_RECONNECT_MS } from '../../../config/node-config.ts';
 import type { SimTab } from '../../platform/tab.ts';
 
-/** What a guest that does without the library needs to reach a member. */
+/** What a guest needs to reach a member without using the library. */
 export interface RawGuest {
   readonly id: string;
   readonly search: MemberSearch;

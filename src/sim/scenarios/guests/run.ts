@@ -41,7 +41,7 @@ const HOSTS = 'ABCDEFG';
 const VISITORS = 'pqrstuvw';
 const FIRST_VISITORS = 4;
 const LIST_AGE_MS = 36_000;
-/** A member has a second socket for its guests, and two timers that watch over the reads which they keep making. */
+/** A member has a second socket for its guests, and two timers that monitor their continual reads. */
 const IDLE: IdleTab = { pageTimers: 6, listeners: 3, sockets: 2, workerTimers: 6 };
 
 export const MUST_HAPPEN_WITH_GUESTS = [
@@ -159,7 +159,7 @@ class GuestRun {
   async #recover(): Promise<void> {
     const { invitations } = this.scenario;
     await this.runner.recover();
-    // A revocation with an unknown outcome is repeated, so that each guest is either in or out.
+    // A revocation with an unknown outcome is repeated, so that each guest has a known access state.
     for (const pass of invitations.passes)
       for (const [whom, { lastWrite }] of pass.endings)
         if (lastWrite === null && whom !== EXPIRED)
@@ -189,7 +189,8 @@ class GuestRun {
     await referee.time.run(Promise.all(invited.flatMap((client) => [client.read(), client.act(true)])));
     await this.runner.advance(2000);
     for (const client of invited) client.checkViews();
-    // A member forgets the last guest of another one only after a while, if that message is lost on an open path.
+    // If the message that a member's last guest has left is lost on an open path, other members list that guest for a
+    // while.
     const sinceMs = referee.time.now - LIST_AGE_MS + AFTERMATH_MS;
     if (referee.hasStruck('bad-messages', sinceMs) || referee.hasStruck('takeover-in-resend', sinceMs))
       await this.runner.advance(LIST_AGE_MS - AFTERMATH_MS);

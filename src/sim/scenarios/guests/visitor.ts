@@ -19,7 +19,7 @@ export class Visitor extends Person<Guest> {
   client: GuestClient | null = null;
   #openings = 0;
 
-  /** `isCurious`: it also tries what it may not. */
+  /** If `isCurious` is set, the guest also attempts forbidden calls. */
   constructor(
     name: string,
     tab: SimTab,

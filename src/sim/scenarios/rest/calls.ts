@@ -43,7 +43,7 @@ export class RestCalls {
       );
   }
 
-  /** A tab that keeps its majority waits only for the elections that an awake room needs too. */
+  /** A tab that keeps its majority waits only for the elections that a non-quiescent room needs too. */
   async makeInFault(visit: RestVisit): Promise<void> {
     const { room, judge } = this;
     const kind = room.pick(['read', 'write'] as const);

@@ -110,7 +110,7 @@ function cut(room: RestRoom, side: readonly SimBrowser[]): () => void {
 function hold(ends: readonly RestVisit[], stage: Stage, isHeld: (message: Message) => boolean): () => void {
   const fates = ends.map((visit) => stage.judge.fateOf(visit));
   const release = stage.wiretap.hold(isHeld);
-  // A leader that is heard, but hears nobody, must first step down.
+  // A leader that can send but not receive must first step down.
   if (ends.some((visit) => visit === stage.room.leader)) stage.judge.leaderFaults += 1;
   for (const fate of fates) fate.isInDoubt = true;
   return () => {

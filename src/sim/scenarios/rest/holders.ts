@@ -9,7 +9,7 @@ const isPresence = (key: string): boolean => key.startsWith('people/');
 
 /** Tabs that keep their locks and presences for as long as they can. */
 export class Holders {
-  /** Gets the name of the tab. */
+  /** Called with the tab's name when it loses a lock or its presence. */
   onLoss: (name: string, what: string) => void = () => undefined;
   readonly #visits = new Set<RestVisit>();
   readonly #held = new Map<Lock, () => boolean>();

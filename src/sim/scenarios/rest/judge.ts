@@ -5,7 +5,7 @@ import type { Holders } from './holders.ts';
 import { nodesOf, type RestRoom, type RestVisit } from './room.ts';
 
 const POLL_MS = 100;
-/** The times of the manual. */
+/** The durations that the manual specifies. */
 const LEASE_MS = 10_000;
 const VOTE_MS = 10_000;
 export const MAX_ROUND_TRIP_MS = 300;
@@ -17,9 +17,9 @@ const SILENT_MS = 2000;
 const FLAKY_MS = 60_000;
 const OUTAGE_MS = 6000;
 const CONTACT_MS = 6000;
-/** A round and its grace. */
+/** One ping round plus its grace period. */
 const UNNOTICED_MS = 3100;
-/** A change of the leader may delay the end of a lease by its election, and by this. */
+/** A leader change may delay a lease's expiry by the election time plus this much. */
 const LEADER_CHANGE_MS = 1000;
 
 /** What has happened to one tab in this episode. */
@@ -30,7 +30,7 @@ interface Fate {
   lackedMs: number;
   /** When its page or its worker last did not run. */
   downAt: number;
-  /** It has ended or slept, which costs its locks. */
+  /** The tab has ended or slept, so it may lose its locks. */
   mayLose: boolean;
   /** Only some of its messages arrive, so the manual does not say on which side it is. */
   isInDoubt: boolean;
@@ -42,9 +42,9 @@ export class RestJudge {
   isCalm = false;
   /** The faults of this episode that have hit the leader. */
   leaderFaults = 0;
-  /** The longest of this episode. */
+  /** The longest round trip in this episode. */
   roundTripMs = 0;
-  /** The longest of the run. A room that has begun to rest then keeps the election timeouts of that time. */
+  /** The longest round trip in the run. A room keeps the election timeouts that it had when it became quiescent. */
   #longestRoundTripMs = 0;
   #termBefore = 0;
   /** When a tab was last in doubt. */
@@ -104,7 +104,9 @@ export class RestJudge {
     }
   }
 
-  /** A silence ends, but no ping gets its response. The nodes must take that for a slow link, and wait longer. */
+  /**
+   * Call this when a silence ends without any ping being answered. The nodes must assume a slow link, and wait longer.
+   */
   onUnmeasuredSilence(): void {
     this.roundTripMs = Math.max(this.roundTripMs, LONGEST_ROUND_TRIP_MS);
   }
@@ -124,7 +126,7 @@ export class RestJudge {
     }
   }
 
-  /** The calm ends. Call it before each fault. */
+  /** Ends the fault-free period. Call it before each fault. */
   onFault(): void {
     if (this.isCalm) for (const fate of this.#fates.values()) fate.hadAt = this.room.now;
     this.isCalm = false;
@@ -175,7 +177,7 @@ export class RestJudge {
   #checkSilent(visit: RestVisit, { hadAt, downAt }: Fate, running: readonly RestVisit[]): void {
     const { referee, now, shape } = this.room;
     const { name, cluster } = visit;
-    // A follower beside a leader without a majority begins to wait only when that leader has stepped down.
+    // A follower that is cut off together with its leader starts to wait only once that leader has stepped down.
     const timeouts = running.some((other) => other !== visit && this.#reaches(visit, other)) ? 2 : 1;
     const limitMs = Math.max(OUTAGE_MS, UNNOTICED_MS + timeouts * this.electionMs + 2 * POLL_MS);
     if (now - Math.max(hadAt, downAt, this.#doubtAt) > limitMs) {
@@ -226,7 +228,10 @@ export class RestJudge {
     return running.includes(visit) && others.some((other) => this.#reaches(visit, other));
   }
 
-  /** An awake room would have left the tab without contact for as long as the fault, its elections and a renewal take. */
+  /**
+   * Excuses a loss if it could also happen without quiescence, given the time for the fault, its elections and a
+   * renewal.
+   */
   #onLoss(name: string, what: string): void {
     const { referee } = this.room;
     const fate = [...this.#fates].find(([visit]) => visit.name === name)?.[1];

@@ -149,5 +149,5 @@ const BUGS: readonly TabMutant[] = [
   },
 ];
 
-/** Bugs in the rest of an idle room. */
+/** Bugs in the quiescence of idle rooms. */
 export const REST_MUTANTS = BUGS.map((bug) => ({ ...bug, runs: 'rest' as const }));

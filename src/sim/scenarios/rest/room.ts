@@ -111,7 +111,7 @@ export class RestRoom extends SeededRoom {
     await this.guest.presence('people').set('guest');
   }
 
-  /** Some browsers are nearer than others. */
+  /** Browsers differ in network latency. */
   openTab(browser?: SimBrowser): SimTab {
     const tab = this.network.openTab(browser);
     if (browser === undefined) tab.browser.extraDelayMs = this.pick([this.#extraMs, this.#extraMs, 0]);

@@ -9,7 +9,7 @@ import { nodesOf, REMOVE_LEARNER_MS, RestRoom, type RestVisit } from './room.ts'
 import { NodeTap } from './wiretap.ts';
 
 const LIMIT_MS = 3_600_000;
-/** The times of the manual. */
+/** The durations that the manual specifies. */
 const ROUND_MS = 2500;
 const GRACE_MS = 600;
 /** A room stays awake for a minute after a silent member has returned. */
@@ -36,7 +36,10 @@ export const MUST_HAPPEN_AT_REST = [
   'voter absent',
 ];
 
-/** Runs one seed of a room that is mostly idle. In each episode it rests, a fault strikes at a chosen moment, and it rests again. */
+/**
+ * Runs one seed of a room that is mostly idle. In each episode it becomes quiescent, a fault strikes at a chosen
+ * moment, and it becomes quiescent again.
+ */
 export async function runRest({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
   const room = new RestRoom(seed, nodes, narrate);
   const run = new RestRun(room);
@@ -74,7 +77,7 @@ class RestRun {
     await this.#rest();
     if (seed % 3 === 0) await this.#depart();
     if (seed % 3 === 1 && room.shape === 'ABCD') await this.#relapse();
-    // A large room costs much time, and so does one that stays awake.
+    // Large rooms and rooms that never become quiescent are slow to simulate.
     const episodes = room.visits.length > 4 || this.#slowestMs > MAX_ROUND_TRIP_MS ? 1 : 2;
     for (let count = 0; count < episodes; count += 1) {
       await this.#aimAt(room.pick(MOMENTS));
@@ -86,19 +89,19 @@ class RestRun {
     await checkIdleTabs(room.referee, room.network, room.visits);
   }
 
-  /** The round trip between the leader and its slowest member, without the few milliseconds that vary. */
+  /** The round trip between the leader and its slowest member, excluding jitter. */
   get #slowestMs(): number {
     const browsers = new Set(this.room.visits.map(({ tab }) => tab.browser));
     return browsers.size === 1 ? 0 : 2 * Math.max(...[...browsers].map(({ extraDelayMs }) => extraDelayMs));
   }
 
-  /** The room must come to rest, and then do nothing but its rounds. A slow one must stay awake. */
+  /** The room must become quiescent, and then only run its ping rounds. A room with slow links must stay awake. */
   async #rest(): Promise<void> {
     const { room, wiretap } = this;
     const { referee } = room;
     if (this.#slowestMs > MAX_ROUND_TRIP_MS) {
       await room.sleep(AFTERMATH_MS);
-      // The first pings of a link may pass through the server, which can halve their way.
+      // The first pings of a link may pass through the server, which can halve their round trip.
       const mayTry = this.#slowestMs <= 2 * MAX_ROUND_TRIP_MS || wiretap.roundAt < room.now - ROUND_MS * 4;
       referee.check(mayTry, 'rests', `a room tries to quiesce at a round trip of ${this.#slowestMs} ms`);
       this.judge.onCalm();
@@ -124,7 +127,10 @@ class RestRun {
     referee.check(sent <= 2 * others * (forMs / ROUND_MS + 1), 'idle', `${sent} messages in ${forMs} ms`);
   }
 
-  /** A tab goes for good, and the room rests without it. A voter stays a member, and a learner is removed. */
+  /**
+   * A tab leaves permanently, and the room becomes quiescent without it. A voter stays a member, and a learner is
+   * removed.
+   */
   async #depart(): Promise<void> {
     const { room, judge } = this;
     const { referee, shape, visits } = room;
@@ -140,7 +146,7 @@ class RestRun {
     await this.#rest();
   }
 
-  /** A voter hangs twice. The second time is at the start of a round, if the room rests in between. */
+  /** A voter hangs twice. The second time is at the start of a round, if the room becomes quiescent in between. */
   async #relapse(): Promise<void> {
     const { room } = this;
     for (const forMs of [7000, 12_000]) {
@@ -228,7 +234,10 @@ class RestRun {
     return FAULTS[kind](victim, this, forMs);
   }
 
-  /** After a goodbye, the others elect at once. After a crash, they wait for one election timeout. No call hurries them. */
+  /**
+   * After a goodbye, the others hold an election immediately. After a crash, they wait for one election timeout. The
+   * check makes no calls, which could speed that up.
+   */
   async #checkSuccession(kind: 'close' | 'crash'): Promise<void> {
     const { room, judge } = this;
     const { now: goneAt, term } = room;

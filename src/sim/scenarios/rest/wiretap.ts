@@ -8,13 +8,13 @@ type Stage = 'preparation' | 'first round' | 'later round';
 
 /** Sees what the nodes send and store, and can hold their messages back. */
 export class NodeTap {
-  /** The messages of rounds so far. */
+  /** How many messages the ping rounds have sent so far. */
   rounds = 0;
-  /** When the last of them was sent. */
+  /** When a ping round last sent a message. */
   roundAt = -Infinity;
   /** The last other message, or the last write to a disk. */
   lastWork = { what: '', at: 0 };
-  /** When a guest last tried a member, who then reads its invitation. */
+  /** When a guest last dialled a member, which then reads its invitation. */
   dialledAt = -Infinity;
   #stage: Stage = 'preparation';
   #nonce = 0;
@@ -47,7 +47,7 @@ export class NodeTap {
     return Promise.race([seen, this.room.sleep(limitMs).then(() => false)]);
   }
 
-  /** Returns the function that lets the messages go on, in their order. */
+  /** Holds the matching messages. Returns a function that releases them in order. */
   hold(isHeld: (message: Message) => boolean): () => void {
     const held: (() => void)[] = [];
     this.#holds.set(isHeld, held);

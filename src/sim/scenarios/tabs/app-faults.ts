@@ -3,7 +3,9 @@ import type { APP_FAULT_KINDS, HIDDEN_SLEEP_KIND } from '../../common/fault-kind
 import type { Inject } from './nemesis.ts';
 
 const MAX_DELAY_MS = 2000;
-/** No sleep of a run is so long. No page can notice a step back that is as long as its sleep. */
+/**
+ * Longer than any sleep in a run. A page cannot detect that the date was set back by exactly the length of its sleep.
+ */
 const BEYOND_SLEEP_MS = 60_000;
 
 export const INJECT_ON_APPS: Record<(typeof APP_FAULT_KINDS)[number] | typeof HIDDEN_SLEEP_KIND, Inject> = {
@@ -13,13 +15,14 @@ export const INJECT_ON_APPS: Record<(typeof APP_FAULT_KINDS)[number] | typeof HI
     gathering.messageDelays = () => Array.from({ length: time.draw([0, 2]) }, delay);
     return () => (gathering.messageDelays = () => [0]);
   },
-  // The date moves by up to three hours, in either direction, and stays so.
+  // Shifts the date permanently by up to three hours, in either direction.
   'date-set': ({ tab: { browser } }, { pick, strength }) => {
     const byMs = Math.round(10 ** (2 + 5 * strength)) + (browser.isAsleep ? BEYOND_SLEEP_MS : 0);
     browser.epochMs += pick % 2 === 0 ? byMs : -byMs;
     return null;
   },
-  // The holder of a lock sleeps, if there is one. By its date, the sleep was short, or has ended up to three hours before it began.
+  // Prefers a lock holder. The date is set back so that the sleep appears short, or to end up to three hours before it
+  // began.
   'date-back-in-sleep': (user, { pick, strength }, { users }) => {
     const holder = users.find(({ app }) => app?.isOpen === true && app.heldLocks > 0) ?? user;
     const { browser } = holder.tab;

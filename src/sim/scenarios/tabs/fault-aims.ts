@@ -3,9 +3,9 @@ import type { Thread } from '../../platform/device/thread.ts';
 import type { TabNetwork } from '../../platform/network.ts';
 import type { Referee } from '../../workload/referee.ts';
 
-/** A fault whose transition has not come within this time does not strike. */
+/** A fault is skipped if its transition does not start within this time. */
 const PATIENCE_MS = 5000;
-/** A transition lasts for about so many delays of the network. */
+/** A transition lasts about this many network delays. */
 const TRANSITION_DELAYS = 6;
 
 /** `page`: the fault aims at the tab with this page. */

@@ -59,8 +59,8 @@ interface Span {
 }
 
 /**
- * The tabs' clocks do not see skipped time, but a member's probation depends on them. So two returns that are far apart must stay
- * far apart, and the probation after a quick return must be played.
+ * The tabs' clocks do not see skipped time, but a member's probation depends on them. So two returns that are far apart
+ * must stay far apart, and the probation after a quick return must be simulated in full.
  */
 export class SkipBudget {
   readonly #spans: Span[] = [];

@@ -33,7 +33,10 @@ interface Guest {
   cluster: Cluster | null;
 }
 
-/** People come and go at random, each with one tab in a browser of their own. The longest present one keeps writing. */
+/**
+ * People join and leave at random, each with one tab in a separate browser. The person present for longest keeps
+ * writing.
+ */
 export async function runMeeting(
   seed: number,
   policy: MeetingPolicy,

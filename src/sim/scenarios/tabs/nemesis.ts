@@ -26,7 +26,7 @@ export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number] | typeof SERIES_FAU
     browser.isOffline = true;
     return () => (browser.isOffline = false);
   },
-  // An outage through which all pages stay open.
+  // An outage during which all pages stay open.
   'all-offline': (_user, _fault, { users }) => {
     // A browser that is offline already stays so until its own fault ends.
     const browsers = users.map(({ tab }) => tab.browser).filter(({ isOffline }) => !isOffline);

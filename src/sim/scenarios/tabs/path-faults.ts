@@ -58,7 +58,7 @@ export const INJECT_ON_PATHS: Record<(typeof PATH_FAULT_KINDS)[number], Inject> 
     links.reset(page, 'direct');
     return () => (browser.iceDelayMs = 0);
   },
-  // The server says that it stops, and the next one starts soon.
+  // The server announces its shutdown, and a new one starts soon.
   'server-restart': (user, fault, stage) => {
     const { links, time } = stage.network;
     time.after(Math.floor(fault.forMs / 2), () => {

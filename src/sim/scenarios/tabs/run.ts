@@ -22,7 +22,9 @@ import { VoteChecks } from './vote-checks.ts';
 const OVERDUE_MS = 1000;
 /** The longest delay between two pages of one browser. */
 const LOCAL_MS = 20;
-/** Two of the page's timers are those of clients. Actions add their tick, and one that watches over the reads which they keep making. */
+/**
+ * Two of the page's timers belong to clients. Actions add their tick, and a timer that monitors their continual reads.
+ */
 const IDLE: IdleTab = { pageTimers: 3, listeners: 2, sockets: 1, workerTimers: 5 };
 
 /** Runs one seed of whole tabs: the cluster forms, clients call it under faults, the faults end, and all must settle. */
@@ -155,7 +157,7 @@ class TabRun implements FaultTargets {
     await referee.time.run(Promise.all(work));
   }
 
-  /** Each browser has had an open tab for long enough to delete the copies that it does not need. */
+  /** Each browser has had an open tab for long enough to delete the replicas that it does not need. */
   #checkCopies(): void {
     const observing = this.users.filter(({ app }) => app?.cluster.status.role === 'observer');
     const observers = new Set<unknown>(observing.map(({ tab }) => tab.worker?.replica?.raft.id));

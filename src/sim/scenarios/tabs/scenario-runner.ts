@@ -14,12 +14,12 @@ import type { Person } from './person.ts';
 export const MEMBER_NAMES = 'ABCDEFGH';
 /** The longest pause before a node restarts, plus an election. */
 const RECOVERY_MS = 45_000;
-/** The clients go on for this long after the last fault has ended. */
+/** The clients keep calling for this long after the last fault has ended. */
 const AFTER_FAULTS_MS = 2000;
 /** With uneven links, the slowest one takes at least this much longer than the fastest. */
 const UNEVEN_MS = 60;
 
-/** The course of a run of whole tabs, with or without guests: the cluster forms, faults strike, and the members recover. */
+/** Drives a whole-tab run, with or without guests: the cluster forms, faults strike, and the members recover. */
 export class ScenarioRunner {
   /** How often each kind has struck. */
   readonly #faults = new Map<string, number>();

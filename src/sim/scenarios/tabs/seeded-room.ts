@@ -9,7 +9,10 @@ import {
 import type { DurationRange } from '../../platform/device/virtual-time.ts';
 import type { TabNetwork } from '../../platform/network.ts';
 
-/** Chance and time for a scenario's script. The script has its own random numbers, so the network's draws do not shift them. */
+/**
+ * Randomness and time for a scenario's script. The script has its own random numbers, so the network's draws do not
+ * shift them.
+ */
 export abstract class SeededRoom {
   abstract readonly network: TabNetwork;
   readonly #random: Random;

@@ -3,20 +3,20 @@ import type { Inject } from './nemesis.ts';
 import type { Person } from './person.ts';
 
 const MAX_LINK_MS = 2500;
-/** A call that reads and then writes ends within so many delays of the network and the disk. */
+/** A call that reads and then writes ends within this many network and disk delays. */
 const OVERTAKING_DELAYS = 12;
 
 function isLeader({ app, tab }: Person): boolean {
   return app !== null && (tab.worker?.replica?.raft.leadership ?? null) !== null;
 }
 
-/** Faults that change which of two things comes first. */
+/** Faults that reorder events. */
 export const INJECT_ON_TIMING: Record<(typeof TIMING_FAULT_KINDS)[number], Inject> = {
   burst: ({ referee }) => {
     referee.callEverywhere();
     return null;
   },
-  // What the page has just decided reaches its worker only after the calls of all other tabs.
+  // The page's latest request reaches its worker only after the calls of all other tabs.
   overtaken: ({ tab, referee }, _, { network: { options, time } }) => {
     tab.stallPorts(OVERTAKING_DELAYS * (options.networkMs[1] + options.diskMs[1]), () => true);
     time.after(0, () => referee.callEverywhere());
@@ -32,7 +32,7 @@ export const INJECT_ON_TIMING: Record<(typeof TIMING_FAULT_KINDS)[number], Injec
     tab.stallPorts(forMs, (port) => (port + pick) % 3 === 0);
     return null;
   },
-  // A long task or a dialog. The worker goes on.
+  // Simulates a long task or a modal dialog. The worker keeps running.
   'page-blocked': ({ tab: { page } }) => {
     if (page.isFrozen) return null;
     page.freeze();
@@ -49,7 +49,7 @@ export const INJECT_ON_TIMING: Record<(typeof TIMING_FAULT_KINDS)[number], Injec
     network.links.reset(tab.page, 'server');
     return null;
   },
-  // The leader's page also tells the time, and executes the actions.
+  // The leader's page also provides cluster time, and executes the actions.
   'leader-closes': (user, { forMs, strength }, { users }) => {
     const leader = users.find(isLeader);
     (leader ?? user).reload(forMs, strength < 0.7);

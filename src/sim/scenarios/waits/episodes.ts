@@ -24,7 +24,7 @@ const REST: Limit = { floorMs: 10_000, roundTrips: 12 };
 export class Episodes {
   readonly counts = new Map<string, number>();
   readonly #stopwatch: Stopwatch;
-  /** One episode in three repeats it. */
+  /** The previous episode's kind, which one episode in three repeats. */
   #lastKind: Kind | null = null;
 
   constructor(private readonly room: WaitRoom) {
@@ -106,7 +106,7 @@ export class Episodes {
     await this.#callEverywhere();
   }
 
-  /** Seconds pass, and then the dates move on by hours or days. The tabs that are open make calls. */
+  /** Simulates a few seconds, and then advances the dates by hours or days. Open tabs make calls. */
   async #passTime(): Promise<void> {
     const { room } = this;
     await room.sleep(room.draw([1000, 20_000]));

@@ -1,6 +1,6 @@
 /** How long each call may take. "How long a call takes" in docs/library-reference.md has these numbers, and a test compares them. */
 
-/** A time of `floorMs` plus so many round trips. */
+/** A time limit of `floorMs` plus a number of round trips. */
 export interface Limit {
   readonly floorMs: number;
   readonly roundTrips: number;
@@ -25,9 +25,9 @@ export const ROUND_TRIPS = {
   guest: { read: 6, action: 5, presence: 5 },
 } as const;
 
-/** What a call may take longer just after a fault. Each further election adds it again. */
+/** The extra time allowed for a call just after a fault. Each additional election adds it again. */
 export const RECOVERY: Limit = { floorMs: 2000, roundTrips: 6 };
-/** The others miss a tab that has gone without a goodbye within this time. */
+/** The other tabs notice within this time that a tab has left without a goodbye. */
 export const SILENCE: Limit = { floorMs: 7000, roundTrips: 12 };
 
 export type CallerRole = keyof typeof ROUND_TRIPS;

@@ -5,7 +5,7 @@ import type { SimTab } from '../../platform/tab.ts';
 import type { CallKind } from './limits.ts';
 
 const OPTIONS = { app: 'waits', signaling: '/signaling' } as const;
-/** No call may need its timeout. */
+/** Long enough that no call should time out. */
 const PATIENT = { timeoutMs: 600_000 };
 export const RIGHTS = { read: [''], actions: ['add'], presence: ['people'], ...PATIENT };
 

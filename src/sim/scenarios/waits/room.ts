@@ -8,7 +8,7 @@ import type { CallerRole } from './limits.ts';
 import { openGuest, openMember, RIGHTS, type Opening } from './opening.ts';
 
 const GUESTS = 2;
-/** No call may fail or take longer because of these. */
+/** Lowering these limits must not make any call fail or take longer. */
 const LIMITS = ['historyChanges', 'staleReceipts', 'predictedScopes', 'commandBatchBytes'] as const;
 
 export interface WaitingPerson {
@@ -56,7 +56,9 @@ export class WaitRoom extends SeededRoom {
     return this.people.filter(({ role }) => role === 'member');
   }
 
-  /** The longest round trip between two tabs. A guest's way may lead through the server, which doubles the usual delay. */
+  /**
+   * The longest round trip between two tabs. A guest's path may go through the server, which doubles the usual delay.
+   */
   get roundTripMs(): number {
     const extraMs = Math.max(...this.people.map(({ tab }) => tab.browser.extraDelayMs));
     return 2 * (extraMs + 2 * this.network.options.networkMs[1]);
@@ -66,7 +68,7 @@ export class WaitRoom extends SeededRoom {
     return Math.max(...this.replicas.map(({ raft }) => raft.term));
   }
 
-  /** The first member founds the cluster, and invites the guests. */
+  /** The first member creates the cluster, and invites the guests. */
   async form(): Promise<void> {
     for (const person of this.people) await (await this.open(person)).cluster.ready();
   }

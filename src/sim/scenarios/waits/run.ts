@@ -16,7 +16,7 @@ export const MUST_HAPPEN_IN_WAITS = [
   ),
 ];
 
-/** Runs one seed of timed calls. Each episode has one fault, calls in all tabs, and a rest. */
+/** Runs one seed of timed calls. Each episode has one fault, calls in all tabs, and a recovery period. */
 export async function runWaits({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
   const room = new WaitRoom(seed, nodes, narrate);
   const { referee } = room;

@@ -4,7 +4,7 @@ import type { WaitingPerson, WaitRoom } from './room.ts';
 
 const POLL_MS = 50;
 
-/** Makes calls, and checks that each is prompt, and that its wait has a reason. */
+/** Makes calls, and checks that each finishes in time and that the status explains any long wait. */
 export class Stopwatch {
   /** When the last fault ends. */
   #calmAt = 0;
@@ -22,7 +22,7 @@ export class Stopwatch {
     return floorMs + roundTrips * this.#roundTripMs;
   }
 
-  /** The time of a call counts from the end of the fault. */
+  /** Call durations are measured from the end of the fault. */
   onFault(forMs = 0): void {
     this.#calmAt = Math.max(this.#calmAt, this.room.referee.time.now + forMs);
     this.#termBefore ??= this.room.term;
@@ -53,7 +53,7 @@ export class Stopwatch {
       state.isConnecting =
         !isConnected(opening) && (state.isConnecting || time.now < this.#calmAt + FLOOR_MS);
       if (state.isConnecting) state.connectedAt = time.now;
-      // Nobody awaits a timer.
+      // No caller waits for a timer, so its delay needs no explanation.
       if (phase !== 'ready' || message !== null || kind === 'timer') state.explainedAt = time.now;
       const usualMs = this.msOf(usual);
       const limitMs = usualMs + this.#recoveryMs();
