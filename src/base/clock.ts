@@ -61,7 +61,7 @@ export interface DeviceClock extends Clock {
   isFaked?(): boolean;
 }
 
-/** The date and the monotonic clock have parted if one has gained more than this on the other. */
+/** The date and the monotonic clock have diverged if one has gained more than this on the other. */
 export const PARTED_MS = 1000;
 
 /** The date minus the monotonic time. It changes when the device sleeps, and when its date is set. */

@@ -9,15 +9,18 @@ interface Probe {
   readonly nonce: number;
   /** The sender's browser has no space left. Only servers that read `FULL_DISK_VERSION` get this. */
   readonly isDiskFull?: true;
-  /** The message belongs to a round of a resting room, and `nonce` numbers that round. Only nodes that announce `rests` get this. */
+  /**
+   * The message belongs to a round of a quiescent room, and `nonce` numbers that round. Only nodes that announce
+   * `rests` get this.
+   */
   readonly rest?: RestNote;
 }
 
-/** What a ping or a pong says in a resting room (docs/decisions/idle-rooms.md). */
+/** The payload of a ping or pong in a quiescent room (docs/decisions/idle-rooms.md). */
 export interface RestNote {
   /** The term of the leader that sends the pings. */
   readonly term: number;
-  /** In a ping: the end of the log, at which the room rests. 0: the member only prepares for that. */
+  /** In a ping: the last log index, at which the room is quiescent. 0 in the preparation round. */
   readonly index: number;
   /** In a pong: the lease of the member's tab. 0: it has none. */
   readonly lease: number;

@@ -48,7 +48,7 @@ export interface MemberLinkHandlers<S> {
   onOpen(member: MemberId): void;
   /** `stamp`: null if the sender attached none. */
   onMessage(message: Message, stamp: S | null): void;
-  /** May throw `DecodeError`. Absent: this node compares no copies, so it accepts no link to a copy of itself. */
+  /** May throw `DecodeError`. Absent: this node compares no replicas, so it accepts no link to a copy of itself. */
   onSummary?(summary: Uint8Array): void;
   /** Bulk data has been queued, received in part, or acknowledged. */
   onTransfer?(): void;

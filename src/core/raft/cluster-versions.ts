@@ -77,7 +77,9 @@ export function isOutdated(raft: Raft, id: MemberId): boolean {
   );
 }
 
-/** A server has said what it reads. If that changes whether it can follow, the leader starts anew with it. */
+/**
+ * Handles a server's announced version. If that changes whether it can follow, the leader restarts replication to it.
+ */
 export function handleMemberVersion(raft: Raft, input: Extract<Input, { type: 'level' }>): void {
   const { member, level: clusterVersion, observers, batches } = input;
   const { batchReaders } = raft.versions;

@@ -12,9 +12,9 @@ export type Input =
   /** The tab slept. The old leader may still be alive, so it gets a whole election timeout to be heard. */
   | { readonly type: 'woke' }
   /**
-   * The room has rested, so this server got no ticks (`rest.ts`). A leader counts `ms` from the start of the round, and a
-   * follower from its last response. `complete`: all members have responded to the leader's round, and the rest goes on.
-   * `unanswered`: the next round is overdue.
+   * The room was quiescent, so this server got no ticks (`rest.ts`). A leader counts `ms` from the start of the round,
+   * and a follower from its last response. `complete`: all members have responded to the leader's round, and quiescence
+   * continues. `unanswered`: the next round is overdue.
    */
   | { readonly type: 'rested'; readonly ms: number; readonly outcome: 'complete' | 'unanswered' | 'woken' }
   | { readonly type: 'message'; readonly message: RaftMessage }

@@ -139,8 +139,9 @@ function isNewcomer(raft: Raft, term: number): boolean {
 }
 
 /**
- * Sends a newcomer's commands right behind its join request. `server` may not lead, or may not add it yet. So only commands go
- * that the state machine recognises, and whose client leaves their repetition to this server: those that open a session.
+ * Sends a newcomer's commands right behind its join request. `server` may not lead, or may not add it yet. So this
+ * sends only commands that the state machine deduplicates and that this server retries itself: those that open a
+ * session.
  */
 export function forwardWithJoin(raft: Raft, server: MemberId): void {
   if (!isNewcomer(raft, raft.term) || raft.leader !== null) return;

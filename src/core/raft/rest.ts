@@ -7,11 +7,14 @@ import { dueChanges } from './server-placement.ts';
 import { configurationInForce, isFull, resetElectionTimer, type Raft } from './state.ts';
 
 /**
- * The core of a resting room gets no ticks (docs/decisions/idle-rooms.md). To Raft that is a pause, which is always safe. This file
- * says when a server can do without ticks, and what the time without them means afterwards.
+ * The core of a quiescent room gets no ticks (docs/decisions/idle-rooms.md). To Raft that is a pause, which is always
+ * safe. This file says when a server can do without ticks, and what the time without them means afterwards.
  */
 
-/** A room rests without a member that has been silent for this long. Until then, the member may return, or lose its vote. */
+/**
+ * A room can become quiescent without a member that has been silent for this long. Until then, the member may return,
+ * or lose its vote.
+ */
 const ABSENT_MS = 10_000;
 /** A new leader adds at most this much to log time. Sessions should not expire while a room has no leader. */
 const MAX_ADDED_MS = 10_000;
@@ -24,8 +27,9 @@ export function isSettled({ log, appliedIndex, requests, reads, transfer }: Raft
 }
 
 /**
- * The members that would rest together with this leader, including itself. They form a quorum. Null: this server does not
- * lead, or must keep watching a member. Observers keep asking their parents, so a full room does not rest.
+ * The members that would become quiescent together with this leader, including itself. They form a quorum. Null: this
+ * server does not lead, or must keep watching a member. Observers keep asking their parents, so a full room stays
+ * awake.
  */
 export function membersToRest(raft: Raft): MemberId[] | null {
   const { leadership, ticks, options } = raft;
@@ -64,8 +68,8 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
     raft.lastRest = { index: raft.log.lastIndex, tick: raft.ticks - ticks };
     return;
   }
-  // The members that have rested count as heard. The absence of the others has grown. After the rest, they count as heard
-  // half a timeout ago: heartbeats then come at the busy pace until each has responded.
+  // Quiescent members count as just heard from, while absent members have been silent for longer. When the room wakes,
+  // the former count as last heard half a timeout ago, so heartbeats go out at the busy rate until each has responded.
   const doubtTicks = outcome === 'complete' ? 0 : raft.election.timeoutRange[0] / 2;
   for (const progress of raft.leadership.progress.values()) {
     if (!isPresent(raft, progress)) continue;
@@ -78,8 +82,8 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
 }
 
 /**
- * The log time that has passed since this server last responded in a rest, if its log still ends there. No later round of
- * that rest can have been complete without it, and a later rest of a lease begins with an entry.
+ * The log time since this server's last quiescent response, if its log has not changed since. No later round of that
+ * quiescent period can have completed without this server, and any later period with a lease starts with a new entry.
  */
 export function msSinceRest({ lastRest, log, ticks, options }: Raft): number {
   if (lastRest?.index !== log.lastIndex) return 0;

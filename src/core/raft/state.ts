@@ -361,7 +361,10 @@ export interface Raft {
   heartbeatElapsedTicks: number;
   /** Log time. It is never behind any command in the log, and advances with each tick while this server leads. */
   logTimeMs: number;
-  /** The end of the log when this follower last rested, and the tick of its last response then. Absent: it never has. */
+  /**
+   * The last log index when this follower was last quiescent, and the tick of its last response then. Absent if it
+   * never was.
+   */
   lastRest?: { readonly index: number; readonly tick: number };
 
   // Clients.

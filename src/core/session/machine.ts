@@ -96,7 +96,7 @@ export class SessionMachine {
   beforeCommand: (session: number, sequence: number, revision: number) => void = () => undefined;
 
   readonly epochs = new EpochMachine();
-  /** Null: the founder has kept the default. */
+  /** Null: the cluster's creator kept the default. */
   voting: VotingPolicy | null = null;
 
   constructor(private readonly inner: InnerMachine) {}
@@ -378,7 +378,7 @@ export class SessionMachine {
     }
   }
 
-  /** Changes nothing. Returns what puts the sessions in the place of the current ones. */
+  /** Changes nothing. Returns a function that replaces the current sessions with the decoded ones. */
   protected readSessions(reader: Reader, clusterVersion: number): () => void {
     const sessions = new Map<number, Session>();
     for (let left = reader.count(MAX_SESSIONS); left > 0; left -= 1) {

@@ -4,7 +4,7 @@ import { MAX_MEMBERS } from '../raft/log-entry.ts';
 export const QUORUMS = ['fixed', 'dynamic'] as const;
 export type Quorum = (typeof QUORUMS)[number];
 
-/** How a cluster's voters follow its tabs (docs/decisions/voters.md). The founder chooses it. */
+/** How a cluster's voters follow its tabs (docs/decisions/voters.md). The cluster's creator chooses it. */
 export interface VotingPolicy {
   readonly quorum: Quorum;
   /** The most voters that the cluster has. */

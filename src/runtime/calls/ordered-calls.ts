@@ -93,7 +93,7 @@ export class OrderedCalls {
     return true;
   }
 
-  /** A new cluster gets its revisions a moment after its start. That would renumber whatever was written before. */
+  /** A new cluster enables revisions shortly after it starts, which would renumber any earlier writes. */
   get #isFounding(): boolean {
     const { raft, values } = this.deps;
     if (values.hasRevisions || raft.options.level < COORDINATION_VERSION) return false;

@@ -11,9 +11,9 @@ interface SteppedDown {
 }
 
 /**
- * Lets a leader return that has stepped down only because its responses were late (docs/decisions/slow-networks.md). Responses of a
- * majority in its own term say as much as a pre-vote, so it campaigns at once. The others have not timed out yet, or
- * have only just begun to ask, so the votes do not split.
+ * Re-elects a leader that stepped down only because responses were late (docs/decisions/slow-networks.md). Responses
+ * from a majority in its own term are as good as a pre-vote, so it campaigns immediately. The others have not timed out
+ * yet, or have only just started their pre-votes, so the vote does not split.
  */
 export class Comeback {
   #steppedDown: SteppedDown | null = null;

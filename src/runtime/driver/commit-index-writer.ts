@@ -24,7 +24,7 @@ export class CommitIndexWriter {
   ) {}
 
   onTurn(): void {
-    // A further write in the lab's nodes would change each simulated run, and so break every shared link to a run.
+    // An extra write in the lab's nodes would change each simulated run, and so break every shared link to a run.
     if (this.raft.options.driverPlacesVotes !== true || this.#cancelTimer !== null || !this.#isBehind) return;
     const { lastSequence } = this.raft.disk;
     this.#cancelTimer = this.clock.after(IDLE_MS, () => {

@@ -87,7 +87,7 @@ export class Driver {
   #lastChunkSent: Promise<void> = Promise.resolve();
   #isScheduled = false;
   #isPaused = false;
-  /** Ends the rest. Null: the core gets its ticks. */
+  /** Ends quiescence. Null while the core receives ticks. */
   #wake: (() => void) | null = null;
   #stopped: string | null = null;
   #canRestart = false;
@@ -192,7 +192,7 @@ export class Driver {
     this.#feed({ type: 'committed', index, term });
   }
 
-  /** Lets so many ticks pass at once, as on a clock that jumps. */
+  /** Delivers `count` ticks at once, as if the clock had jumped. */
   skipTicks(count: number): void {
     this.#ticker.catchUp();
     this.#onTicks(count);
@@ -287,7 +287,7 @@ export class Driver {
     this.#wake?.();
   }
 
-  /** Tells the core how long it got no ticks. They start again, unless the rest goes on. */
+  /** Tells the core how long it went without ticks. Ticks resume unless the room stays quiescent. */
   noteRested(ms: number, outcome: Extract<Input, { type: 'rested' }>['outcome']): void {
     this.#push({ type: 'rested', ms, outcome });
     if (outcome === 'complete') return;

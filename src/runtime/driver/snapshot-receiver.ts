@@ -6,7 +6,7 @@ import type { InShortTasks } from '../../base/clock.ts';
 import { SnapshotDecoder } from './snapshot-decoder.ts';
 import type { StateMachine } from './state-machine.ts';
 
-/** A database takes more time for each record than for its bytes. But the node is blocked while it hands one over. */
+/** A database write costs more per record than per byte, but a large record blocks the node while it is handed over. */
 const MAX_JOINED_CHUNKS = 4;
 
 export interface SnapshotReceiverDeps {

@@ -9,7 +9,7 @@ import type { Lease } from '../session/lease.ts';
 
 export type RestMessage = PingMessage & { readonly rest: RestNote };
 
-/** The parts of a node that take part in a rest. */
+/** The parts of a node that quiescence involves. */
 export interface RestDeps {
   readonly clock: Clock;
   readonly raft: Raft;

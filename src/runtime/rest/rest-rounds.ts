@@ -2,15 +2,15 @@ import type { MemberId } from '../../core/common/ids.ts';
 import { hasWholeLog, isSettled, membersToRest } from '../../core/raft/rest.ts';
 import type { RestDeps, RestMessage } from './rest-deps.ts';
 
-/** A room rests after this long without work. */
+/** A room becomes quiescent after this long without work. */
 export const QUIET_MS = 5000;
-/** The rest must begin within this time of its preparation, while the leases are still fresh. */
+/** Quiescence must begin within this time of its preparation, while the leases are still fresh. */
 const PREPARE_MS = 1500;
 /** A room with a slower member stays awake. Its elections take so long that a lease has no time to spare. */
 const MAX_ROUND_TRIP_MS = 300;
 
 export interface RoundsDeps extends RestDeps {
-  /** Whether the member's release can rest. */
+  /** Whether the member's release supports quiescence. */
   canRest(member: MemberId): boolean;
   /** Whether other parts of the node need the room awake. */
   isNeeded(): boolean;
@@ -18,7 +18,7 @@ export interface RoundsDeps extends RestDeps {
 
 interface Round {
   readonly term: number;
-  /** The end of the log, at which the room rests. 0: the members only prepare for that. */
+  /** The last log index, at which the room is quiescent. 0 in the preparation round. */
   readonly index: number;
   readonly members: readonly MemberId[];
   readonly startedAt: number;
@@ -26,7 +26,7 @@ interface Round {
   readonly leases: Map<MemberId, number>;
 }
 
-/** The leader's rounds of pings, which begin a rest and continue it (docs/decisions/idle-rooms.md). */
+/** The leader's ping rounds, which start and maintain quiescence (docs/decisions/idle-rooms.md). */
 export class RestRounds {
   #round: Round | null = null;
   /** The number of the newest round. */
@@ -103,13 +103,13 @@ export class RestRounds {
     );
   }
 
-  /** The lease of a tab that is gone must end, and only log time ends it. */
+  /** A departed tab's lease must expire, which requires log time to advance. */
   hasEachOwnerResponded({ leases }: Round): boolean {
     const responded = new Set(leases.values());
     return [...this.deps.values.owners()].every((lease) => responded.has(lease));
   }
 
-  /** Null: the room must stay awake. Each tab that this node hears must take part. */
+  /** Returns null if the room must stay awake. Every reachable tab must take part. */
   #membersToRest(): MemberId[] | null {
     const { raft, pinger } = this.deps;
     const members = this.deps.isNeeded() ? null : membersToRest(raft);

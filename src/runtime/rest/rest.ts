@@ -4,8 +4,8 @@ import { RestRounds, type RoundsDeps } from './rest-rounds.ts';
 import { RestingNode, WAKE_NONCE } from './resting-node.ts';
 
 /**
- * An idle room rests: one round of pings stands for the heartbeats, the other pings and the renewals of leases
- * (docs/decisions/idle-rooms.md). Any input of the core wakes a node.
+ * An idle room becomes quiescent ("rests"): one round of pings replaces heartbeats, other pings and lease renewals
+ * (docs/decisions/idle-rooms.md). Any input to the core wakes a node.
  */
 export class Rest {
   readonly #node: RestingNode;
@@ -27,7 +27,7 @@ export class Rest {
     if (!this.#isClosed) this.#rounds.onTurn();
   }
 
-  /** Call it at any sign that a tab has come or gone, or that the network has changed. */
+  /** Call it at any sign that a tab has joined or left, or that the network has changed. */
   wake(): void {
     this.#node.wake();
     this.#rounds.onWork();
@@ -46,7 +46,7 @@ export class Rest {
       if (message.nonce === WAKE_NONCE || !pinger.isReachable(from)) this.wake();
       return message.nonce === WAKE_NONCE;
     }
-    // The responses to the last heartbeats may arrive after the rest has begun.
+    // The responses to the last heartbeats may arrive after quiescence has begun.
     const isResponse =
       (type === 'heartbeatResponse' || type === 'appendResponse') && message.term === raft.term;
     if (isResponse && driver.isResting && this.#rounds.includes(from)) return true;

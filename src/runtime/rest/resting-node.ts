@@ -9,24 +9,24 @@ export const ROUND_MS = RENEW_MS;
 export const GRACE_MS = 600;
 /** The nonce of a ping that only wakes its receiver. No round and no other ping has it. */
 export const WAKE_NONCE = 0;
-/** A follower that has woken wakes the others after this time, unless it has heard the leader, who then does that. */
+/** A follower that wakes up wakes the others after this delay, unless it hears from the leader, which then does so. */
 const TELL_MS = 100;
 
 /** What a node knows from its last pong. */
 interface Responded {
   readonly term: number;
   readonly round: number;
-  /** A term of the lease that starts at this pong, and one that starts at the pong before. */
+  /** Confirm the lease terms that start at this pong and at the previous one, respectively. */
   readonly confirm: ConfirmTerm;
   readonly confirmEarlier: ConfirmTerm | null;
 }
 
-/** One node's part in a rest (docs/decisions/idle-rooms.md). The leader has it too, and gets its own pings. */
+/** One node's side of quiescence (docs/decisions/idle-rooms.md). The leader runs it too, and receives its own pings. */
 export class RestingNode {
   #responded: Responded | null = null;
   /**
-   * Log time runs from this moment if the rest ends: from the leader's last ping, or from a follower's last pong in this rest. The
-   * pong that has prepared the rest does not count, because other leases may have been renewed after it.
+   * When the node wakes, log time resumes from this moment: the leader's last ping, or a follower's last pong while
+   * quiescent. The pong of the preparation round does not count, because other leases may have been renewed after it.
    */
   #logTimeFrom = 0;
   /** Cancels the next pong, the wait for the next round, or the pings that wake the others. */
@@ -42,13 +42,14 @@ export class RestingNode {
     if (ping.rest.index === 0) {
       this.wake();
       this.#responded = null;
-      // Nothing measures the round trip during the rest, and the election timeout follows it. The pong precedes the first round.
+      // The election timeout depends on the round trip, which is not measured during quiescence, so measure it now. The
+      // pong arrives before the first round.
       void this.deps.pinger.ping(ping.from, GRACE_MS);
       this.deps.lease.renewNow(() => this.#respond(ping));
     } else if (this.mayRest(ping)) this.#rest(ping);
     else {
       this.wake();
-      // The leader rests, so no heartbeat would come.
+      // The leader is quiescent, so no heartbeat would come.
       this.#sendWake([ping.from]);
       this.#setTimer(TELL_MS, () => this.wakeOthers());
     }

@@ -45,7 +45,9 @@ interface Peer {
   sampledAt: number;
   /** A silence has ended. Until `samples` has only later round trips, the round trip may be as long as `ms`. */
   rise: { ms: number; until: number; pongs: number } | null;
-  /** Infinity: the member was reachable when the room began to rest, and counts as heard until it wakes. */
+  /**
+   * Infinity: the member was reachable when the room became quiescent, and counts as reachable until the room wakes.
+   */
   heardAt: number;
   /**
    * When the last message came that was neither a ping nor a pong. If those counted, two members would skip too many
@@ -107,7 +109,7 @@ export class Pinger {
 
   receive(message: PingMessage): void {
     const peer = this.#peers.get(message.from);
-    // Hearing may send a ping, which displaces the oldest one.
+    // Read this first: `#hear` may send a ping, which evicts the oldest one.
     const sentAt = peer?.sentAt.get(message.nonce);
     if (peer !== undefined) this.#hear(message.from, peer);
     if (message.type === 'ping') {
@@ -194,7 +196,7 @@ export class Pinger {
     return samples.length === 0 ? 0 : Math.min(...samples);
   }
 
-  /** The typical round trip, or 0 while it rests on so few pings that one stall may explain it. */
+  /** The typical round trip, or 0 while it is based on so few pings that one stall may explain it. */
   provenMs(id: MemberId): number {
     return this.#peers.get(id)?.samples.length === SAMPLES ? this.typicalMs(id) : 0;
   }
@@ -205,7 +207,7 @@ export class Pinger {
     return Math.max(this.typicalMs(id), rise !== null && this.clock.now() < rise.until ? rise.ms : 0);
   }
 
-  /** Sends no pings until `wake`. The rounds of the resting room show that the members are still there. */
+  /** Sends no pings until `wake`. The rounds of the quiescent room show that the members are still there. */
   rest(): void {
     this.#cancel();
     for (const [id, peer] of this.#peers) if (this.isReachable(id)) peer.heardAt = Infinity;

@@ -17,8 +17,9 @@ export function slowestRoundTripMs(raft: Raft, pinger: Measured): number {
 }
 
 /**
- * For this node's own writes, which take at most two of them: one to the leader, and one to a majority. The node knows only its
- * own way to that majority. A slow minority does not count, unless the majority needs it because others are gone.
+ * For this node's own writes, which take at most two round trips: one to the leader, and one to a majority. The node
+ * knows only its own latency to that majority. A slow minority does not count, unless the majority needs it because
+ * others are gone.
  */
 export function writeRoundTripMs(
   raft: Raft,

@@ -11,13 +11,19 @@ export const LEASE_TTL_MS = 10_000;
 /** How often a tab renews its session. */
 export const RENEW_MS = LEASE_TTL_MS / 4;
 const RETRY_MS = 500;
-/** After a rest, a renewal that is due lets the call go first that has woken the room. */
+/** After quiescence, a due renewal waits this long, so that the call that woke the room goes first. */
 const AFTER_REST_MS = 100;
-/** A lease lasts at least so many round trips. It must outlast two writes of two round trips each, and the pause between them. */
+/**
+ * A lease lasts at least this many round trips. It must outlast two writes of two round trips each, and the pause
+ * between them.
+ */
 const TTL_ROUND_TRIPS = 10;
 /** A slower tab gets no lease, because it would keep its locks for too long after a crash. */
 const MAX_ROUND_TRIP_MS = 8000;
-/** The opening of a session may take so many round trips, or else `RENEW_MS`. The rest of its time must suffice for a renewal. */
+/**
+ * Opening a session may take this many round trips, or else `RENEW_MS`. The rest of its lifetime must suffice for a
+ * renewal.
+ */
 const OPEN_ROUND_TRIPS = 5;
 /** The node gives up its lease after this share of its time, because no two clocks run equally fast. */
 const CERTAIN_SHARE = 19 / 20;
@@ -42,7 +48,7 @@ interface Held {
 
 type Done = (result: SessionResult) => void;
 
-/** Records that the lease lasts at least so long from an earlier moment, at which `Lease.startTerm` was called. */
+/** Records that the lease lasts at least `lastsMs` from the moment at which `Lease.startTerm` was called. */
 export type ConfirmTerm = (lastsMs: number) => void;
 
 /**
@@ -124,7 +130,10 @@ export class Lease {
     else if (held.cancel !== null) this.#renew(held);
   }
 
-  /** Writes no renewal until `wake`. No renewal may be in flight. The rounds of the resting room confirm the terms. */
+  /**
+   * Writes no renewal until `wake`. No renewal may be in flight. The rounds of the quiescent room confirm the lease
+   * terms.
+   */
   rest(): void {
     this.#held?.cancel?.();
   }
@@ -204,7 +213,10 @@ export class Lease {
     return this.clock.deviceNow?.() ?? this.clock.now();
   }
 
-  /** Call it before a request, and its result after the response. The page gets no term that a sleep may have overtaken. */
+  /**
+   * Call this before a request, and call the returned function after the response. If the device may have slept in
+   * between, the lease term is not reported to the page.
+   */
   startTerm(): ConfirmTerm {
     const askedAt = this.clock.now();
     const askedOn = this.date();

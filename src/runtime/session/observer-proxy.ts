@@ -9,7 +9,10 @@ import { isFirstCopy, rejected, whyUnreadable } from '../../core/raft/requests.t
 import type { Raft } from '../../core/raft/state.ts';
 import type { Request } from './session.ts';
 
-/** This node tries for so many election timeouts, and at least this long. The observer repeats a request that gets no response. */
+/**
+ * This node tries for this many election timeouts, and at least this long. The observer repeats a request that gets no
+ * response.
+ */
 const RELAY_TIMEOUTS = 3;
 const MIN_RELAY_MS = 3000;
 
@@ -20,7 +23,7 @@ const MIN_RELAY_MS = 3000;
 export class ObserverProxy {
   /** The newest attempt of each operation in progress, by observer and request. */
   readonly #attempts = new Map<string, number>();
-  /** Changes of the configuration and transfers that have come. A copy of one must not be done again. */
+  /** The configuration changes and transfers received so far. Duplicates must not run again. */
   readonly #once = new Set<string>();
 
   constructor(
@@ -79,8 +82,8 @@ export class ObserverProxy {
 }
 
 /**
- * Whether the observer hears nothing, as if the message had been lost. It decides by itself for how long it tries, and
- * finds another parent if this node no longer runs, or was removed.
+ * Whether to send no response, as if the request had been lost. The observer decides how long to retry, and finds
+ * another parent if this node has stopped or was removed.
  */
 function hasNoResponse(result: OperationResult): boolean {
   return result.outcome !== 'ok' && ['timed-out', 'not-running', 'not-a-member'].includes(result.code);
