@@ -70,7 +70,7 @@ export interface HostedParts<C extends NodeConfig> extends StoredIdentity {
 /** The kind of node that a worker runs: an app's or the lab's. */
 export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C extends NodeConfig> {
   start(parts: HostedParts<C>): Promise<N>;
-  /** The parts of a status whose changes the page is told. A hidden page needs no numbers that only grow. */
+  /** The status fields whose changes trigger a report. A hidden page does not need ever-increasing counters. */
   statusKey(status: S, isPageVisible: boolean): unknown;
   /** Absent: this kind of node has no backups. `read` throws a `BackupError`. */
   readonly backups?: {

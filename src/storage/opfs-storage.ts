@@ -9,9 +9,9 @@ const MAX_DEAD_BYTES = 4_194_304;
 const WATCH_PERIOD_MS = 1000;
 
 /**
- * Opens a member's log, or creates it. A member that is known to exist (`mustExist`) is never created anew. No other
- * tab can open the log until it is closed. `onLost` reports that the browser has closed or deleted the files. Every
- * later call fails then.
+ * Opens a member's log, or creates it. A member that is known to exist (`mustExist`) is never recreated. No other tab
+ * can open the log until it is closed. `onLost` reports that the browser has closed or deleted the files. Every later
+ * call fails then.
  */
 export async function openOpfsStorage(
   identity: StoreIdentity,

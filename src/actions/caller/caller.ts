@@ -28,7 +28,7 @@ import { receiptIn, type ExecutorRecord } from '../common/stored-state.ts';
 import type { PendingCall } from './pending-call.ts';
 import { RecentRevision } from './recent-revision.ts';
 
-/** A call may have blocked its executor's page by an endless loop. So it goes to no more than this many. */
+/** A call is sent to at most this many executors, because it may be blocking them with an endless loop. */
 const MAX_EXECUTORS = 4;
 /** A request may travel this slowly on a shared line, so a large one gets more ticks before it counts as lost. */
 const MIN_CHARS_PER_TICK = 16 * 1024;
@@ -43,9 +43,9 @@ const EXECUTOR_LOST = 'The tab that executed the action has stopped responding.'
 /** Updates the views. Resolves once they show the change. */
 type ShowChange = (change: 'call-added' | 'calls-ended') => Promise<void>;
 
-/** This tab's calls. They are sent again and again until their receipt is in the tab's own copy. */
+/** This tab's calls. They are resent until their receipt is in the tab's replica. */
 export class ActionCaller {
-  /** By their numbers, in order and without gaps. Calls end in that order too. */
+  /** Keyed by call number, in order and without gaps. Calls settle in the same order. */
   readonly pending = new Map<number, PendingCall>();
   readonly recentRevision: RecentRevision;
   readonly #opening: string;
@@ -54,10 +54,12 @@ export class ActionCaller {
   #executorPage: string | null = null;
   /** The executor that was last told of this guest's newer version. */
   #announcedTo: string | null = null;
-  /** The calls up to this number were sent to that page. 0: the next request has them all. */
+  /** The last call number sent to the executor. 0: the next request starts from the oldest pending call. */
   #sentUpTo = 0;
   #isSendPlanned = false;
-  /** How often this tab has asked since it resent its calls, one of them ended, or the executor confirmed the oldest. */
+  /**
+   * How often this tab has asked since it resent its calls, one of them ended, or the executor confirmed the oldest.
+   */
   #unconfirmedAsks = 1;
   /** Default timeouts count from the last executed call, or from the last progress of the tab's transfers. */
   readonly #progress: TransferProgress;
@@ -127,7 +129,10 @@ export class ActionCaller {
     if (isReplaced || hasEnded) this.#sendIfPending();
   }
 
-  /** Asks the executor for a response, and resends the calls if they seem to be lost. Call it each tick while the tab waits. */
+  /**
+   * Asks the executor for a response, and resends the calls if they seem to be lost. Call it each tick while the tab
+   * waits.
+   */
   ask(): void {
     const { seam } = this.context;
     if (seam.transferAdvancedAt() > this.#progress.advancedAt) this.#progress.onAdvanced();
@@ -140,9 +145,9 @@ export class ActionCaller {
   }
 
   /**
-   * A guest that is newer than the room rejects its calls locally, so the executor would never see its version. This sends
-   * the version in a request, which makes a keeper check for a deploy. Call it each tick: it sends once for each executor,
-   * and again after a rejected call.
+   * A guest that is newer than the room rejects its calls locally, so the executor would never see its version. This
+   * sends the version in a request, which makes a keeper check for a deploy. Call it each tick: it sends once for each
+   * executor, and again after a rejected call.
    */
   announceNewerVersion(): void {
     if (this.#announcedTo === this.#executorPage || standingOf(this.context) !== 'newer') return;
@@ -150,7 +155,7 @@ export class ActionCaller {
     this.#send({ wantsResponse: false });
   }
 
-  /** The way to the executor has changed, so requests may be lost. */
+  /** The path to the executor has changed, so requests may be lost. */
   resend(): void {
     this.#sentUpTo = 0;
     this.#sendIfPending();
@@ -176,7 +181,7 @@ export class ActionCaller {
   /** Rejects the calls up to a number. */
   fail(code: ErrorCode, message: string, upTo = Infinity): void {
     this.#settle(upTo, 0, (call) => {
-      // A call that was sent may still take effect. No executor runs that of an outdated tab, though.
+      // A call that was sent may still take effect. The exception is an outdated tab's call, which no executor runs.
       const mayTakeEffect = call.since !== null && code !== 'outdated';
       call.reject(new ClusterError(code, mayTakeEffect ? 'unknown' : 'failed', message));
     });
@@ -302,7 +307,7 @@ export class ActionCaller {
     if (hasMore) this.#send({ wantsResponse: false });
   }
 
-  /** The next calls within the window that the executor has not got. They count as sent from now on. */
+  /** Returns the next unsent calls that fit in the window, and marks them as sent. */
   #takeUnsent(): { calls: EncodedCall[]; hasMore: boolean } {
     const recentRevision = this.recentRevision.value;
     const unsent: EncodedCall[] = [];
@@ -327,8 +332,8 @@ export class ActionCaller {
   }
 
   /**
-   * Removes the calls up to a number. Their promises settle once all views show that, and the revision of their writes (0: none). Returns whether
-   * there were any.
+   * Removes the calls up to a number. Their promises settle once all views reflect both the removal and the `revision`
+   * of their writes (0: no writes). Returns whether there were any.
    */
   #settle(upTo: number, revision: number, settle: (call: PendingCall) => void): boolean {
     const ended: PendingCall[] = [];

@@ -35,10 +35,10 @@ import type { TimerSuspects } from './suspects.ts';
 import type { TimerGate } from './timer-gate.ts';
 
 const DEFAULT_DEADLINE_MS = 2000;
-/** A batch takes no further action beyond any of these. Its time does not include the trips of its reads. */
+/** A batch stops accepting actions at either limit. Time spent waiting for reads does not count. */
 const MAX_MS = 20;
 const MAX_TRIPS = 32;
-/** The deadline does not end an action during its first trips. Beyond them, the action is slow, and not the node. */
+/** The deadline is not enforced during this many read round trips. After that, delays are blamed on the action. */
 const EXCUSED_TRIPS = 32;
 /** One trip reads the receipts and grants of this many callers, or this many timers. */
 const READ_TOGETHER = 64;
@@ -46,7 +46,7 @@ const MAX_STORED_FAILURES = 20;
 /** A command has room for this many conditions in addition to `commitInstructions` and the receipts. */
 const SPARE_CONDITIONS = 256;
 
-/** What outlives a batch. */
+/** The state shared by successive batches. */
 export interface ExecutorState {
   readonly schedule: CallSchedule;
   readonly gate: TimerGate;
@@ -71,34 +71,34 @@ interface ActionRun {
 }
 
 /**
- * `full`: the batch takes no further action. `needs-commits`: the same, and the next action must not build on uncommitted
- * writes, because it is large or reads their numbers. A timer's trial needs that before and after its run.
+ * `full`: the batch takes no further action. `needs-commits`: the same, and the next action must not build on
+ * uncommitted writes, because it is large or reads their numbers. A timer's trial needs that before and after its run.
  */
 type BatchState = 'open' | 'full' | 'needs-commits';
 
 /** Some actions that run one after the other, and commit as one transaction. */
 export class ActionBatch {
-  /** They hold if all that the batch has read is still true. That includes the receipts, and the grants of guests. */
+  /** Assertions that everything the batch has read is unchanged, including receipts and guests' grants. */
   readonly conditions: Instruction[];
   /** The writes of the actions, and the receipts of their callers. They take effect together, so no call runs twice. */
   readonly writes: Map<string, Write>;
   /** The number of each queue's last call in this batch. */
   readonly served = new Map<CallerQueue, number>();
-  /** The queues with a call for whose outcome its invitation has no room. That call has no effect. */
+  /** The queues with a call whose outcome exceeds its invitation's quota. That call has no effect. */
   readonly rejected = new Set<CallerQueue>();
-  /** An id for each call and timer in this batch. It is the same if that runs again. */
+  /** An id for each call and timer in this batch. It stays the same across retries. */
   readonly runIds: string[] = [];
   state: BatchState = 'open';
   readonly #reader: BatchReader;
   readonly #reads: ReadSet;
   /** Reads see this batch's writes, then those in flight, and then the tab's copy. */
   readonly #layer: Layer;
-  /** The batch keeps these writes after their commits, because its reader may have the keys from before. */
+  /** The batch keeps these writes after their commits, because its reader may have cached older values. */
   readonly #inFlight: Map<string, Write>;
   readonly #numbers: BatchNumbers;
   readonly #timers: BatchTimers;
   readonly #callers = new Map<CallerQueue, BatchCaller>();
-  /** The queues of which no further call may run in this batch. They do not put off a timer. */
+  /** The queues that may run no more calls in this batch. They do not delay timers. */
   readonly #skipped = new Set<CallerQueue>();
   readonly #startedAt: number;
   #size = EMPTY_COMMIT;
@@ -228,7 +228,7 @@ export class ActionBatch {
     if (queue.isHeld) this.#skipped.add(queue);
   }
 
-  /** These reads become no conditions, because the batch may end before it serves their callers. */
+  /** These prefetches add no conditions, because the batch may end before it serves their callers. */
   #readUpcomingCallers(): Promise<unknown> {
     const reader = this.#reader;
     const queues = this.executor.schedule.upcoming(
@@ -377,7 +377,10 @@ export class ActionBatch {
     return null;
   }
 
-  /** The batch ends, because a later read of the same keys would add no condition. The action fails only if it was alone. */
+  /**
+   * The batch ends, because a later read of the same keys would add no condition. The action fails only if it was
+   * alone.
+   */
   #dropTooLarge({ action }: Invocation, conditionsBefore: number): ActionRun | null {
     if (!this.#isActionAlone) return this.#postpone('needs-commits');
     this.conditions.length = conditionsBefore;

@@ -32,8 +32,8 @@ const MAX_ALARM_MS = 5000;
 const NO_ROOM = 'The cluster keeps too many results for the guests of this invitation. Try again later.';
 
 /**
- * Each batch builds on the ones before it, so no batch may start after one has gone wrong. `conflict`: another write has
- * changed what the batch with these instructions and callers had read. `failed`: a read or a commit has failed.
+ * Each batch builds on the ones before it, so no batch may start after one has gone wrong. `conflict`: another write
+ * has changed what the batch with these instructions and callers had read. `failed`: a read or a commit has failed.
  */
 type Pipeline =
   | { readonly state: 'healthy' }
@@ -63,12 +63,16 @@ export class Executor {
   /** The newest write of each key in those commits. */
   readonly #inFlight = new Map<string, Write>();
   #pipeline: Pipeline = { state: 'healthy' };
-  /** Held from a conflict until a commit succeeds, or nothing is left to do. Other writes of its keys wait meanwhile. */
+  /**
+   * Held from a conflict until a commit succeeds, or nothing is left to do. Other writes of its keys wait meanwhile.
+   */
   #claim: Claim | null = null;
-  /** The mirror must have the timers of this commit before the next batch. A node that restarts gets another page id. */
+  /**
+   * The mirror must have the timers of this commit before the next batch. A node that restarts gets another page id.
+   */
   #lastCommit: { readonly page: string | null; readonly revision: number } | null = null;
   #isWorking = false;
-  /** Something has changed since the last look for work. */
+  /** Something has changed since the last check for work. */
   #isWoken = false;
 
   constructor(private readonly context: MemberContext) {
@@ -115,12 +119,15 @@ export class Executor {
   onNewExecutor(executor: ExecutorRecord | null): void {
     this.#suspects.onNewExecutor();
     this.#watchdog.onNewExecutor();
-    // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the former executor.
-    // Callers that still want theirs send them again.
+    // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the former
+    // executor. Callers that still want theirs send them again.
     if (executor?.wasBlocked === true) this.#schedule.forgetAll();
   }
 
-  /** The worker keeps the time, because a browser delays the timers of a hidden page. Its next message causes a `review`. */
+  /**
+   * The worker keeps the time, because a browser delays the timers of a hidden page. Its next message causes a
+   * `review`.
+   */
   #setAlarm(): void {
     const { timers, mirror } = this.context;
     if (timers.inOrder.length === 0) return;
@@ -153,7 +160,7 @@ export class Executor {
     return isExecutor(context) && context.seam.isSureOfTime() && this.#commits.size < this.#maxCommits;
   }
 
-  /** Only the first setback counts. The later ones follow from it. */
+  /** Records only the first failure, because it causes the later ones. */
   #interrupt(setback: Pipeline): void {
     if (this.#pipeline.state === 'healthy') this.#pipeline = setback;
   }

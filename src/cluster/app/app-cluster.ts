@@ -126,11 +126,14 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
   }
 
-  /** Starts the tab's node, and warns if the browser has lost its copy. If the start fails, it closes the tab and throws. */
+  /**
+   * Starts the tab's node, and warns if the browser has lost its copy. If the start fails, it closes the tab and
+   * throws.
+   */
   async #start(): Promise<this> {
     const { platform, app, secret, network, keeper, onNotice } = this.#setup;
     const { supervisor } = this.#tab;
-    // A flag in `localStorage` shows that the browser has had a copy. If the catalog is lost too, the tab is founding a
+    // A flag in `localStorage` shows that the browser has had a copy. If the catalog is lost too, the tab is creating a
     // new room in place of its last one, so only the flag of the whole app can show the loss.
     const flagKey =
       secret === null && this.#tab.bootstrap
@@ -149,12 +152,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       });
       const reason = supervisor.run?.stoppedReason ?? null;
       if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
-      // A stop is no failure while the supervisor replaces the run, as it does for a member that the cluster has removed.
+      // A stop is not a failure while the supervisor replaces the run, as it does for a member that the cluster has
+      // removed.
       if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
       // `isFirstStored`: the browser had no stored member of this room. `lost`: an earlier start has found the loss.
       this.#wasCopyLost = flag === 'lost' || (flag !== null && supervisor.run?.isFirstStored === true);
       if (this.#wasCopyLost) {
-        // Until the data is back, the next tab must not take the new, empty member for the copy.
+        // Until the data is back, the next tab must not mistake the new, empty member for the lost replica.
         if (this.status.phase !== 'ready') platform.browserStorage.setItem(flagKey, 'lost');
         onNotice({ level: 'warning', text: LOST_COPY });
       }
@@ -181,7 +185,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     return this.#published;
   }
 
-  /** Returns a report for troubleshooting. The status is a callback, so that it is read after the worker has responded. */
+  /**
+   * Returns a report for troubleshooting. The status is a callback, so that it is read after the worker has responded.
+   */
   async diagnose(): Promise<Diagnosis> {
     return diagnose(this.#tab.supervisor.run, this.#setup, this.#wasCopyLost, () => ({
       ...this.status,
@@ -205,8 +211,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Recovers from a lost majority: the tab founds a successor from a surviving copy. If a successor exists, the choice
-   * `join` joins it unless that drops this browser's writes, `force` joins it even then, and `ignore` does not join.
+   * Recovers from a lost majority: the tab creates a successor from a surviving replica. If a successor exists, the
+   * choice `join` joins it unless that drops this browser's writes, `force` joins it even then, and `ignore` does not
+   * join.
    */
   async startAnew(options?: StartAnewOptions): Promise<void> {
     const choice = choiceOf(options);
@@ -284,8 +291,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Asks the cluster to remove this tab's member, and closes. The room stays in the catalog while the browser has a copy:
-   * that of another tab, or this one if it was not removed. The room's last member is never removed, which is no error.
+   * Asks the cluster to remove this tab's member, and closes. The room stays in the catalog while the browser has a
+   * copy: that of another tab, or this one if it was not removed. The room's last member is never removed, which is no
+   * error.
    */
   async leave(): Promise<void> {
     const { supervisor, data } = this.#tab;
@@ -302,9 +310,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Called when any tab of this browser deletes the room. If this tab has a quorum and reaches a member of another browser,
-   * it leaves first, so that the room does not lose a vote. Each tab erases the data, because one that was starting may
-   * have stored more.
+   * Called when any tab of this browser deletes the room. If this tab has a quorum and reaches a member of another
+   * browser, it leaves first, so that the room does not lose a vote. Each tab erases the data, because one that was
+   * starting may have stored more.
    */
   async #onDeleted(): Promise<void> {
     const { supervisor, catalog } = this.#tab;
@@ -318,7 +326,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Removes the tab's notes that would lead a reload to this room, before `leave` or a deletion. That includes the link
+   * Removes the tab's hints that would lead a reload to this room, before `leave` or a deletion. That includes the link
    * with which the room was opened, which may have a predecessor's secret.
    */
   #forgetInTab(): void {
@@ -328,8 +336,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Closes the tab. `end` replaces the usual end of its run. The stand-ins end last, because the hand-over may need their
-   * votes.
+   * Closes the tab. `end` replaces the usual end of its run. The stand-ins end last, because the hand-over may need
+   * their votes.
    */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
     this.#successorAnnouncer.update(null);
@@ -340,7 +348,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#model.close(this.#isDeleted ? DELETED : CLOSED);
   }
 
-  /** Called at the start, and after a recovery call has closed the stand-ins. The status names those that keep failing. */
+  /**
+   * Called at the start, and after a recovery call has closed the stand-ins. The status names those that keep failing.
+   */
   #createStandIns(): StandIns {
     const { supervisor } = this.#tab;
     return new StandIns({
@@ -350,7 +360,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     });
   }
 
-  /** Creates a run beside the tab's own, for a stand-in or a recovery call. The app gets none of its notices. */
+  /** Creates a run alongside the tab's own, for a stand-in or a recovery call. The app gets none of its notices. */
   #createExtraRun(options: RunOptions, onChange: () => void): AppHandle {
     const { app, platform, config, network } = this.#setup;
     return new AppHandle({ ...options, app, platform, config, network, onChange, onNotice: () => undefined });
@@ -399,7 +409,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (isForked) problems.push('forked');
     // All open members have too old a version of the actions to execute them.
     if (this.actionsReport.health === 'no-executor') problems.push('older-tabs');
-    // This tab has tried in vain to load the current version, so the site's owner must deploy a higher one.
+    // This tab has failed to load the current version, so the site's owner must deploy a higher one.
     if (this.actionsReport.remedy?.advice === 'ask-owner') problems.push('needs-deploy');
     return problems;
   }
@@ -407,7 +417,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #reportError = (error: unknown): void =>
     this.#setup.onNotice({ level: 'error', text: messageOf(error) });
 
-  /** Fires `change` if the status differs. A ready tab also flags that the browser has a copy, so that a later loss shows. */
+  /**
+   * Fires `change` if the status differs. A ready tab also flags that the browser has a copy, so that a later loss
+   * shows.
+   */
   #publish(status: ClusterStatus): void {
     if (status === this.#published) return;
     this.#published = status;

@@ -5,9 +5,9 @@ import { Lineage } from '../successors/lineage.ts';
 import { lastSuccessor } from '../supervisor/platform.ts';
 
 /**
- * The catalog is the browser's list of its rooms. When a tab moves to a successor (the room that `startAnew` founds), the
- * catalog redirects the old room's secret there. This class undoes a redirect that would hide the browser's only copy of
- * a write.
+ * The catalog is the browser's list of its rooms. When a tab moves to a successor (the room that `startAnew` creates),
+ * the catalog redirects the old room's secret there. This class undoes a redirect that would hide the browser's only
+ * copy of a write.
  */
 export class CatalogRepair<V> {
   #hadQuorum = false;
@@ -17,14 +17,14 @@ export class CatalogRepair<V> {
   constructor(private readonly tab: MemberTab<AppHandle, NodeConfig, V>) {}
 
   /**
-   * Called after each change of the running node. `findsNoCopy`: the tab has had time to search, and neither it nor a tab
-   * that it reaches has any data.
+   * Called after each change of the running node. `findsNoCopy`: the tab has had time to search, and neither it nor a
+   * tab that it reaches has any data.
    */
   async update(run: AppHandle, findsNoCopy: boolean): Promise<void> {
     const hadQuorum = this.#hadQuorum;
     this.#hadQuorum = run.status?.hasQuorum === true;
-    // The old cluster has regained its quorum beside a successor (a fork), so this tab may write to it. Another tab of this
-    // browser may have moved to the successor, and its redirect would hide those writes.
+    // The old cluster has regained its quorum alongside a successor (a fork), so this tab may write to it. Another tab
+    // of this browser may have moved to the successor, and its redirect would hide those writes.
     if (this.#hadQuorum && !hadQuorum) await this.#undoRedirect();
     if (!findsNoCopy || run === this.#checkedRun) return;
     this.#checkedRun = run;

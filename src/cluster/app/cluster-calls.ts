@@ -26,8 +26,8 @@ import type * as T from '../api/types.ts';
 type CallsDeps<V> = MemberTab<AppHandle, NodeConfig, V>;
 
 /**
- * The calls of an app's cluster that read and write its data. Most only delegate to a part of the tab, and the interface
- * `Cluster` documents them for apps. `AppCluster` adds the status and the life cycle.
+ * The calls of an app's cluster that read and write its data. Most only delegate to a part of the tab, and the
+ * interface `Cluster` documents them for apps. `AppCluster` adds the status and the life cycle.
  */
 export abstract class ClusterCalls<V> extends EventTarget {
   readonly self: T.Cluster['self'];
@@ -83,8 +83,8 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 
   /**
-   * `put`, `delete` and `transact` are not `async`: each further promise costs time and garbage, and thousands may be
-   * in flight.
+   * `put`, `delete` and `transact` are not `async`: each extra promise costs time and garbage, and thousands may be in
+   * flight.
    */
   put(key: string, value: Writable<V>, options?: T.PutOptions): Promise<T.Written> {
     return this.#deps.data.put(key, value, options);
@@ -176,8 +176,8 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 
   /**
-   * Returns a backup file. The node captures its state, and the worker writes the file from that. With `invitations`, the
-   * guests' links also work after a restore. An export changes nothing, so no error has the outcome `unknown`.
+   * Returns a backup file. The node captures its state, and the worker writes the file from that. With `invitations`,
+   * the guests' links also work after a restore. An export changes nothing, so no error has the outcome `unknown`.
    */
   async export(options: T.ExportOptions = {}): Promise<Blob> {
     const { data, supervisor } = this.#deps;

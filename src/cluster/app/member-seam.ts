@@ -15,7 +15,9 @@ import type { MemberSeam } from '../seam/seam.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
 import type { Topics } from '../topics/topics.ts';
 
-/** The executor's page gets this many election timeouts to respond, but at least `MIN_PATIENCE_MS`. The margin is added. */
+/**
+ * The executor's page gets this many election timeouts to respond, but at least `MIN_PATIENCE_MS`. The margin is added.
+ */
 const PATIENCE_TIMEOUTS = 1.5;
 const MIN_PATIENCE_MS = 3000;
 const PATIENCE_MARGIN_MS = 1000;
@@ -50,12 +52,12 @@ export function createMemberSeam<V>(
       return () => void listeners.delete(listener);
     },
     onGreeted: (listener) => void topics.greetingListeners.add(listener),
-    /** Whether this tab is connected to the page, and hears its node. The add-on asks this about the executor. */
+    /** Whether this tab is connected to the page, and can reach its node. The add-on asks this about the executor. */
     isReachable(page) {
       const peer = peerAt(page);
       if (peer === undefined) return false;
       const member = supervisor.run?.status?.members.find(({ id }) => id === peer.memberId);
-      // An observer is no member, so its connection is all that this tab knows of it.
+      // An observer is not a member, so only its connection shows whether it is reachable.
       return member?.reachable ?? true;
     },
     nameOf(page) {
@@ -91,9 +93,9 @@ export function createMemberSeam<V>(
 
     /**
      * The add-on calls this before each action and periodically, with the highest version of the actions that has run.
-     * If this page's is lower, this puts advice for the user into the status, and returns the text with which the add-on
-     * rejects the page's calls. Otherwise it clears the advice, and returns null. `remedyFor` also notes the version in
-     * the tab, so that the next page can tell whether a reload has helped.
+     * If this page's is lower, this puts advice for the user into the status, and returns the text with which the
+     * add-on rejects the page's calls. Otherwise it clears the advice, and returns null. `remedyFor` also notes the
+     * version in the tab, so that the next page can tell whether a reload has helped.
      */
     noteVersion(highest, isOutdated) {
       const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
@@ -109,9 +111,9 @@ export function createMemberSeam<V>(
 }
 
 /**
- * Installs a hook that wakes this tab's node when the page sends an action, its own or a guest's. An idle room *rests*:
- * its nodes stop their heartbeats, and only ping every few seconds. Actions go from page to page, past the nodes. So if
- * the tab that executes them leads and hangs, a resting node would not notice until the next ping is due.
+ * Installs a hook that wakes this tab's node when the page sends an action, its own or a guest's. In an idle room,
+ * nodes stop their heartbeats, and only ping every few seconds. Actions go from page to page, bypassing the nodes. So
+ * if the tab that executes them leads and hangs, an idle node would not notice until the next ping is due.
  */
 export function wakeForActions<V>({ data, topics, setup }: MemberTab<AppHandle, NodeConfig, V>): void {
   const { clock } = setup.platform;

@@ -28,10 +28,15 @@ interface PageLifeDeps {
 export class PageLife {
   /** The last run that has ended because the page was hidden. */
   pausedRun: AppHandle | null = null;
-  /** `pausing`: the page may be suspended at any moment, and finishes its calls. `paused`: it runs no node until it is visible. */
+  /**
+   * `pausing`: the page may be suspended at any moment, and finishes its calls. `paused`: it runs no node until it is
+   * visible.
+   */
   #state: 'active' | 'pausing' | 'paused' = 'active';
   #cancelDeadline: (() => void) | null = null;
-  /** The node is restarting after the page's return. One return fires several events, which must cause only one restart. */
+  /**
+   * The node is restarting after the page's return. One return fires several events, which must cause only one restart.
+   */
   #isRestarting = false;
 
   constructor(private readonly deps: PageLifeDeps) {}
@@ -49,7 +54,7 @@ export class PageLife {
       this.#finishCallsAndPause().catch(onError);
     } else if (event === 'departing') {
       this.deps.depart();
-      // A page whose timers still run has not gone after all.
+      // If this timer fires, the page is still running and needs its node back.
       clock.after(DEPARTURE_MS, () => this.onEvent('resumed'));
     } else if (event === 'restored' || supervisor.run?.hasDeparted === true) {
       this.#restartNode();

@@ -32,7 +32,7 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
     [...new Set([secret, ...related])].map((each) => platform.deriveKeys(each, app)),
   );
   // An interrupted `startAnew` may have stored a copy of a successor that the catalog lacks. `Lineage` reads its secret
-  // from `localStorage`. It is noted as `fork` if the old room has continued beside it.
+  // from `localStorage`. It is noted as `fork` if the old room has continued alongside it.
   const hinted = all.flatMap(({ clusterId }) => {
     const { successor, fork } = new Lineage(platform, clusterId);
     return [successor, fork].flatMap((each) => each?.secret ?? []);
@@ -49,7 +49,10 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
   for (const keys of all) await catalog.forget(keys.secret);
 }
 
-/** Deletes the replicas, hints and rollbacks of one room. Rollbacks go last, because a running node could still save one. */
+/**
+ * Deletes the replicas, hints and rollbacks of one room. Rollbacks go last, because a running node could still save
+ * one.
+ */
 export async function eraseRoom(platform: Platform, app: string, clusterId: string): Promise<void> {
   await platform.erase(clusterId);
   await eraseRollbacks(platform, app, clusterId);
@@ -65,7 +68,8 @@ export async function forgetLeftRoom(
   const catalog = platform.openCatalog(app);
   await eraseRollbacks(platform, app, clusterId);
   await catalog.forget(secret);
-  // A tab may have joined meanwhile. It stores its replica before its entry, so this finds it if that entry was deleted.
+  // A tab may have joined meanwhile. It stores its replica before its entry, so this finds it if that entry was
+  // deleted.
   if (await platform.hasReplica(clusterId)) await catalog.remember(secret);
 }
 

@@ -18,7 +18,9 @@ import type { PageLife } from './page-life.ts';
 
 /** A tab that has just started may take this long to find the others. Until then, users need not be told. */
 const SETTLING_MS = 3000;
-/** An election that takes this many of the shortest election timeouts has stalled. That allows at least three attempts. */
+/**
+ * An election that takes this many of the shortest election timeouts has stalled. That allows at least three attempts.
+ */
 const ELECTION_TIMEOUTS = 6;
 /** A voter that reloads is back within this time. Only then is the user advised to act. */
 const LONG_OUTAGE_MS = 10_000;
@@ -37,8 +39,8 @@ interface StatusDeps<V> {
 }
 
 /**
- * Derives a member's public status from the state of its tab, and times the problems whose advice changes after a while.
- * Computing the status changes nothing in the tab. Parts that act on it subscribe.
+ * Derives a member's public status from the state of its tab, and times the problems whose advice changes after a
+ * while. Computing the status changes nothing in the tab. Parts that act on it subscribe.
  */
 export class StatusModel<V> {
   #current: ClusterStatus;
@@ -61,7 +63,8 @@ export class StatusModel<V> {
       if (advice !== null) deps.onNotice({ level: 'warning', text: advice });
       update();
     });
-    // These updates are deferred, because a call ends in the middle of other work, and the app's listeners may make new calls.
+    // These updates are deferred, because a call ends in the middle of other work, and the app's listeners may make new
+    // calls.
     tab.data.waits.onChange = () => clock.soon(update);
     actionsReport.onChange = () => clock.soon(update);
     // The phase is not `ready` until the tab knows the cluster's shared time.
@@ -144,7 +147,7 @@ export class StatusModel<V> {
     });
   }
 
-  /** An outage lacks either only a leader, or voters. Each kind has a timer, after which the advice changes. */
+  /** During an outage, either a leader or voters are missing. Each case has a timer that changes the advice. */
   #timeOutage({ outage }: ClusterStatus): void {
     const { status = null, hearsOfLeader = false } = this.liveRun ?? {};
     const awaitsLeader = outage !== null && (outage.needed === 0 || hearsOfLeader);
@@ -181,11 +184,11 @@ export class StatusModel<V> {
       isKeeper: this.deps.tab.setup.keeper === true,
       ...forkSourcesOf(run),
       isLinked: peers.some(({ state }) => state === 'connected'),
-      // `mayFindLeader`: some page has not been heard yet, or says that it has a quorum.
+      // `mayFindLeader`: some page has not announced itself yet, or says that it has a quorum.
       findsNoCopy: run !== null && !run.mayFindLeader && this.findsNoCopy,
       permission: missingPermission(peers),
       lacksTime: !this.deps.identity.clock.isSet,
-      // This is the advice for a page with too old a version of the actions. It is unrelated to an outdated node.
+      // This is the advice for a page whose actions are outdated. It is unrelated to an outdated node.
       outdated: this.deps.actionsReport.remedy,
       waitMessage: this.#waitMessage(),
     });

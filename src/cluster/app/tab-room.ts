@@ -25,8 +25,8 @@ export class TabRoom {
   }
 
   /**
-   * Returns the secret of the room to open: that of the link, or else of `roomId`, or else of the tab's last room. Null:
-   * the caller opens the browser's last room, or a new one. Throws for an unknown `roomId`.
+   * Returns the secret of the room to open: that of the link, or else of `roomId`, or else of the tab's last room.
+   * Null: the caller opens the browser's last room, or a new one. Throws for an unknown `roomId`.
    */
   async choose({ secret, roomId }: RoomRequest): Promise<string | null> {
     const { tabStorage } = this.platform;
@@ -34,7 +34,8 @@ export class TabRoom {
     if (secret !== null) {
       // The app's call `takeLink` moves a link from the address into the tab's storage, and keeps returning it after
       // the tab has moved to another room. So `roomId` overrides a *used* link: one whose room the tab has opened
-      // before. A used link still counts for its own room, which the catalog may lack until the tab has reached a member.
+      // before. A used link still counts for its own room, which the catalog may lack until the tab has reached a
+      // member.
       const isUsed = takenLinkWith(tabStorage, secret)?.isUsed === true;
       if (!isUsed || roomId === (await this.platform.roomIdOf(secret))) return secret;
     }
@@ -77,8 +78,8 @@ export class TabRoom {
   }
 
   /**
-   * Looks up a room's secret in the catalog. Null: no room has the id, or several do. An id is so short that an attacker
-   * could make a room with the same one, so the tab must not guess.
+   * Looks up a room's secret in the catalog. Null: no room has the id, or several do. An id is so short that an
+   * attacker could make a room with the same one, so the tab must not guess.
    */
   async #findSecret(roomId: string | null): Promise<string | null> {
     if (roomId === null) return null;

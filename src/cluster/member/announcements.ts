@@ -40,7 +40,9 @@ export class Announcements {
   readonly #openedAt: number;
   /** The members that this browser stores, and which of them no tab runs. Null: the node has not reported them yet. */
   #siblings: VotingStatus['siblings'] = null;
-  /** The end of this tab's log, and its voters. Null: not known yet, or the tab has a quorum, so nobody needs them. */
+  /**
+   * The end of this tab's log, and its voters. Null: not known yet, or the tab has a quorum, so they are not needed.
+   */
   #log: LogView | null = null;
   /** The logs of the connected pages that have no quorum. */
   readonly #logs = new Map<string, LogView>();
@@ -127,8 +129,8 @@ export class Announcements {
   }
 
   /**
-   * Announces again when other pages are apart than before. Tabs may have ignored this one meanwhile, or have mistaken
-   * the announcement of a copied browser for this tab's.
+   * Announces again when the set of pages that are apart changes. Tabs may have ignored this one meanwhile, or have
+   * mistaken the announcement of a copied browser for this tab's.
    */
   #setApartLinks(apart: string): void {
     if (apart === this.#apartLinks) return;
@@ -240,8 +242,8 @@ export class Announcements {
     const stored = this.#siblings.stored.slice(0, MAX_PAGES);
     const closed = this.#siblings.closed.slice(0, MAX_PAGES);
     const presence = { wish: this.intent, ageMs, stored, closed, ...(isKeeper && { isKeeper }) };
-    // A log that has missed a member's leave still lists it as a voter. So a tab without a quorum also sends a newer note
-    // of the remaining voters. The status then asks the user for the right tabs. Elections never use that note.
+    // A log that has missed a member's leave still lists it as a voter. So a tab without a quorum also sends a newer
+    // note of the remaining voters. The status then asks the user for the right tabs. Elections never use that note.
     const lastVoters = this.deps.lastVoters.ifNewerThan(this.#log);
     return { type: 'presence', member, presence, log: this.#log, ...(lastVoters && { lastVoters }) };
   }

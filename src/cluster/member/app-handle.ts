@@ -24,7 +24,7 @@ const STOP_MS = 5000;
 const HANG_UP_TIMEOUTS = 0.25;
 
 /**
- * The page's handle on one *run* of an app's member: the life of its Raft node in a worker, from start to end. Tabs
+ * The page's handle on one *run* of an app's member: the lifetime of its Raft node in a worker, from start to end. Tabs
  * close often, so a run *hands over* its vote to another member before it ends. It then sends a *goodbye*, so that the
  * other tabs need not wait for a timeout (docs/decisions/voters.md).
  */
@@ -105,8 +105,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Whether waiting may still bring a leader: some page has not been heard yet, or has announced a quorum. The status
-   * does not report the room's data as missing meanwhile.
+   * Whether waiting may still bring a leader: some page has not announced itself yet, or has announced a quorum. The
+   * status does not report the room's data as missing meanwhile.
    */
   get mayFindLeader(): boolean {
     const isDialling = this.peers().some(({ state }) => state !== 'connected');
@@ -159,9 +159,9 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Called before this copy is deleted or replaced, and when an outdated or removed run ends. Drops the member's stored lease and
-   * noted write, and gives backups time to finish. If calls are in flight, it stops the node, and the tab's next node
-   * repeats those that have certainly had no effect.
+   * Called before this copy is deleted or replaced, and when an outdated or removed run ends. Drops the member's stored
+   * lease and noted write, and gives backups time to finish. If calls are in flight, it stops the node, and the tab's
+   * next node repeats those that have certainly had no effect.
    */
   async #retire(): Promise<void> {
     if (this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
@@ -186,8 +186,8 @@ export class AppHandle extends NodeHandle {
   }
 
   /**
-   * Waits until the condition holds or the time is up, and resolves with whether it holds. Each change of the run
-   * checks it.
+   * Waits until the condition is true or the wait times out, and resolves with the condition's value. It is checked
+   * after each change to the run.
    */
   until(holds: () => boolean, timeoutMs: number): Promise<boolean> {
     if (holds()) return Promise.resolve(true);
@@ -286,7 +286,7 @@ export class AppHandle extends NodeHandle {
         isApart: (page) => this.connections.isApart(page),
         hint: (hint) => this.connections.links.command(hint),
       },
-      // A run beside the tab's own may end at any moment, so it wants no vote.
+      // An extra run may end at any moment, so it should not become a voter.
       memoryKey === undefined ? 'yield' : 'stay',
     );
     this.#survivors = new Survivors({

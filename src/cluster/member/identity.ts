@@ -21,7 +21,7 @@ const STORED_STEP_MS = 100;
 /**
  * Keeps this browser's id in a cluster (`self.id`) and the cluster's shared time (`now()`), which tabs get from the
  * leader's page. Both are stored in the browser, so they outlive the page. They follow the tab to a cluster that
- * `startAnew` founds.
+ * `startAnew` creates.
  */
 export class Identity {
   readonly clock: SharedClock;
@@ -54,7 +54,7 @@ export class Identity {
       topics: tab.topics,
       reference: () => this.#leaderPage(),
       hasQuorum: () => tab.supervisor.run?.status?.hasQuorum === true,
-      // The clock calls this when it is set or corrected. The negated `<` also replaces a stored value that is no
+      // The clock calls this when it is set or corrected. The negated `<` also replaces a stored value that is not a
       // number.
       store: (aheadMs, stepBack) => {
         const hasMoved =
@@ -67,7 +67,7 @@ export class Identity {
         onTime();
       },
     });
-    // A stored offset gives only a *guess*, because the device's date may have changed. A founder's date defines the
+    // A stored offset gives only a *guess*, because the device's date may have changed. The creator's date defines the
     // time.
     if (this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0, this.#stepBack);
     else if (tab.bootstrap) this.clock.found();
@@ -76,9 +76,9 @@ export class Identity {
   }
 
   /**
-   * Called after each change of the node or its connections. Stops the clock once the tab is closed, and stores id and
-   * time after a founding or a move. Asks for the time whenever the pages to ask have changed: the leader's page, or
-   * all pages if the tab has no time, or only a guess and no leader.
+   * Called after each change of the node or its connections. Stops the clock once the tab is closed, and stores the id
+   * and time after the tab creates a room or moves. Asks for the time whenever the pages to ask have changed: the
+   * leader's page, or all pages if the tab has no time, or only a guess and no leader.
    */
   #onChange(): void {
     const { clock } = this;
@@ -151,10 +151,9 @@ export class Identity {
     const { platform } = this.tab.setup;
     const { browserStorage } = platform;
     const { keys, run } = this.tab.supervisor;
-    // A tab that was opened as a founder stores only while its node runs, so that a failed founding leaves nothing
-    // behind.
+    // A tab that creates the room stores only while its node runs, so that a failed attempt leaves nothing behind.
     if (this.tab.bootstrap && run?.isRunning !== true) return;
-    // After a founding or a move, the claim makes the browser's other tabs take this id too (see `findSelfId`).
+    // After creating a room or moving, the claim makes the browser's other tabs take this id too (see `findSelfId`).
     if (keys.clusterId !== this.#clusterId) void platform.claimSelfId(keys.clusterId, this.id);
     this.#clusterId = keys.clusterId;
     if (browserStorage.getItem(STORAGE_KEYS.selfId.key(keys.clusterId)) === null)
@@ -171,8 +170,8 @@ export class Identity {
 
 /**
  * The id that this browser has in the cluster, or else a new one. `claimSelfId` makes tabs that open together agree on
- * one. It keeps the first claim in IndexedDB, so it also finds the id if `browserStorage` is full or was cleared.
- * A founding tab claims its id later, because a failed founding must leave nothing behind.
+ * one. It keeps the first claim in IndexedDB, so it also finds the id if `browserStorage` is full or was cleared. A tab
+ * that creates the room claims its id later, because a failed attempt must leave nothing behind.
  */
 export async function findSelfId(tab: Tab): Promise<string> {
   const { platform } = tab.setup;

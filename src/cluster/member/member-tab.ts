@@ -90,7 +90,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
    * Chooses the cluster with the catalog, the browser's list of its clusters, and calls `start`, which must start the
    * tab. The secret of a cluster that was started anew leads to its latest successor. `start` is a callback because,
    * without a secret, it runs under the catalog's lock. Tabs that open together then end up in one cluster, instead of
-   * each founding its own.
+   * each creating its own.
    */
   static async open<T, H extends AnyHandle, C extends NodeConfig, V>(
     setup: TabSetup<C, V>,

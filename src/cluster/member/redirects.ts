@@ -3,9 +3,9 @@ import type { Catalog, CatalogEntry, HintStorage } from '../supervisor/platform.
 import { readSeenWrite } from './seen-writes.ts';
 
 /**
- * A redirect hides the old room's replicas, which the moving tab has examined. Another tab may still run one, and regain
- * its majority at any time. That tab notes each write before its app learns of it, so the reader of a redirect can check
- * that it hides nothing, whichever tab acted first (docs/decisions/recovery.md).
+ * A redirect hides the old room's replicas, which the moving tab has examined. Another tab may still run one, and
+ * regain its majority at any time. That tab notes each write before its app learns of it, so the reader of a redirect
+ * can check that it hides nothing, whichever tab acted first (docs/decisions/recovery.md).
  */
 export class Redirects {
   constructor(

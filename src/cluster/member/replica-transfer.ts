@@ -81,7 +81,7 @@ export class ReplicaTransfer {
     if (sourcePage === null || survivors === null) return null;
     // `true` requests all that the source stores, with its log, instead of only its state.
     const state = await survivors.transfer.fetch(sourcePage, true).catch((error: unknown) => {
-      // The source may have given its own copy up meanwhile. The next run compares again.
+      // The source may have abandoned its own replica meanwhile. The next run compares again.
       const text = `This tab could not fetch the copy of another tab: ${messageOf(error)}`;
       if (this.run.isRunning) this.deps.onNotice({ level: 'warning', text });
       return null;
@@ -100,8 +100,8 @@ export class ReplicaTransfer {
     const { isForked, record } = this.run.lineage;
     // The copies of this browser's closed members may have been replaced too, so their noted writes no longer count.
     if (isForked) this.deps.seenWrites.forgetClosed();
-    // Taking the other copy ends a fork within one cluster, but none between two. `unknown`: another release reported
-    // it.
+    // Adopting a replica ends a fork within one cluster, but not a fork between two clusters. The kind is `unknown` if
+    // another release reported the fork.
     if (isForked && ['copied-browser', 'unknown'].includes(record.kind)) this.run.lineage.endFork();
     this.onReplaced(newMember);
   }

@@ -86,8 +86,8 @@ export class StandIns {
 
   /**
    * Whether this browser has a copy that the tab's own node has not heard from during this outage. That copy may be the
-   * newest, so the tab waits for it before it reports the data as missing, founds a new cluster from its data, or joins
-   * such a cluster.
+   * newest, so the tab waits for it before it reports the data as missing, creates a new cluster from its data, or
+   * joins such a cluster.
    *
    * A running stand-in is heard once the node has a peer link to it. Any other copy is heard if it has had a turn and
    * has no entry in `#failures`. Broken copies are not awaited. `siblings` is null until the browser's copies are
@@ -130,8 +130,8 @@ export class StandIns {
   }
 
   /**
-   * Ends all stand-ins for good, after each has tried to move its vote. Called when the tab closes, or moves to other
-   * data.
+   * Ends all stand-ins permanently, after each has tried to move its vote. Called when the tab closes, or moves to
+   * other data.
    */
   async close(): Promise<void> {
     this.isClosed = true;
@@ -238,7 +238,8 @@ export class StandIns {
       bootstrap: false,
       initialState: null,
       onJoined: () => undefined,
-      // A removed member also stops. Its replica may be the browser's only one, so only a node with the data deletes it.
+      // A removed member also stops. Its replica may be the browser's only one, so only a node with the data deletes
+      // it.
       onObsolete: () => undefined,
       onStopped: ({ reason, canRestart }) => {
         this.#noteFailure(member, canRestart);
@@ -307,7 +308,9 @@ export class StandIns {
   }
 }
 
-/** A stand-in on the other side of a fork cannot help this side. It has no user either, so it would keep the fork open. */
+/**
+ * A stand-in on the other side of a fork cannot help this side. It has no user either, so it would keep the fork open.
+ */
 function isForkedFrom(run: AppHandle, own: NodeStatus): boolean {
   if (run.status?.copies?.isForked !== true) return false;
   const { forkedPages } = run.replica;

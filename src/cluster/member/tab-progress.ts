@@ -4,7 +4,9 @@ import type { NodeStatus } from '../../node/contract/contract.ts';
 import type { HandleOptions } from '../supervisor/node-handle.ts';
 import type { Platform } from '../supervisor/platform.ts';
 
-/** Records how far a tab has read, and which member has that data, so that a reload or a new tab shows nothing older. */
+/**
+ * Records how far a tab has read, and which member has that data, so that a reload or a new tab shows nothing older.
+ */
 export class TabProgress {
   readonly #platform: Platform;
   /** Null: the run is a stand-in, or belongs to a recovery call. */
@@ -29,8 +31,8 @@ export class TabProgress {
   }
 
   /**
-   * Records the commit index that the node has stored while idle. New tabs then prefer this member, unless the preferred
-   * one is known to be running.
+   * Records the commit index that the node has stored while idle. New tabs then prefer this member, unless the
+   * preferred one is known to be running.
    */
   onStatus({ memberId, voting }: NodeStatus): void {
     if (this.#shownKey === null || voting === undefined || voting.idleIndex <= this.#shownIndex) return;

@@ -11,8 +11,8 @@ export function newerCopy(): ClusterError {
 }
 
 /**
- * Takes the other side of a fork that has the same secret, because a browser was restored or copied (docs/decisions/copied-replicas.md).
- * A node that has given its copy up by itself has no writes to drop.
+ * Joins the other side of a fork caused by a restored or copied browser, where both sides have the same secret
+ * (docs/decisions/copied-replicas.md). A node that has already abandoned its replica has no writes to drop.
  */
 export async function changeCopy<V>(
   { run, standIns, renewal }: RecoveryDeps<V>,

@@ -4,7 +4,10 @@ import type { AppHandle } from '../member/app-handle.ts';
 import type { MemberTab } from '../member/member-tab.ts';
 import { RELOAD } from '../supervisor/platform.ts';
 
-/** Replaces a member that has given its copy up by a new one, which starts with another tab's copy (docs/decisions/copied-replicas.md). */
+/**
+ * Replaces a member that has abandoned its replica. The new member starts from another tab's replica
+ * (docs/decisions/copied-replicas.md).
+ */
 export class CopyRenewal<V> {
   #last: { readonly run: AppHandle; readonly done: Promise<boolean> } | null = null;
   readonly #switchedTo = new Set<string>();
@@ -41,7 +44,7 @@ export class CopyRenewal<V> {
     const copy = await run.replica.fetchCopy();
     if (!run.isRunning) return false;
     if (copy === null) {
-      // The member will accept writes again, although it knows better.
+      // Report a fork, because the member will accept writes again although it is known to be missing some.
       if (run.status?.copies?.lacksWrites === true) run.lineage.reportFork('copied-browser');
       await supervisor.restart(false);
       return false;
@@ -51,13 +54,13 @@ export class CopyRenewal<V> {
     try {
       await run.replica.adoptCopy(copy, member);
     } catch (error) {
-      // A full disk may be the cause, so the attempts have pauses and an end.
+      // The disk may be full, so use the supervisor's restarts, which back off and are limited.
       const reason = `This tab could not store the newer copy of another tab: ${messageOf(error)}`;
       run.stop({ reason, canRestart: true, advice: RELOAD });
       return false;
     }
     data.calls.historyChanges += 1;
-    // A watch notices another history by its marks, but the sides of a fork may have parted before the first one.
+    // A watch detects a different history by its marks, but a fork may have diverged before the first mark.
     if (isForked) data.forgetRevisions();
     await supervisor.moveTo(supervisor.keys, member, () => Promise.resolve());
     return true;

@@ -4,11 +4,11 @@ import type { RecoveryDeps } from './recovery-deps.ts';
 
 const STILL_OPEN =
   'The other side of the fork is still open, so the fork cannot be dismissed. Its tabs must join this side, or close.';
-/** A restored cluster that has closed still counts as open for less than this, and so many election timeouts. */
+/** An upper bound on how long a closed restored cluster still counts as open, plus some election timeouts. */
 const CLOSING_MS = 6000;
 const CLOSING_TIMEOUTS = 3;
 
-/** Ends the report of a fork for all members. It founds nothing, moves no tab and deletes no copy. */
+/** Clears the fork report for all members, without creating a cluster, moving a tab or deleting a replica. */
 export async function dismissFork<V>({ run }: RecoveryDeps<V>): Promise<void> {
   const forks = run.survivors?.forks;
   if (forks === undefined || !run.lineage.isForked) return;

@@ -6,17 +6,17 @@ import { electionTimeoutOf } from '../supervisor/votes.ts';
 import { newerCopy } from './change-copy.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
 
-/** How long to look for a leader of the successor, besides the time for an election. */
+/** How long to search for the successor's leader, in addition to the time for an election. */
 const SEARCH_MS = 12_000;
-/** While a page is being connected or has a leader, the search goes on. It ends after this time without data. */
+/** The search continues while a page is connecting or has a leader, but times out after this long without data. */
 const SLOW_SEARCH_MS = 120_000;
-/** A learner cannot measure how far the leader is from its majority, so its read gets this long besides an election. */
+/** The catch-up read's timeout, excluding an election. A learner cannot measure the leader's latency to a quorum. */
 const READ_MS = 15_000;
 const POLL_MS = 100;
 /** The successor may have a successor of its own. */
 const MAX_GENERATIONS = 8;
 
-/** A member of the successor that runs beside the tab's own, and has all of the successor's data. */
+/** A member of the successor that runs alongside the tab's own, and has all of the successor's data. */
 export interface FetchedCopy {
   readonly keys: ClusterKeys;
   readonly run: AppHandle;
@@ -62,7 +62,10 @@ export async function fetchSuccessor<V>(
   return null;
 }
 
-/** The other room's data is not at hand yet. The tab's own replica stands in for it, because that is examined before the move. */
+/**
+ * The other room's data is not available yet, so this compares the obsolete replica with the tab's own, which is itself
+ * examined before the move.
+ */
 async function discard(own: AppHandle, obsolete: AppHandle, dropsWrites: boolean): Promise<void> {
   const terms = {
     ...own.replica.target,
@@ -79,7 +82,7 @@ export async function catchUp(run: AppHandle): Promise<boolean> {
   return (await run.operations.call(read, timeoutMs)).outcome === 'ok';
 }
 
-/** A cluster that was not founded from the last one lacks its base, and so perhaps this tab's writes. */
+/** Skips a cluster that was not created from the previous one, because it may lack this tab's writes. */
 function nextAfter<V>({ tab }: RecoveryDeps<V>, next: Successor | null): string | undefined {
   return next?.base?.lastIndex === 0 || next?.secret === tab.supervisor.keys.secret
     ? undefined

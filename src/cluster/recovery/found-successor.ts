@@ -16,17 +16,17 @@ import { ReplicaSweep } from './replica-sweep.ts';
 /** How long to look, at most, for a related cluster that has a quorum. */
 const SEARCH_MS = 60_000;
 const POLL_MS = 250;
-/** A page has this long to speak, once it is connected. */
+/** How long to wait for a page's first message after it connects. */
 const ANSWER_MS = 1500;
-/** A page that has said nothing gets so much longer. It may be far away, or only listen too. */
+/** Extra time for a silent page, which may have high latency or may also be only listening. */
 const SILENCE_MS = 8000;
 
 const NOT_RECORDED =
   'The new room is running, but this browser could not record the move, so the old link still opens the old room. Keep the new link.';
 
 /**
- * Founds a successor from the newest copy that the tab reaches, and resolves with null (docs/decisions/recovery.md). With
- * `mayJoin`, it founds none while another side answers. It then resolves with that cluster, or with `other-copy`.
+ * Creates a successor from the newest reachable replica, and resolves with null (docs/decisions/recovery.md). If
+ * `mayJoin` is set and another side responds, it creates nothing and resolves with that cluster or `other-copy`.
  */
 export async function foundSuccessor<V>(
   deps: RecoveryDeps<V>,
@@ -50,8 +50,8 @@ export async function foundSuccessor<V>(
 }
 
 /**
- * Looks into the rooms of this cluster's predecessors and of its fork. A cluster there that has a quorum becomes this
- * one's successor. It cannot know that this one has open tabs, because only a quorum announces itself.
+ * Searches the signaling rooms of this cluster's predecessors and of its fork. A cluster there that has a quorum
+ * becomes this one's successor. It cannot know that this one has open tabs, because only a quorum announces itself.
  */
 async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<void> {
   const { lineage } = run;
@@ -109,7 +109,7 @@ async function found<V>(deps: RecoveryDeps<V>, agreed: BootstrapState | null): P
   requireOutage(run);
   try {
     await supervisor.startAnew(initial, {
-      // The majority may have come and gone since the state was taken. Only a stopped node accepts no further write.
+      // A quorum may have briefly returned since the state was captured. Only stopping the node rules out more writes.
       leave: async (last) => {
         await last.stopNode();
         await saveOwnWrites(last);

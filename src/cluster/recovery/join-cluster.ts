@@ -23,7 +23,7 @@ interface TabMove {
   readonly inherited: readonly Predecessor[];
 }
 
-/** The other tabs of this browser learn of the successor, and the successor's members learn whom to call. */
+/** Records the move, so that this browser's other tabs find the successor and its members know its predecessors. */
 export function noteMove<V>({ tab, run }: RecoveryDeps<V>, { former, keys, base, inherited }: TabMove): void {
   const lineage = new Lineage(tab.setup.platform, keys.clusterId);
   run.lineage.setSuccessor({ secret: keys.secret, base });
@@ -32,8 +32,8 @@ export function noteMove<V>({ tab, run }: RecoveryDeps<V>, { former, keys, base,
 }
 
 /**
- * Moves the tab to another cluster. It gives up its copy only for a complete one that has its writes, unless it may drop
- * them (docs/decisions/recovery.md).
+ * Moves the tab to another cluster. It discards its replica only after fetching a complete one, which must contain its
+ * writes unless `dropsWrites` is set (docs/decisions/recovery.md).
  */
 export async function joinCluster<V>(
   deps: RecoveryDeps<V>,
@@ -45,9 +45,9 @@ export async function joinCluster<V>(
   try {
     await join(deps, successor, sweep, dropsWrites);
   } catch (error) {
-    // The advice must change: to dropping the writes, or to founding a cluster.
+    // Record the failure, so that the advice changes to dropping the writes or creating a cluster.
     const code = error instanceof ClusterError ? error.code : null;
-    // A write of the last moment may have changed which side should move.
+    // A recent write may have changed which side should move.
     if (code === 'newer-copy') await deps.run.survivors?.forks.fingerprint.refresh();
     if (code === 'newer-copy' || code === 'no-leader') lineage.setFailed(successor.secret, code);
     if (sweep.results.includes('ahead')) lineage.setFailed(successor.secret, 'behind');
@@ -73,14 +73,15 @@ async function join<V>(
       await last.stopNode();
       const departure = { former, status, standIns: standIns.members, sweep };
       await standIns.close();
-      // The other side may have moved here meanwhile. Each side checks after it has stopped, so they cannot swap places.
+      // The other side may have moved here meanwhile. Each side checks after it has stopped, so they cannot swap
+      // places.
       if (!(await catchUp(copy.run))) throw new ClusterError('no-leader', 'failed', UNREACHABLE);
       // This side has accepted writes until now.
       await discardReplicas(last, copy, sweep);
       last.replica.checkSpace(sweep.results);
       await new Rollbacks(tab.setup.platform.rollbacks, clusterId).carryTo(copy.keys.clusterId);
       await last.end(false);
-      // The other cluster may have begun with other copies of these, or with none.
+      // The other cluster may have started from different replicas of these predecessors, or from none.
       const inherited = run.lineage.predecessors.map((each) => ({ ...each, base: NO_BASE }));
       noteMove(deps, { former, keys: copy.keys, base, inherited });
       if (dropsWrites || base?.lastIndex === 0) tab.data.calls.historyChanges += 1;
@@ -98,8 +99,8 @@ async function discardReplicas(run: AppHandle, survivor: FetchedCopy, sweep: Rep
 }
 
 /**
- * Releases up to 0.4.0 wrote no leaders' marks, which prove that a replica is only lagging. The survivor's content at the
- * replica's last write can prove that too.
+ * Releases up to 0.4.0 wrote no leaders' marks, which prove that a replica is only lagging. The survivor's content at
+ * the replica's last write can prove that too.
  */
 async function describeSurvivor(own: AppHandle, survivor: AppHandle): Promise<Fingerprint> {
   const fingerprint = await survivor.node.fingerprint();

@@ -19,7 +19,7 @@ export function dropsWritesOf(options: JoinOptions | undefined): boolean {
   return dropWrites;
 }
 
-/** Moves the tab to a successor, or to the other side of a fork. It never founds a cluster. */
+/** Moves the tab to a successor, or to the other side of a fork. It never creates a cluster. */
 export async function joinOtherSide<V>(deps: RecoveryDeps<V>, dropsWrites: boolean): Promise<void> {
   const { isOutdated, replica, survivors, lineage } = deps.run;
   if (isOutdated || replica.sourcePage !== null) return changeCopy(deps, dropsWrites);

@@ -3,9 +3,9 @@ import { ClusterError } from '../api/cluster-error.ts';
 import type { Advice } from '../status/advice.ts';
 import type { ClusterStatus } from '../status/status.ts';
 
-/** Advice whose call has failed is given again only after this time. */
+/** How long advice is withheld after the advised call fails. */
 const PAUSE_MS = 30_000;
-/** A call that comes this soon after an equal one has succeeded is the second half of a double click. */
+/** A call repeated this soon after it succeeded is treated as a double click. */
 const DOUBLE_CLICK_MS = 5000;
 
 const CALLS: readonly Advice[] = ['start-anew', 'join-other-side', 'drop-writes', 'dismiss-fork'];
@@ -34,7 +34,7 @@ export class RecoveryCalls {
     return this.#succeeded?.name === name && this.clock.now() - this.#succeeded.at < DOUBLE_CLICK_MS;
   }
 
-  /** No call is advised while one runs, and none that has just failed. */
+  /** Replaces the advice with `wait` while a recovery call is running, or if the advised call has just failed. */
   filter({ advice, message }: ClusterStatus): Pick<ClusterStatus, 'advice' | 'message'> {
     if (advice === null || !CALLS.includes(advice)) return { advice, message };
     if (this.#running !== null) return { advice: 'wait', message: `${message} Please wait.` };
@@ -43,8 +43,8 @@ export class RecoveryCalls {
   }
 
   /**
-   * A second call waits for the first one. It then makes its own attempt, unless it has the same name or the first one has
-   * moved the tab as well. `isAdvised`: the status advises this call.
+   * A second call waits for the first one. It then makes its own attempt, unless it has the same name or the first one
+   * has moved the tab as well. `isAdvised`: the status advises this call.
    */
   async run(name: CallName, isAdvised: boolean, call: () => Promise<void>): Promise<void> {
     const first = this.#running;

@@ -7,7 +7,7 @@ import type { VisitDeps } from '../successors/room-visit.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';
 import type { CopyRenewal } from './copy-renewal.ts';
 
-/** What one call of `startAnew`, `joinOtherSide` or `dismissFork` works with. */
+/** The dependencies of one `startAnew`, `joinOtherSide` or `dismissFork` call. */
 export interface RecoveryDeps<V> {
   readonly tab: MemberTab<AppHandle, NodeConfig, V>;
   /** The tab's run at the start of the call. */
@@ -17,6 +17,6 @@ export interface RecoveryDeps<V> {
   readonly renewal: CopyRenewal<V>;
   readonly visits: VisitDeps;
   readonly onNotice: (notice: NodeNotice) => void;
-  /** Creates a run beside the tab's own. */
+  /** Creates a run alongside the tab's own. */
   createRun(options: RunOptions): AppHandle;
 }

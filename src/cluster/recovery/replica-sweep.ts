@@ -30,8 +30,8 @@ export class ReplicaSweep {
   }
 
   /**
-   * False: the old link must keep opening the old room. Either a replica could not be examined, or another tab could write
-   * to one without leaving the record that `Redirects` checks.
+   * False: the old link must keep opening the old room. Either a replica could not be examined, or another tab could
+   * write to one without leaving the record that `Redirects` checks.
    */
   async allowsRedirect(): Promise<boolean> {
     if (this.results.length < this.#results.size || this.results.includes('unknown')) return false;

@@ -47,8 +47,9 @@ export async function startAnew<V>(deps: RecoveryDeps<V>, choice: SuccessorChoic
 }
 
 /**
- * A room that lacks this tab's writes, and has none of its own, is the side that should move. It needs a room with a quorum
- * for that, so this tab creates one. The other room may have changed since the last attempt, so it is compared again first.
+ * A room that lacks this tab's writes, and has none of its own, is the side that should move. It needs a room with a
+ * quorum for that, so this tab creates one. The other room may have changed since the last attempt, so it is compared
+ * again first.
  */
 async function joinUnlessBehind<V>(deps: RecoveryDeps<V>, other: Successor): Promise<boolean> {
   try {
@@ -61,7 +62,7 @@ async function joinUnlessBehind<V>(deps: RecoveryDeps<V>, other: Successor): Pro
   }
 }
 
-/** After a fork whose other side has closed, the caller wants the report to end. Otherwise it wants a cluster of its own. */
+/** Dismisses the fork if its other side has closed. Otherwise, creates a separate cluster. */
 async function ignoreOtherSide<V>(deps: RecoveryDeps<V>): Promise<void> {
   const { lineage, survivors, node, status, replica } = deps.run;
   const kind = survivors?.forks.otherSide?.kind ?? null;

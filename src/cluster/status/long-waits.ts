@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 
-/** A call has waited for long after this time. The status says so at most one period later (docs/guarantees.md). */
+/** A call counts as slow after this long. The status reports it within one period (docs/guarantees.md). */
 const LONG_MS = 1500;
 const PERIOD_MS = 250;
 
@@ -13,7 +13,7 @@ export const WAIT_MESSAGES = {
   'hand-over': 'This tab is waiting for the others to take over.',
 } as const satisfies Record<WaitCause, string>;
 
-/** The calls that began to wait for the same thing within one period. They share it, because thousands may be in flight. */
+/** Calls that began waiting for the same cause in one period. They are grouped because thousands may be in flight. */
 interface Group {
   readonly awaited: WaitCause;
   readonly end: () => void;
@@ -21,9 +21,9 @@ interface Group {
   waitedMs: number;
 }
 
-/** Notices calls that wait for long, so that the status can give the reason. It has a timer only while a call waits. */
+/** Detects slow calls, so that the status can give the reason. Its timer runs only while a call is waiting. */
 export class LongWaits {
-  /** What the call waits for that has waited longest. Null: none has waited for long. */
+  /** What the oldest slow call is waiting for. Null: no call is slow. */
   awaited: WaitCause | null = null;
   onChange: () => void = () => undefined;
   /** The oldest is first. */
@@ -34,7 +34,6 @@ export class LongWaits {
     clock.watchCounters?.(() => ({ waitGroups: this.#groups.length }));
   }
 
-  /** No call waits. */
   get isIdle(): boolean {
     return this.#groups.length === 0;
   }

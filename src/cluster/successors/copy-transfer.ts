@@ -8,7 +8,7 @@ import { NO_RESPONSE, waitWhileRunning, type SurvivorDeps } from './surviving-ru
 const PART_MS = 30_000;
 
 /**
- * Sends and fetches a node's data between pages, one requested chunk at a time. A tab fetches it to found a successor
+ * Sends and fetches a node's data between pages, one requested chunk at a time. A tab fetches it to create a successor
  * (the cluster that `startAnew()` creates) from the newest data, to check that joining one loses no write, or to
  * replace a copy that its own node has abandoned.
  */
@@ -32,7 +32,7 @@ export class CopyTransfer {
   }
 
   /**
-   * Fetches the state of that page's node, to found a successor or to compare it with one. `isLog` is for replacing an
+   * Fetches the state of that page's node, to create a successor or to compare it with one. `isLog` is for replacing an
    * abandoned copy: `data` is then an encoded `LogCopy` (all that the member stores), and the other fields mean
    * nothing. Null: the page has left. Throws if it times out, has no copy, or sends a chunk that does not fit. The
    * sender's quorum registers are not transferred.
@@ -81,8 +81,8 @@ export class CopyTransfer {
   }
 
   /**
-   * Answers a request. Offset 0 takes a copy, which is held until its last chunk is sent, so that all chunks are of one
-   * moment. Without a copy, it sends 0 bytes, which makes the fetch fail at once.
+   * Answers a request. Offset 0 takes a copy, which is held until its last chunk is sent, so that all chunks come from
+   * the same state. Without a copy, it sends 0 bytes, which makes the fetch fail at once.
    */
   async #sendChunk(page: string, { offset, isLog }: MessageOf<'copy-request'>): Promise<void> {
     if (offset === 0) this.#offered.set(page, await this.#takeCopy(isLog === true));

@@ -26,24 +26,21 @@ export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
  * Tracks whether a room has forked into two sides that write separately, and which side should move. It reports a fork
  * in the `Lineage`, which the members share and the status shows (docs/decisions/recovery.md). There are three kinds:
  *
- * - `started-anew`: `startAnew()` founded a successor, and its predecessor or a second successor runs too. A cluster
- *   with a quorum says so through announcers: connections of its voters to the signaling rooms of related clusters.
+ * - `started-anew`: `startAnew()` created a successor, and its predecessor or a second successor is also running. A
+ *   cluster with a quorum says so through announcers: its voters' connections to related clusters' signaling rooms.
  * - `copied-browser`: the node has found a conflicting log of its own cluster, at a peer or stored in this browser.
- * - `restored-backup`: a cluster from a backup runs beside its original. Each is the "other origin" for the other.
- *   An origin is a random id that a cluster gets when it is restored, not a web origin.
+ * - `restored-backup`: a restored cluster runs alongside its original. Each is the "other origin" for the other. An
+ *   origin is a random id that a cluster gets when it is restored, not a web origin.
  *
- * A cluster's *secret* names it and lets a tab join it. A successor's *base* describes the data with which it began.
- * A page is *apart* if its node and this tab's exchange no Raft messages, because their stored data conflict.
+ * A cluster's *secret* names it and lets a tab join it. A successor's *base* describes the data with which it began. A
+ * page is *apart* if its node and this tab's exchange no Raft messages, because their stored data conflict.
  */
 export class Forks {
   readonly sides = new OpenSides();
   readonly fingerprint: OwnFingerprint;
-  /** What the connected pages have last told. */
+  /** The latest report from each connected page. */
   readonly #pages = new Map<string, Pick<MessageOf<'lineage'>, 'otherSide' | 'weight'>>();
-  /**
-   * Cancels the timer during which another origin counts as open. It is also the flag for that: null means that none
-   * does.
-   */
+  /** Non-null while a cluster of another origin counts as open. Cancels the timer that ends that period. */
   #cancelOtherOrigin: (() => void) | null = null;
   /** This tab saw a fork at the last `onChange`. */
   #sawFork = false;
@@ -53,8 +50,8 @@ export class Forks {
   }
 
   /**
-   * This cluster, as its announcers describe it. Each start anew skips `REVISION_GAP` indexes, so the log's end counts
-   * them.
+   * This cluster, as its announcers describe it. Each `startAnew()` skips `REVISION_GAP` indexes, so the last index
+   * gives the generation.
    */
   get self(): OpenSide & { readonly secret: string; readonly generation: number } {
     const generation = Math.floor((this.deps.run.status?.lastIndex ?? 0) / REVISION_GAP);
@@ -122,7 +119,10 @@ export class Forks {
     );
   }
 
-  /** Whether guests should follow the members to the other side. That side must have their invitation, made at `revision`. */
+  /**
+   * Whether guests should follow the members to the other side. That side must have their invitation, made at
+   * `revision`.
+   */
   sendsGuestsOn(revision: number): boolean {
     const side = this.#prevailing;
     if (side === null) return false;
@@ -142,7 +142,8 @@ export class Forks {
   /**
    * Ranks this side of a `copied-browser` fork: the side with the greater string stays. A quorum counts most, and then
    * the number of open tabs, so each tab that moves confirms the order. The pages' ids break a tie. Empty: this tab
-   * sees no such fork, or is still connecting. A tab that has just moved would otherwise miss its own side, and move back.
+   * sees no such fork, or is still connecting. A tab that has just moved would otherwise miss its own side, and move
+   * back.
    */
   get weight(): string {
     const { run, mesh } = this.deps;
@@ -190,7 +191,7 @@ export class Forks {
 
   /**
    * Records a twin: another cluster whose announcer has met this tab's in the signaling room of a common predecessor.
-   * `isOpen` tells whether that announcer is still there. A twin is not known to be founded from this cluster, so it
+   * `isOpen` tells whether that announcer is still there. A twin is not known to be created from this cluster, so it
    * gets `NO_BASE`. The lineage stores it as the fork's other side, which this tab can join and its announcer visits. A
    * predecessor is not stored, because it is visited anyway.
    */
@@ -215,7 +216,7 @@ export class Forks {
   /**
    * Called when this tab meets a cluster of another origin that has a quorum, or another tab broadcasts that it has.
    * That cluster counts as open for a while. If this one has no quorum, no fork is reported, but `startAnew()` by
-   * default refuses to found a successor meanwhile.
+   * default refuses to create a successor meanwhile.
    */
   onOtherOrigin(): void {
     const { clock, run, onChange } = this.deps;

@@ -15,11 +15,11 @@ const MISSING_MS = 5000;
  */
 const SEARCH_MS = 20_000;
 const SEARCH_POLL_MS = 250;
-/** A tab that does not respond to a survey within this time and so many round trips is left out. */
+/** A tab is left out of a survey unless it responds within this time plus `SURVEY_ROUND_TRIPS` round trips. */
 const SURVEY_MS = 3000;
 const SURVEY_ROUND_TRIPS = 2;
 /**
- * How long to wait for the successor that another tab is founding, before asking again. Its announcer must connect
+ * How long to wait for the successor that another tab is creating, before asking again. Its announcer must connect
  * first.
  */
 const FOUNDER_MS = 20_000;
@@ -28,16 +28,15 @@ const FOUNDER_ROUND_TRIPS = 20;
 type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
 
 /**
- * When a cluster has lost its majority for good, several of its remaining tabs may call `startAnew()`. This lets them
- * agree on one founder of the new cluster, the successor. A tab surveys the others for the ends of their logs. Unless
- * one of them goes first, it fetches the newest copy of the data, and founds the successor from that
- * (docs/decisions/recovery.md).
+ * When a cluster has permanently lost its quorum, several remaining tabs may call `startAnew()`. This class elects one
+ * of them to create the successor. A tab surveys the others for their last log entries. Unless another tab goes first,
+ * it fetches the newest replica and creates the successor from it (docs/decisions/recovery.md).
  */
 export class FounderElection {
   /** When this tab lost the majority, or else when it started. Infinity: it reaches one, or has been removed. */
   #majorityMissingSince: number;
   #stage: 'idle' | 'asking' | 'founding' = 'idle';
-  /** Another tab may be founding the successor until this time. */
+  /** Another tab may be creating the successor until this time. */
   #foundingElsewhereUntil = 0;
   readonly #responses = new Map<string, MessageOf<'survivor'>>();
 
@@ -60,7 +59,7 @@ export class FounderElection {
     return Math.max(0, ...(this.deps.run.status?.links ?? []).map(({ roundTripMs }) => roundTripMs ?? 0));
   }
 
-  /** Holds this tab back from founding for as long as another tab may need to found and announce the successor. */
+  /** Makes this tab wait long enough for another tab to create and announce the successor. */
   #deferToOtherFounder(): void {
     this.#foundingElsewhereUntil = this.#now + FOUNDER_MS + FOUNDER_ROUND_TRIPS * this.#roundTripMs;
   }
@@ -79,12 +78,12 @@ export class FounderElection {
   }
 
   /**
-   * Resolves with a cluster to join, such as a successor that another tab has founded or founds meanwhile, or with the
-   * copy from which this tab must found one. Null: there is no copy, or this tab's node does not respond. Throws if the
-   * cluster turns out to be alive. It first waits for tabs that may still appear.
+   * Resolves with a cluster to join, such as a successor that another tab has created, or with the copy from which this
+   * tab must create one. Null: there is no copy, or this tab's node does not respond. Throws if the cluster turns out
+   * to be alive. It first waits for tabs that may still appear.
    *
-   * `isSearching`: a closed member of this browser has not been heard yet. It may have the newest copy. `mayJoin` is
-   * false if the user wants a cluster of their own. Other founders are then ignored.
+   * `isSearching`: a closed member of this browser has not responded yet. It may have the newest copy. `mayJoin` is
+   * false if the user wants a cluster of their own. Other creators are then ignored.
    */
   async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
     const { run, mesh } = this.deps;
@@ -135,8 +134,8 @@ export class FounderElection {
   }
 
   /**
-   * Surveys the connected tabs once, and resolves with the copy to found from. Throws if one of them has a quorum.
-   * `later`: another tab goes first, or the tab with the newest copy has left. Null: as for `#newestCopy`.
+   * Surveys the connected tabs once, and resolves with the successor's initial state. Throws if one of them has a
+   * quorum. `later`: another tab goes first, or the tab with the newest copy has left. Null: as for `#newestCopy`.
    */
   async #tryToFound(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
     this.#stage = 'asking';

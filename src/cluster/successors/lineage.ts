@@ -8,13 +8,13 @@ export interface Base extends ReportedLogEnd {
   readonly checksum: number;
 }
 
-/** The base of a cluster that was not founded from this one. */
+/** The base of a cluster that was not created from this one. */
 export const NO_BASE: Base = { lastTerm: 0, lastIndex: 0, checksum: 0 };
 
 /** A cluster that a tab has started anew from this one, or any other cluster to which its tabs can move. */
 export interface Successor {
   readonly secret: string;
-  /** Null: its founder runs release 0.2.0, which does not send the base. */
+  /** Null: its creator runs release 0.2.0, which does not send the base. */
   readonly base: Base | null;
 }
 
@@ -24,7 +24,7 @@ export interface Predecessor extends Successor {
   readonly leftMs: number;
 }
 
-/** The last change of a cluster's report of a fork. */
+/** The latest change to a cluster's fork report. */
 export interface ForkRecord {
   /** The date of the change, raised above any stamp that its tab knew. The highest one wins. 0: there was no change. */
   readonly stamp: number;
@@ -42,19 +42,19 @@ const LIFETIME_MS = 7 * 24 * 3_600_000;
 const MAX_PREDECESSORS = 6;
 
 /**
- * What a browser remembers, in its local storage, of the relatives of one cluster. `startAnew()` founds a successor from
- * the data of a cluster that has lost its majority, the predecessor. If two sides go on writing, that is a fork, and the
- * status reports it for a week or until a member ends the report. Clusters are named by their secrets. All of this is a
- * hint.
+ * What a browser remembers, in its local storage, of the relatives of one cluster. `startAnew()` creates a successor
+ * from the data of a cluster that has lost its majority, the predecessor. If two sides go on writing, that is a fork,
+ * and the status reports it for a week or until a member ends the report. Clusters are named by their secrets. All of
+ * this is a hint.
  *
- * A change of several keys ends with the key that marks it as done, so that it is repeated after a crash. A key that must
- * also be cleared for other tabs is overwritten, because they restore a removed hint from their own copy.
+ * A change of several keys ends with the key that marks it as done, so that it is repeated after a crash. A key that
+ * must also be cleared for other tabs is overwritten, because they restore a removed hint from their own copy.
  */
 export class Lineage {
   constructor(
     private readonly platform: Pick<Platform, 'clock' | 'browserStorage'>,
     private readonly clusterId: string,
-    /** The rooms from which this one descends, the first one first. They are stored with its data, and never expire. */
+    /** The rooms from which this one descends, oldest first. They are stored with its data, and never expire. */
     readonly ancestors: () => readonly Successor[] = () => [],
   ) {}
 
@@ -65,7 +65,10 @@ export class Lineage {
     return this.#successorOf(this.#get(STORAGE_KEYS.successor.key(this.clusterId)));
   }
 
-  /** The other side of a fork: a successor beside which this cluster continued, or another successor of its predecessor. */
+  /**
+   * The other side of a fork: a successor alongside which this cluster continued, or another successor of its
+   * predecessor.
+   */
   get fork(): Successor | null {
     return this.#successorOf(this.#get(STORAGE_KEYS.otherSide.key(this.clusterId)));
   }
@@ -108,8 +111,8 @@ export class Lineage {
   }
 
   /**
-   * Whether that cluster is the last one that this browser has failed to join with this code. After `newer-copy`, the
-   * status advises dropping writes. After `no-leader`, only that cluster itself is believed when it is announced.
+   * Whether this browser's last join failure with this code was for that cluster. After `newer-copy`, the status
+   * advises dropping writes. After `no-leader`, second-hand reports of the cluster are ignored.
    */
   hasFailed(secret: string, code: JoinFailure): boolean {
     return this.#get(STORAGE_KEYS.failedJoin.key(this.clusterId, code)) === secret;
@@ -124,8 +127,8 @@ export class Lineage {
   // ── Predecessors ──────────────────────────────────────────────────────────────────────────────
 
   /**
-   * The cluster from which this very browser has moved here. Null: there was no such move. After a
-   * move, local reads must not show a new, empty copy. Release 0.5.0 stores only this predecessor, without a base.
+   * The cluster from which this browser itself has moved here. Null: there was no such move. After a move, local reads
+   * must not show a new, empty copy. Release 0.5.0 stores only this predecessor, without a base.
    */
   get predecessor(): Predecessor | null {
     const [, secret, until] =
@@ -134,8 +137,8 @@ export class Lineage {
   }
 
   /**
-   * The clusters from which any member has recently moved here, and their own predecessors. This cluster announces itself
-   * to their tabs. `predecessor` is added if the list lacks it, as when release 0.5.0 stored it.
+   * The clusters from which any member has recently moved here, and their own predecessors. This cluster announces
+   * itself to their tabs. `predecessor` is added if the list lacks it, as when release 0.5.0 stored it.
    */
   get predecessors(): Predecessor[] {
     return this.allPredecessors.filter(({ leftMs }) => leftMs > 0);
@@ -160,7 +163,7 @@ export class Lineage {
   }
 
   /**
-   * Appends the predecessors that another member has told of, or that a moving tab brings from its former cluster, as
+   * Appends the predecessors that another member has reported, or that a moving tab brings from its former cluster, as
    * far as the list has space. Known ones stay unchanged.
    */
   addPredecessors(added: readonly Predecessor[]): void {
@@ -189,7 +192,10 @@ export class Lineage {
     return leftMs === 0 && stamp > 0 && stamp > this.#now - LIFETIME_MS;
   }
 
-  /** The report's state, as members exchange it. Release 0.5.0 stores only the expiry, from which the stamp is then derived. */
+  /**
+   * The report's state, as members exchange it. Release 0.5.0 stores only the expiry, from which the stamp is then
+   * derived.
+   */
   get record(): ForkRecord {
     const until = Number(this.#get(STORAGE_KEYS.forkedUntil.key(this.clusterId))) || 0;
     const [, stamp, kind = ''] =
@@ -220,8 +226,8 @@ export class Lineage {
   }
 
   /**
-   * Reports a fork for a member that this browser stores, that no tab runs, and that has writes which the cluster lacks.
-   * It does so only once, because the member stays stored after the report has ended.
+   * Reports a fork for a member that this browser stores, that no tab runs, and that has writes which the cluster
+   * lacks. It does so only once, because the member stays stored after the report has ended.
    */
   reportClosedCopy(member: string): void {
     if (this.#get(STORAGE_KEYS.reportedMember.key(this.clusterId, member)) !== null) return;
@@ -237,7 +243,10 @@ export class Lineage {
     this.mergeRecord({ stamp: earliest % 2 === parity ? earliest : earliest + 1, kind, leftMs });
   }
 
-  /** Stores the first `MAX_PREDECESSORS`. Each countdown becomes a date, so that it also runs while the browser is closed. */
+  /**
+   * Stores the first `MAX_PREDECESSORS`. Each countdown becomes a date, so that it also runs while the browser is
+   * closed.
+   */
   #setPredecessors(all: readonly Predecessor[]): void {
     const kept = all.slice(0, MAX_PREDECESSORS);
     const stored = kept.map(({ secret, base, leftMs }) => ({ secret, base, until: this.#now + leftMs }));

@@ -1,7 +1,9 @@
 import { isBehind, type Fingerprint } from '../../node/contract/fingerprint.ts';
 import type { Base } from './lineage.ts';
 
-/** An announcer that wakes up does not repeat its message. So absent ones are forgotten only once the map has this size. */
+/**
+ * An announcer that wakes up does not repeat its message. So absent ones are forgotten only once the map has this size.
+ */
 const MAX_KEPT = 100;
 
 /** Another cluster that has this one's data and a quorum. */
@@ -18,16 +20,17 @@ export interface OpenSide {
 }
 
 /**
- * The clusters that are related to this one through `startAnew()`, and have a quorum now. Each makes itself known through
- * announcers: pages that enter a signaling room, send one message, and stay for as long as their tab has a quorum.
+ * The clusters that are related to this one through `startAnew()`, and have a quorum now. Each makes itself known
+ * through announcers: pages that enter a signaling room, send one message, and stay for as long as their tab has a
+ * quorum.
  */
 export class OpenSides {
-  /** By the announcer's page. */
+  /** Keyed by the announcer's page. */
   readonly #sides = new Map<string, { readonly side: OpenSide; readonly isOpen: () => boolean }>();
 
   /**
-   * Records the cluster that `page` has announced. `isOpen` tells whether that announcer is still there. It is a callback
-   * because an announcer may drop out of the signaling room and return without a new message.
+   * Records the cluster that `page` has announced. `isOpen` tells whether that announcer is still there. It is a
+   * callback because an announcer may drop out of the signaling room and return without a new message.
    */
   add(page: string, side: OpenSide, isOpen: () => boolean): void {
     if (this.#sides.size >= MAX_KEPT)
@@ -49,8 +52,8 @@ export class OpenSides {
 }
 
 /**
- * The side that stays. Every tab finds the same one: of the sides that are not behind another, the first by `compareSides`.
- * Tabs of 0.6.0 and older know only that order, so it decides alone while one of them takes part.
+ * The side that stays. Every tab finds the same one: of the sides that are not behind another, the first by
+ * `compareSides`. Tabs of 0.6.0 and older know only that order, so it decides alone while one of them takes part.
  */
 export function survivorOf(sides: readonly OpenSide[]): OpenSide | undefined {
   const ranked = sides.toSorted((one, other) => compareSides(other, one));
@@ -61,7 +64,10 @@ export function survivorOf(sides: readonly OpenSide[]): OpenSide | undefined {
   );
 }
 
-/** Positive if `one` has the higher generation, or else the higher secret. If a generation is unknown, a successor ranks higher. */
+/**
+ * Positive if `one` has the higher generation, or else the higher secret. If a generation is unknown, a successor ranks
+ * higher.
+ */
 function compareSides(one: OpenSide, other: OpenSide): number {
   if (one.generation === undefined || other.generation === undefined)
     return Number(one.isSuccessor) - Number(other.isSuccessor);

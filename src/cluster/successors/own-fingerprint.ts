@@ -4,10 +4,14 @@ import type { SurvivorDeps } from './surviving-run.ts';
 
 const POLL_MS = 500;
 const MAX_PAUSE_MS = 30_000;
-/** The pause is at least this many times as long as the last fingerprint took, so that a large room hashes less often. */
+/**
+ * The pause is at least this many times as long as the last fingerprint took, so that a large room hashes less often.
+ */
 const PAUSE_FACTOR = 10;
 
-/** The fingerprint by which this tab's side of a fork is ranked. It is kept up to date only while another side is open. */
+/**
+ * The fingerprint by which this tab's side of a fork is ranked. It is kept up to date only while another side is open.
+ */
 export class OwnFingerprint {
   /** Null: no other side is open. */
   #watch: { last: Fingerprint | 'pending'; cancel?: () => void } | null = null;
@@ -48,7 +52,10 @@ export class OwnFingerprint {
     if (hasChanged) onChange();
   }
 
-  /** A member of 0.6.0 or older may be told to move by the generations. The other side must not move here meanwhile. */
+  /**
+   * A member running 0.6.0 or older ranks sides by generation alone. The other side must not move here while that
+   * member is being told to move there.
+   */
   get #hasOlderTab(): boolean {
     const { mesh, run } = this.deps;
     const isMember = (memberId: string | null): boolean =>

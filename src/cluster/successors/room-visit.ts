@@ -6,7 +6,8 @@ import type { PageNetworkOptions } from '../supervisor/connections.ts';
 
 /**
  * How long after its greeting a visit disconnects from a page. A member that gets the goodbye does so by itself, but
- * other visitors and earlier releases do not. The greetings of both pages must fit into this time on the slowest network.
+ * other visitors and earlier releases do not. The greetings of both pages must fit into this time on the slowest
+ * network.
  */
 export const HANG_UP_MS = 20_000;
 
@@ -22,14 +23,14 @@ interface RoomVisitor {
   /** The message for each page in the room. The visit then hangs up. Absent: it only listens. */
   greeting?(room: ClusterKeys, page: string): Promise<DepartureMessage | null>;
   onMessage(page: string, message: DepartureMessage, mesh: PageMesh): void;
-  /** A page has come or gone. */
+  /** Called when a page joins or leaves. */
   onChange?(): void;
 }
 
 /**
- * Enters the signaling room of another cluster and connects to its pages, without running a node there. Clusters that are
- * related through `startAnew()` find each other this way: a visit either announces its own cluster, or listens for one
- * with a quorum.
+ * Enters the signaling room of another cluster and connects to its pages, without running a node there. Clusters that
+ * are related through `startAnew()` find each other this way: a visit either announces its own cluster, or listens for
+ * one with a quorum.
  */
 export class RoomVisit {
   #mesh: PageMesh | null = null;

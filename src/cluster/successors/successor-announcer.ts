@@ -9,7 +9,7 @@ import { HANG_UP_MS, RoomVisit, type VisitDeps } from './room-visit.ts';
 export const PROBED_ROOMS = 6;
 const PROBE_MS = 60_000;
 
-/** What a tab knows of its cluster's relatives. A tab speaks for its cluster while it votes and has a quorum. */
+/** What a tab knows of its cluster's relatives. A tab announces its cluster while it votes and has a quorum. */
 export interface Speaker {
   readonly lineage: Lineage;
   readonly forks: Forks;
@@ -19,26 +19,30 @@ interface Announcement {
   readonly visit: RoomVisit;
   /** The fingerprint that each page in the room has received. */
   readonly told: Map<string, Fingerprint | undefined>;
-  /** The visit that this one replaces. It stays until this one has connected, so that the cluster never seems closed. */
+  /**
+   * The visit that this one replaces. It stays until this one has connected, so that the cluster never seems closed.
+   */
   former: { readonly visit: RoomVisit; readonly cancel: () => void } | null;
 }
 
 /**
- * Tells the tabs of related clusters that this one has a quorum, by staying in their signaling rooms. Tabs that return to
- * a predecessor (a cluster from which `startAnew()` led here) can then follow. The other side of a fork learns that both
- * sides are running, and which of them has writes of its own (docs/decisions/recovery.md).
+ * Tells the tabs of related clusters that this one has a quorum, by staying in their signaling rooms. Tabs that return
+ * to a predecessor (a cluster from which `startAnew()` led here) can then follow. The other side of a fork learns that
+ * both sides are running, and which of them has writes of its own (docs/decisions/recovery.md).
  */
 export class SuccessorAnnouncer {
-  /** By the room's secret. */
+  /** Keyed by room secret. */
   readonly #announcements = new Map<string, Announcement>();
   #speaker: Speaker | null = null;
-  /** How many ancestors have been probed since this tab began to speak. */
+  /** How many ancestors have been probed since this tab began announcing. */
   #probed = 0;
   #cancelProbe: (() => void) | null = null;
 
   constructor(private readonly deps: VisitDeps) {}
 
-  /** Opens and closes visits to match the speaker's lineage. Call it after each change. Null: this tab stops announcing. */
+  /**
+   * Opens and closes visits to match the speaker's lineage. Call it after each change. Null: this tab stops announcing.
+   */
   update(speaker: Speaker | null): void {
     // Each run of the node has its own `Forks`, to which the visits report.
     const isNew = speaker?.forks !== this.#speaker?.forks;
@@ -135,7 +139,9 @@ export class SuccessorAnnouncer {
   }
 }
 
-/** The rooms to stay in: the first ancestor, where all related rooms meet, recent predecessors, and the sides of a fork. */
+/**
+ * The rooms to stay in: the first ancestor, where all related rooms meet, recent predecessors, and the sides of a fork.
+ */
 function roomsOf({ lineage, forks }: Speaker): string[] {
   const { predecessors, isForked, fork } = lineage;
   const rooms = [
@@ -147,7 +153,9 @@ function roomsOf({ lineage, forks }: Speaker): string[] {
   return rooms.flatMap(({ secret }) => secret ?? []);
 }
 
-/** A visit sends only one message to each page. It must be repeated if that page would now rank the sides differently. */
+/**
+ * A visit sends only one message to each page. It must be repeated if that page would now rank the sides differently.
+ */
 function isOutdated({ told, visit }: Announcement, forks: Forks): boolean {
   const others = forks.sides.all;
   const { current } = forks.fingerprint;

@@ -7,8 +7,8 @@ import type { Lineage, Successor } from './lineage.ts';
 export const NO_RESPONSE = 'The tab with the newest data does not answer. Try again.';
 
 /**
- * One run of a member's node, from its start to its end, as the code of this folder sees it. That code replaces a cluster
- * that has lost its majority with a successor: a new cluster that the surviving tabs found from their data.
+ * One run of a member's node, from its start to its end, as the code of this folder sees it. That code replaces a
+ * cluster that has lost its majority with a successor: a new cluster that the surviving tabs create from their data.
  */
 export interface SurvivingRun extends Pick<
   NodeHandle,

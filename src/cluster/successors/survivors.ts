@@ -6,8 +6,8 @@ import { LineageGossip } from './lineage-gossip.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
 /**
- * Bundles the parts with which tabs recover from a lost majority: they elect the founder of a new cluster, transfer the
- * newest data to it, spread the news, and detect a fork if the old cluster goes on too. It hands each message to its
+ * Bundles the parts with which tabs recover from a lost majority: they elect the creator of a new cluster, transfer the
+ * newest data to it, announce the new cluster, and detect a fork if the old one continues. It hands each message to its
  * part.
  */
 export class Survivors {

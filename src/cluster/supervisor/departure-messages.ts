@@ -26,9 +26,9 @@ const Base = v.nullish(v.object({ ...LOG_END, checksum: Count }), null);
 const MAX_LISTED = 16;
 const StoredPredecessors = v.array(v.object({ secret: Secret, base: Base, until: Count }));
 /**
- * How a fork arose. `started-anew`: a tab has founded a successor, and another cluster has continued too. `copied-browser`:
- * a browser's storage was copied or reverted. `restored-backup`: a backup was restored beside its original. `unknown`: a
- * tab of another release has reported it.
+ * How a fork arose. `started-anew`: a tab has created a successor, and another cluster has continued too.
+ * `copied-browser`: a browser's storage was copied or reverted. `restored-backup`: a backup was restored alongside its
+ * original. `unknown`: a tab of another release has reported it.
  */
 export type ForkKind = 'started-anew' | 'copied-browser' | 'restored-backup' | 'unknown';
 const KINDS: readonly ForkKind[] = ['started-anew', 'copied-browser', 'restored-backup'];
@@ -46,12 +46,12 @@ const Fingerprint = v.optional(
 );
 const MemberLog = v.object({ ...LOG_END, ballot: Ballot, member: Id });
 
-/** The messages with which the pages of an app tell each other about tabs that come and go. */
+/** The messages that an app's pages exchange about tabs joining and leaving. */
 const DepartureSchema = v.variant('type', [
   /**
-   * The sender runs `member`. It sends this to each new connection, and again after each change. It adds its `log` while it
-   * has no quorum, and `lastVoters` if it knows of a member that has left with a newer log. This is the
-   * tab's announcement. Despite its name on the wire, it is unrelated to the public feature `presence`.
+   * The sender runs `member`. It sends this to each new connection, and again after each change. It adds its `log`
+   * while it has no quorum, and `lastVoters` if it knows of a member that has left with a newer log. This is the tab's
+   * announcement. Despite its name on the wire, it is unrelated to the public feature `presence`.
    */
   v.object({
     type: v.literal('presence'),
@@ -67,8 +67,8 @@ const DepartureSchema = v.variant('type', [
     lastVoters: v.optional(MemberLog),
   }),
   /**
-   * `page` has stopped running `member`, and has aborted the locks of `lease`. The page sends this itself, or another page
-   * of its browser does.
+   * `page` has stopped running `member`, and has aborted the locks of `lease`. The page sends this itself, or another
+   * page of its browser does.
    */
   v.object({ type: v.literal('goodbye'), page: Id, member: Id, lease: v.nullable(Count) }),
   /** The sender wants to start anew, and asks what the receiver holds. */
@@ -80,7 +80,10 @@ const DepartureSchema = v.variant('type', [
     hasQuorum: v.boolean(),
     isAhead: v.boolean(),
   }),
-  /** Asks for a chunk of the receiver's state. Offset 0 takes a new copy. `isLog`: it asks for `NodeApi.logCopy` instead. */
+  /**
+   * Asks for a chunk of the receiver's state. Offset 0 takes a new copy. `isLog`: it asks for `NodeApi.logCopy`
+   * instead.
+   */
   v.object({ type: v.literal('copy-request'), offset: Count, isLog: v.optional(v.boolean()) }),
   /** `text` is base64url. `bytes` is the length of the whole state. 0: the sender has no copy. */
   v.object({
@@ -108,8 +111,9 @@ const DepartureSchema = v.variant('type', [
     fingerprint: Fingerprint,
   }),
   /**
-   * Another cluster with the same history has a quorum. Its announcer names it in `from`. Members send this message only
-   * to or from release 0.5.0 and older. `twin` is the other secret if both are successors. `isOver`: the report has ended.
+   * Another cluster with the same history has a quorum. Its announcer names it in `from`. Members send this message
+   * only to or from release 0.5.0 and older. `twin` is the other secret if both are successors. `isOver`: the report
+   * has ended.
    */
   v.object({
     type: v.literal('fork'),

@@ -27,13 +27,13 @@ export interface RunOptions {
   readonly preferredMember: string | null;
   /** The key of `tabStorage` that names that member. Absent: the run is not the tab's own. */
   readonly memoryKey?: TabKey;
-  /** Run no other member than the preferred one. */
+  /** Run only the preferred member. */
   readonly isSameMember: boolean;
   /** Run none of these stored members, which the cluster has removed. */
   readonly removedMembers?: readonly string[];
   /** The run stands in for a closed tab. It takes the preferred member only if that is free now. */
   readonly isStandIn?: true;
-  /** Found the cluster: this member is its first voter. */
+  /** Create the cluster: this member is its first voter. */
   readonly bootstrap: boolean;
   /** The initial state of a new cluster. Null: it is empty. */
   readonly initialState: StartOptions['initialState'];
@@ -62,7 +62,7 @@ export interface NodeStop {
   readonly reason: string;
   /** The reason is transient: starting the node again loses nothing, and may help. */
   readonly canRestart: boolean;
-  /** The reason has passed, so earlier attempts to restart do not count. */
+  /** The cause has been resolved, so the restart count is reset. */
   readonly isResolved?: true;
   /** What the user can do if the node does not start again by itself. Empty: `reason` says it. */
   readonly advice: string;
@@ -206,7 +206,7 @@ export class NodeHandle<
 
   /**
    * Connections are set up while the storage is read. They wait at the worker's port until its node runs. If that takes
-   * longer than a `Remote` waits, they are dialled anew.
+   * longer than a `Remote` waits, they are redialed.
    */
   async #startNode(): Promise<string | null> {
     const { keys, config, preferredMember, isSameMember, removedMembers, bootstrap, initialState } =
@@ -282,9 +282,8 @@ export class NodeHandle<
   }
 
   /**
-   * Ends the member's run; with `wipe`, its storage is deleted for good. Null: done. Otherwise, why its worker did not
-   * do it. A worker that hangs still releases its lock and its database, but wipes nothing. A wipe also deletes
-   * `formerMembers`.
+   * Ends the member's run. `wipe` also permanently deletes its storage and that of `formerMembers`. Returns null on
+   * success, or the reason for the failure. A hung worker still releases its lock and database, but wipes nothing.
    */
   async end(wipe: boolean, formerMembers: readonly string[] = []): Promise<string | null> {
     await this.giveUpLease();
@@ -337,7 +336,7 @@ export class NodeHandle<
     this.#stop = { reason, isRestarting: this.isRestarting };
   }
 
-  /** A node that was paused on purpose would run again, so it stays stopped. */
+  /** A deliberately paused node is not restarted, because that would resume it. */
   #onNodeStopped(reason: string, canRestart: boolean, isPaused = false): void {
     this.stop({ reason, canRestart: canRestart && !isPaused, advice: canRestart ? RELOAD : '' });
   }
@@ -352,7 +351,7 @@ export class NodeHandle<
     this.options.onChange();
   }
 
-  /** A member without a link to this one counts as reachable if a reachable member hears it. */
+  /** A member without a link to this one counts as reachable if a reachable member can reach it. */
   #noteReach(): void {
     const status = this.#reported;
     const { mesh } = this;

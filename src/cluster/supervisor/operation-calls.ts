@@ -37,7 +37,7 @@ export const ENDED: Failure = {
 export interface OpenCall {
   readonly call: OperationCall;
   readonly deadline: Deadline;
-  /** Why a member that is being replaced did not do it. The caller gets this only if no other node takes the call. */
+  /** Why the old node rejected the call. The caller gets this only if no replacement node takes the call. */
   refusal: Failure | null;
   readonly onEnd: (() => void) | undefined;
   readonly resolve: (value: never) => void;
@@ -60,8 +60,8 @@ export function nullIfGone(error: unknown): null {
 /**
  * The page's calls of one worker. All of them end when the worker does.
  *
- * Operations have a port of their own, and those of one task go as one message. Comlink carries all other calls. It adds a
- * listener for each call in flight, and each response wakes all listeners.
+ * Operations have a port of their own, and those of one task go as one message. Comlink carries all other calls. It
+ * adds a listener for each call in flight, and each response wakes all listeners.
  */
 export class OperationCalls {
   onEvent: (event: NodeEvent) => void = () => undefined;
@@ -75,7 +75,7 @@ export class OperationCalls {
   isReplaceable = false;
   hasEnded = false;
   #isRetiring = false;
-  /** The last call that may have taken its place in the order of calls. No earlier one may be repeated after it. */
+  /** The last call that may have been ordered. Retrying an earlier call after it would reorder them. */
   #lastPlaced = 0;
   /** Each rejects a Comlink call in flight. */
   readonly #guarded = new Set<(reason: NodeGone) => void>();
@@ -99,8 +99,8 @@ export class OperationCalls {
   }
 
   /**
-   * The result is `unknown` if the worker does not respond in time. Rejects for a bug of the worker, and for a call that
-   * cannot be encoded. `onEnd` is called when the call ends, which saves a further promise.
+   * The result is `unknown` if the worker does not respond in time. Rejects for a bug of the worker, and for a call
+   * that cannot be encoded. `onEnd` is called when the call ends, which saves an extra promise.
    */
   call<M extends OperationName>(
     call: CallOf<M>,
@@ -125,7 +125,7 @@ export class OperationCalls {
     });
   }
 
-  /** Sends a request behind all calls so far. */
+  /** Sends a request after all earlier calls. */
   post(request: PageRequest): void {
     this.#write.flush();
     this.port.postMessage(request, request.type === 'watch' ? [request.port] : []);

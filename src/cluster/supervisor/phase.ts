@@ -43,7 +43,8 @@ export function phaseOf(
 }
 
 /**
- * Describes the data that a joining or lagging tab gets from its leader. The transfer may take minutes. Null: there is none.
+ * Describes the data that a joining or lagging tab gets from its leader. The transfer may take minutes. Null: there is
+ * none.
  */
 export function describeArrival({ arriving }: NodeStatus): string | null {
   if (arriving === undefined) return null;
@@ -57,8 +58,8 @@ function describeProgress(progress: DownloadProgress): string {
 }
 
 /**
- * Why this tab must not start anew from its data (docs/decisions/recovery.md). Null: it may, because it reaches no majority of
- * the voters. `status` null: the node has not reported yet.
+ * Why this tab must not start anew from its data (docs/decisions/recovery.md). Null: it may, because it reaches no
+ * majority of the voters. `status` null: the node has not reported yet.
  */
 export function whyNotStartAnew(
   status: Pick<NodeStatus, 'members' | 'hasQuorum' | 'removed' | 'voting'> | null,

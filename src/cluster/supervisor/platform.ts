@@ -26,7 +26,7 @@ export interface Platform {
   roomIdOf(secret: string): Promise<string>;
   openCatalog(app: string | null): Catalog;
   readonly rollbacks: RollbackStore;
-  /** Stores `self.id` beside the members' data, unless the cluster has one there. Returns the one that counts. Never rejects. */
+  /** Stores `self.id` with the members' data, unless one is already stored. Returns the id to use. Never rejects. */
   claimSelfId(clusterId: string, id: string): Promise<string>;
   /** The browser's estimate of this site's storage. Absent: this platform has none. */
   siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
@@ -45,7 +45,10 @@ export interface Platform {
   onDeletion(listener: (id: string) => void): () => void;
   /** Whether the browser stores any member of the cluster. */
   hasReplica(clusterId: string): Promise<boolean>;
-  /** Waits a few seconds for the cluster's nodes to end. Then deletes its members, its `self.id`, and its keys in both hint storages. */
+  /**
+   * Waits a few seconds for the cluster's nodes to end. Then deletes its members, its `self.id`, and its keys in both
+   * hint storages.
+   */
   erase(clusterId: string): Promise<void>;
   /** Returns a function that removes the listener. */
   onPageEvent(listener: (event: PageEvent) => void): () => void;
@@ -59,9 +62,9 @@ export interface UsedKeys {
 }
 
 /**
- * `departing`: the page is about to be unloaded or frozen, and this is its last task. `resumed`: it is no longer frozen.
- * `restored`: it has returned from the back/forward cache. `suspending`: it is hidden, and its browser will stop it without
- * another event.
+ * `departing`: the page is about to be unloaded or frozen, and this is its last task. `resumed`: it is no longer
+ * frozen. `restored`: it has returned from the back/forward cache. `suspending`: it is hidden, and its browser will
+ * stop it without another event.
  */
 export type PageEvent = 'visible' | 'departing' | 'resumed' | 'restored' | 'suspending';
 
@@ -152,8 +155,8 @@ export interface Catalog {
   undoRedirect(secret: string): Promise<void>;
   forget(secret: string): Promise<void>;
   /**
-   * Calls `open` with the secret of the most recent cluster, or with null. Other pages wait until `open` is done, so tabs
-   * that start together end up in one cluster.
+   * Calls `open` with the secret of the most recent cluster, or with null. Other pages wait until `open` is done, so
+   * tabs that start together end up in one cluster.
    */
   withMostRecent<T>(open: (secret: string | null) => Promise<T>): Promise<T>;
 }

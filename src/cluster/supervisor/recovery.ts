@@ -13,7 +13,7 @@ export class Recovery {
 
   constructor(private readonly clock: Clock) {}
 
-  /** Calls `restart` after a pause. False: it does not, because all attempts have failed. */
+  /** Schedules `restart` with backoff. Returns false if no attempts are left. */
   plan(ranForMs: number, restart: () => void): boolean {
     if (ranForMs >= HEALTHY_MS) this.#attempts = 0;
     const pauseMs = PAUSES_MS[this.#attempts];

@@ -19,7 +19,9 @@ export interface SupervisorDeps<R extends Supervised> {
   readonly catalog: Pick<Catalog, 'remember'>;
   /** The key of `tabStorage` that names the member of this tab. */
   readonly memoryKey: TabKey;
-  /** A removed member stays stored, until a node that has downloaded the data deletes it. Otherwise it is wiped at once. */
+  /**
+   * A removed member stays stored, until a node that has downloaded the data deletes it. Otherwise it is wiped at once.
+   */
   readonly keepsRemoved?: boolean;
   createRun(options: RunOptions): R;
   /** The cluster exists: others may be told its secret. */
@@ -36,7 +38,7 @@ interface StartAnewHooks<R> {
 }
 
 /**
- * Keeps this tab a member of one cluster, run after run: it restarts the member, wipes it, replaces a removed one, and
+ * Keeps this tab a member of one cluster, across runs: it restarts the member, wipes it, replaces a removed one, and
  * moves to another cluster. These changes run one at a time. A node that has stopped for a transient reason starts
  * again by itself.
  */
@@ -44,7 +46,7 @@ export class Supervisor<R extends Supervised> {
   run: R | null = null;
   /** When the newest run began (`clock.now`). */
   startedAt = 0;
-  /** This tab founds a cluster that the catalog does not have yet. Another tab would found a second one. */
+  /** This tab is creating a cluster that is not in the catalog yet, so another tab would create a second one. */
   isFounding = false;
   #remembering: Promise<void> | null = null;
   #obsolete: R | null = null;
@@ -52,29 +54,29 @@ export class Supervisor<R extends Supervised> {
   readonly #recovery: Recovery;
   /** The tab's member has run. Until then, the caller of `start` learns why it cannot run. */
   #hasRun = false;
-  /** If the new member does not start, the tab returns to its former one. So it has not stopped. */
+  /** The tab falls back to its former member if the new one fails to start, so that failure counts as a restart. */
   #canReturn = false;
-  /** The run that has stopped, and that all attempts failed to restart. */
+  /** The stopped run whose restart attempts have all failed. */
   #givenUp: R | null = null;
   #changing: Promise<void> = Promise.resolve();
-  /** How many changes are in flight or wait. */
+  /** How many changes are in flight or queued. */
   #changes = 0;
   isClosed = false;
 
-  /** `bootstrap`: the cluster does not exist yet, and this tab's node founds it. */
+  /** `bootstrap`: the cluster does not exist yet, and this tab's node creates it. */
   constructor(
     private readonly deps: SupervisorDeps<R>,
     public keys: ClusterKeys,
     private bootstrap: boolean,
-    /** The initial state of the cluster that this tab founds. */
+    /** The initial state of the cluster that this tab creates. */
     private initialState: RunOptions['initialState'] = null,
   ) {
     this.#recovery = new Recovery(deps.platform.clock);
   }
 
   /**
-   * Resolves once the node runs, or cannot run. A cluster is named and remembered once it has been founded: a tab that
-   * comes back to it earlier would find no other member.
+   * Resolves once the node runs, or cannot run. A cluster is shared and added to the catalog only after it has been
+   * created: a tab that comes back to it earlier would find no other member.
    */
   async start(): Promise<void> {
     await this.#start(false);
@@ -124,8 +126,8 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Ends the run and begins another one: as the same member, or with `wipe` as a new one. A wipe is meant for the member
-   * that runs at the call. If an earlier change has replaced that member, it does nothing.
+   * Ends the run and begins another one: as the same member, or with `wipe` as a new one. A wipe is meant for the
+   * member that runs at the call. If an earlier change has replaced that member, it does nothing.
    */
   async restart(wipe: boolean): Promise<void> {
     this.#recovery.cancel();
@@ -152,7 +154,7 @@ export class Supervisor<R extends Supervised> {
     });
   }
 
-  /** Leaves this cluster, and founds another one. */
+  /** Leaves this cluster, and creates another one. */
   async foundAnother(): Promise<void> {
     this.#recovery.cancel();
     await this.#change(async () => {
@@ -162,7 +164,7 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Leaves this cluster, and founds another one with `state`, or else with the data of this tab's member. The member
+   * Leaves this cluster, and creates another one with `state`, or else with the data of this tab's member. The member
    * stays stored. If the new one cannot run, the tab returns to it. A second call for the same cluster waits for the
    * first one.
    */
@@ -199,8 +201,8 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Leaves this cluster, and runs `member` of another one. The former member stays stored. `leave` ends its run. If that
-   * throws, the tab stays in this cluster.
+   * Leaves this cluster, and runs `member` of another one. The former member stays stored. `leave` ends its run. If
+   * that throws, the tab stays in this cluster.
    */
   async moveTo(keys: ClusterKeys, member: string | null, leave: (run: R) => Promise<void>): Promise<void> {
     this.#recovery.cancel();
@@ -233,7 +235,9 @@ export class Supervisor<R extends Supervised> {
     return this.#start(false, onFounded);
   }
 
-  /** Ends for good. Unless `end` does otherwise, the member stays stored for the next tab that opens the cluster. */
+  /**
+   * Closes permanently. Unless `end` does otherwise, the member stays stored for the next tab that opens the cluster.
+   */
   async close(end = (run: R): Promise<unknown> => run.end(false)): Promise<void> {
     this.#recovery.cancel();
     const ending = this.#change(async () => {

@@ -19,7 +19,7 @@ export function reachableOf({ members }: VoteStatus): string[] {
   return members.filter(({ reachable }) => reachable).map(({ id }) => id);
 }
 
-/** How many voters a majority needs at least besides these members. */
+/** The minimum number of voters needed for a quorum, in addition to those `present`. */
 export function missingVotes(status: VoteStatus, present: readonly string[]): number {
   const missing = electoratesOf(status).map(
     (ids) => Math.floor(ids.length / 2) + 1 - ids.filter((id) => present.includes(id)).length,
@@ -52,7 +52,9 @@ export function electionTimeoutOf(status: NodeStatus | null): number {
   return status?.voting?.electionTimeoutMs ?? APP_DEFAULTS.timing.electionTimeoutMs[0];
 }
 
-/** The round trip to the leader or to a majority, whichever is longer. It is rounded down, so it is 0 on a fast network. */
+/**
+ * The round trip to the leader or to a majority, whichever is longer. It is rounded down, so it is 0 on a fast network.
+ */
 export function roundTripOf(status: NodeStatus | null): number {
   return status?.voting?.roundTripMs ?? 0;
 }

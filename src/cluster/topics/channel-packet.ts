@@ -1,4 +1,4 @@
-/** The topic of the values of all channels. */
+/** The topic shared by all channels. */
 export const CHANNEL_TOPIC = 'channel';
 
 /** One value of a channel, on its way between pages. */
@@ -10,13 +10,13 @@ export interface ChannelPacket {
   readonly json: string;
   /** The sender's tab. */
   readonly tab: string;
-  /** How many values that tab has sent on all channels, with this one. */
+  /** How many values that tab has sent on all channels, including this one. */
   readonly count: number;
   /** The sender knew of the revocations up to this revision. Absent: it knew of none, or runs 0.7.0 or older. */
   readonly grantsRevision?: number | undefined;
 }
 
-/** A packet as a message has it. Only the functions below read or write its positions. */
+/** A packet's wire format. Only the functions below depend on its field order. */
 export type EncodedPacket = readonly [
   channel: string,
   from: string,

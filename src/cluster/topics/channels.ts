@@ -17,7 +17,7 @@ import type { PeerTopics } from './topics.ts';
 import type { Channel, ChannelMessage } from '../api/types.ts';
 
 export const MAX_VALUE_BYTES = 4096;
-/** A tab may send this many messages a second, and as many at once. A message counts once for each `UNIT_CHARS`. */
+/** A tab's rate limit in messages per second, and its burst size. A message costs one per `UNIT_CHARS`. */
 export const RATE = 100;
 const UNIT_CHARS = 256;
 

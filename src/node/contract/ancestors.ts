@@ -1,6 +1,6 @@
 import type { BaseContent } from './fingerprint.ts';
 
-/** A room from which `startAnew()` led to this one. The list is stored under `ANCESTORS_KEY`, the first room first. */
+/** A room from which `startAnew()` led to this one. The list is stored under `ANCESTORS_KEY`, oldest first. */
 export interface Ancestor {
   readonly secret: string;
   /** The replica from which its successor started, as tabs of 0.6.0 and older compare it. Null: it is unknown. */

@@ -35,11 +35,13 @@ export interface ClaimOptions {
   readonly preferredMember: string | null;
   /** The member of this browser that led last. The worker claims it next. */
   readonly lastLeader: string | null;
-  /** The worker claims no member but the preferred one. */
+  /** The worker claims only the preferred member. */
   readonly isSameMember: boolean;
   /** The worker claims the preferred member only if it is free now, and no other. */
   readonly isStandIn?: boolean;
-  /** Despite `isSameMember`, the worker claims another member if the preferred one was removed, or runs in another tab. */
+  /**
+   * Despite `isSameMember`, the worker claims another member if the preferred one was removed, or runs in another tab.
+   */
   readonly isReplaceable?: boolean;
   /** The worker claims none of these stored members, which the cluster has removed. */
   readonly removedMembers?: readonly string[];
@@ -74,7 +76,10 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
 }
 
 export type StartResult =
-  /** `storage`: where the member is stored, which may differ from the configuration. `isFirstStored`: the browser had no member of the cluster. */
+  /**
+   * `storage`: where the member is stored, which may differ from the configuration. `isFirstStored`: the browser had no
+   * member of the cluster.
+   */
   | { readonly outcome: 'started'; readonly storage: StorageKind; readonly isFirstStored?: boolean }
   /** The node cannot run. `reason` is shown to the user. */
   | {
@@ -126,7 +131,9 @@ export interface NodeStatus {
   readonly removedWhileAway: boolean;
   /** Why the leader does not add this node. Null: it is a member, or has not been rejected. */
   readonly joinRefusal: string | null;
-  /** The node is joining, or has lagged for a while, and gets data from its leader. `entries`: the amount is not known. */
+  /**
+   * The node is joining, or has lagged for a while, and gets data from its leader. `entries`: the amount is not known.
+   */
   readonly arriving?: 'entries' | DownloadProgress;
   /** The cluster has as many members as it can have. */
   readonly isFull: boolean;
@@ -147,7 +154,9 @@ export interface NodeStatus {
   readonly copies?: CopiesStatus;
   /** The closed copies of this browser with writes that this node's history lacks. Absent: there are none. */
   readonly forkedSiblings?: readonly string[];
-  /** A closed copy with writes that this node lacks, while this node has none of its own. The tab should run it instead. */
+  /**
+   * A closed copy with writes that this node lacks, while this node has none of its own. The tab should run it instead.
+   */
   readonly newerSibling?: string;
   /** The value of `ANCESTORS_KEY`. Absent: there is none. */
   readonly ancestors?: string;
@@ -159,7 +168,7 @@ export interface NodeStatus {
   readonly level: number;
   /** The size of the replicated state. Absent: the node is the lab's. */
   readonly stateBytes?: number;
-  /** How often the node has handed a command to a leader again. Absent: the node is the lab's. */
+  /** How many times the node has resent a command to a leader. Absent in the lab. */
   readonly resent?: number;
   /** How many inputs were rejected or lost since the node started, by kind. */
   readonly counters: Readonly<Record<string, number>>;
@@ -171,7 +180,7 @@ export interface CopiesStatus {
   readonly apart: readonly string[];
   /** This copy and a linked one each have writes of their own. */
   readonly isForked: boolean;
-  /** The node has given its copy up, and its page must fetch another one. */
+  /** The node has abandoned its replica, and its page must fetch another one. */
   readonly isOutdated: boolean;
   /** Another history has writes that this one will never get. */
   readonly lacksWrites: boolean;
@@ -243,8 +252,9 @@ export interface NodeReport<S extends NodeStatus> {
 }
 
 /**
- * A node's capabilities. It reads the log up to cluster version `level` (`core/common/cluster-version.ts`), and frames up to
- * version `frames`. `observers`: it supplies observers, so it reads their messages. Earlier releases omit `observers`.
+ * A node's capabilities. It reads the log up to cluster version `level` (`core/common/cluster-version.ts`), and frames
+ * up to version `frames`. `observers`: it supplies observers, so it reads their messages. Earlier releases omit
+ * `observers`.
  */
 export interface Capabilities {
   readonly level: number;
@@ -254,7 +264,7 @@ export interface Capabilities {
   readonly batches?: boolean;
   /** It compares copies, so it reads and sends summaries. */
   readonly copies?: boolean;
-  /** It can rest, so it reads the pings of a resting room. */
+  /** The node supports quiescence, so it understands an idle room's pings. */
   readonly rests?: boolean;
 }
 
@@ -313,7 +323,9 @@ export type OperationCall =
   | { readonly method: 'locks' }
   /** Releases this tab's ephemeral keys and locks, so that other tabs need not wait for the end of its lease. */
   | { readonly method: 'leave' }
-  /** Stops the node, because a new member replaces it. Earlier writes that no leader has got end as `failed` first. */
+  /**
+   * Stops the node, because a new member replaces it. Earlier writes that no leader has received end as `failed` first.
+   */
   | { readonly method: 'retire' }
   | { readonly method: 'readRegister'; readonly key: string }
   | { readonly method: 'writeRegister'; readonly key: string; readonly value: string | null };
@@ -361,8 +373,9 @@ export type OperationHandlers = {
 };
 
 /**
- * How far a view can trust the node's copy (docs/decisions/views.md). `early`: the node still waits for a majority, so a plain
- * watch would have no message yet. `unconfirmed`: that wait is over, and no majority has responded. It never goes back.
+ * How far a view can trust the node's copy (docs/decisions/views.md). `early`: the node still waits for a majority, so
+ * a plain watch would have no message yet. `unconfirmed`: that wait is over, and no majority has responded. It never
+ * goes back.
  */
 export type CopyStanding = 'early' | 'unconfirmed' | 'confirmed';
 
@@ -374,11 +387,11 @@ export type WatchScope = KeyScope & {
   readonly from?: number;
   /** The `mark` of the message before `from`. */
   readonly mark?: number | undefined;
-  /** Further scopes. The first message has their state. */
+  /** Additional scopes. The first message has their state. */
   readonly also?: readonly KeyScope[];
   /** The watch leaves out the keys that its reader may not see. */
   readonly filter?: KeyFilter;
-  /** The lowest standing that the reader takes. It gets a message when that rises. Absent: the reader does not ask. */
+  /** The lowest standing that the reader accepts. It is notified when the standing rises. Absent: not tracked. */
   readonly standing?: CopyStanding;
   /** The reader can continue from a state at any time, so it gets no messages that only advance its revision. */
   readonly takesState?: true;
@@ -394,23 +407,23 @@ export type WatchMessage =
     /** All changes since the last message and up to `revision`, in the order of the log. There may be none. */
     | { readonly type: 'changes'; readonly revision: number; readonly changes: readonly StoredChange[] }
   ) & {
-    /** Identifies the history up to `revision`. Absent: it has no marks, or the node is of 0.4.0 or older. */
+    /** Identifies the history up to `revision`. Absent: it has no marks, or the node runs 0.4.0 or older. */
     readonly mark?: number;
     /** The reader's earlier messages were from another history, so the revision may go back. */
     readonly isOtherHistory?: true;
-    /** Absent: the copy is confirmed, or the reader did not ask, or the node is of 0.4.0 or older. */
+    /** Absent: the copy is confirmed, or the reader did not ask, or the node runs 0.4.0 or older. */
     readonly standing?: CopyStanding;
     /** All keys that have changed since the last message, also outside the scopes. Absent: they are not known. */
     readonly changedKeys?: readonly string[];
-    /** `also` has the keys of all further scopes, and `changes` may lack theirs. */
+    /** `also` has the keys of all additional scopes, and `changes` may lack theirs. */
     readonly replacesAlso?: true;
-    /** The further scopes from now on, if they have changed, and the keys of the new ones at `revision`. */
+    /** The additional scopes from now on, if they have changed, and the keys of the new ones at `revision`. */
     readonly also?: { readonly scopes: readonly KeyScope[]; readonly items: readonly ItemView[] };
   };
 
 /** The other messages of the page on the operation port. */
 export type PageRequest =
-  /** The page waits for another page, which may be the leader's. So this node must not rest. */
+  /** The page waits for another page, which may be the leader's. So this node must not become idle. */
   | { readonly type: 'wake' }
   /** The tab of this member waits for what this node has committed. */
   | { readonly type: 'supply'; readonly member: MemberId }
@@ -445,8 +458,8 @@ export type NodeEvent =
 
 /**
  * The page's response: it is ready for the next message, or it ends the watch. `now` asks for a message even if no
- * watched key has changed. A number asks for that after so many milliseconds, and a list replaces the further scopes.
- * `reach` means `now`, unless a message with that revision or a later one has been sent.
+ * watched key has changed. A number asks for that after that many milliseconds, and a list replaces the additional
+ * scopes. `reach` means `now`, unless a message with that revision or a later one has been sent.
  */
 export type WatchResponse =
   'more' | 'end' | 'now' | number | { readonly reach: number } | readonly KeyScope[];
@@ -463,17 +476,17 @@ export interface SuccessorState {
 
 /** The calls with which an app's page compares, replaces and discards replicas during recovery. */
 export interface CopyCalls {
-  /** All that this node stores, for `adoptCopy` of another one. Null: it has nothing, or has given its copy up. */
+  /** Everything this node stores, for another node's `adoptCopy`. Null: its replica is empty or abandoned. */
   logCopy(): Uint8Array | null;
   /** Describes the state that this node has applied. */
   fingerprint(): Promise<Fingerprint>;
-  /** The digest of that state at an earlier revision. Null: that is too long ago. */
+  /** The digest of that state at an earlier revision. Null: the revision is too old. */
   digestAt(revision: number): Promise<string | null>;
   /** Prepares a successor of this room, whose secret is `secret`, from one of its replicas. */
   successorState(state: BootstrapState, secret: string): Promise<SuccessorState>;
   /** The members of this room that the browser stores. */
   storedMembers(): Promise<string[]>;
-  /** Prepares to give up this node's replica. It also works after `stop`, and deletes nothing. */
+  /** Prepares to discard this node's replica. It also works after `stop`, and deletes nothing. */
   discardOwn(terms: DiscardTerms): Promise<DiscardResult>;
   /** Like `discardOwn`, for a replica that another worker of this browser runs. */
   discardFetched(state: BootstrapState, terms: DiscardTerms): Promise<DiscardResult>;
@@ -481,11 +494,14 @@ export interface CopyCalls {
   discardClosed(member: string, terms: DiscardTerms): Promise<DiscardResult | null>;
   /** The data of a closed replica, for a successor. Null: a worker runs it, or it is empty or unreadable. */
   closedState(member: string): Promise<BootstrapState | null>;
-  /** Gives this copy up for the other side of a fork. */
+  /** Abandons this replica in order to join the other side of a fork. */
   leaveFork(): void;
-  /** Discards and deletes the closed copies of this browser whose histories have parted from this one. */
+  /** Discards and deletes the closed copies of this browser whose histories have diverged from this one. */
   dropOtherSide(target: RollbackTarget): Promise<DiscardResult[]>;
-  /** Ends a node that has given its copy up, and discards and deletes that copy. `newMember` is stored first, with `copy`. */
+  /**
+   * Ends a node that has abandoned its replica, then discards and deletes that replica. `newMember` is stored first,
+   * with `copy`.
+   */
   adoptCopy(copy: Uint8Array, newMember: string | null, target: RollbackTarget): Promise<DiscardResult[]>;
 }
 
@@ -527,6 +543,8 @@ export interface NodeApi<
   untilWanted(): Promise<void>;
   /** Releases the member: its storage, its links and its lock. */
   stop(): Promise<void>;
-  /** Stops the node and deletes the member's storage. It also deletes the `former` members, unless a worker runs them. */
+  /**
+   * Stops the node and deletes the member's storage. It also deletes the `former` members, unless a worker runs them.
+   */
   wipe(former?: readonly string[]): Promise<void>;
 }

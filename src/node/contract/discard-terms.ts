@@ -12,8 +12,9 @@ export interface DiscardTerms extends RollbackTarget {
   /** The replica that replaces the discarded one. */
   readonly survivor: Fingerprint;
   /**
-   * What to do with writes that the survivor lacks. `keep`: keep the replica. `save`: save a rollback, and keep the replica
-   * if that fails. `drop`: save a rollback, but go ahead even without space, because the user has agreed to lose them.
+   * What to do with writes that the survivor lacks. `keep`: keep the replica. `save`: save a rollback, and keep the
+   * replica if that fails. `drop`: save a rollback, but go ahead even without space, because the user has agreed to
+   * lose them.
    */
   readonly ownWrites: 'keep' | 'save' | 'drop';
 }

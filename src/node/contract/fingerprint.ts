@@ -12,7 +12,9 @@ export interface Content {
   readonly lastWrite: number;
 }
 
-/** The content with which `startAnew()` created a room. `id` is random, and tells apart two rooms with equal content. */
+/**
+ * The content with which `startAnew()` created a room. `id` is random, and tells apart two rooms with equal content.
+ */
 export interface BaseContent extends Content {
   readonly id: string;
 }
@@ -43,8 +45,8 @@ export function commonIndex(one: Fingerprint, other: Fingerprint): number {
 }
 
 /**
- * Whether `one` may have a write that `other` lacks. It has none if the other side has had the same content since the two
- * histories diverged, or if its content was last changed in their common history.
+ * Whether `one` may have a write that `other` lacks. It has none if the other side has had the same content since the
+ * two histories diverged, or if its content was last changed in their common history.
  *
  * Bases from before the divergence prove nothing: revoking a link can restore an earlier content, and is still a write.
  */
@@ -57,7 +59,8 @@ export function hasOwnWrites(one: Fingerprint, other: Fingerprint): boolean {
 
 /**
  * Whether `one` has nothing to lose by moving to `other`, while the reverse move would lose writes. After hundreds of
- * elections, two rooms remember no common leader. A successor that is unchanged since its creation then still ranks lower.
+ * elections, two rooms remember no common leader. A successor that is unchanged since its creation then still ranks
+ * lower.
  */
 export function isBehind(one: Fingerprint, other: Fingerprint): boolean {
   if (!hasOwnWrites(other, one)) return false;

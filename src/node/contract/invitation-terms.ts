@@ -7,7 +7,7 @@ import { RESERVED } from '../../core/kv/reserved.ts';
 export const MAX_NAME_BYTES = 128;
 const MAX_LABEL_BYTES = 1000;
 const MAX_OWN_NAME_BYTES = 256;
-/** Each right is a list of at most this many names or prefixes, each of at most so many bytes. */
+/** Each right is a list of at most this many names or prefixes, each of at most `MAX_BYTES` bytes. */
 const MAX_NAMES = 100;
 const MAX_BYTES = {
   read: 1024,

@@ -24,8 +24,8 @@ const RESPONSES = ['written', 'queues', 'value', 'failed', 'unknown', 'bug', 'it
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 
 /**
- * `idleMs`: as in `SlidingDeadline`, or 0 for a fixed timeout. Throws if a value has the wrong type. A part of the call may
- * be written by then.
+ * `idleMs`: as in `SlidingDeadline`, or 0 for a fixed timeout. Throws if a value has the wrong type. A part of the call
+ * may be written by then.
  */
 export function writeCall(
   writer: Writer,

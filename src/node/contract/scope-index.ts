@@ -5,7 +5,7 @@ interface Place<T> {
   readonly values: Set<T>;
 }
 
-/** Values under scopes. Finding those of a key visits no other scope, so a write does not pay for views of other keys. */
+/** Indexes values by scope. A key lookup visits only matching scopes, so unrelated views do not slow down writes. */
 export class ScopeIndex<T> {
   /** By `scopeId`. */
   readonly #places = new Map<string, Place<T>>();
@@ -71,7 +71,7 @@ export class ScopeIndex<T> {
   }
 }
 
-/** Scopes that cover the same keys, and each of them once. */
+/** Returns non-overlapping scopes that cover the same keys. */
 export function withoutOverlaps(scopes: readonly KeyScope[]): KeyScope[] {
   const distinct = [...new Map(scopes.map((scope) => [scopeId(scope), scope])).values()];
   const index = ScopeIndex.of(distinct);

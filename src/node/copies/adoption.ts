@@ -11,7 +11,8 @@ import { copyOf, type ReadCopy, type StoredCopies } from './stored-copies.ts';
 /**
  * Replaces a node's abandoned copy (its stored log and state) with one that its page has fetched from another node. The
  * fetched copy is stored as a new member, because the old member may have forgotten a vote or an entry. Two copies have
- * "parted" if Raft could not have produced both, as after a browser's profile was copied (docs/decisions/copied-replicas.md).
+ * "parted" if Raft could not have produced both, as after a browser's profile was copied
+ * (docs/decisions/copied-replicas.md).
  */
 export class Adoption {
   readonly adopted: ReadCopy;
@@ -29,8 +30,8 @@ export class Adoption {
   }
 
   /**
-   * Stores the fetched copy as `newMember`, and only then replaces the node's own member, so that a crash never leaves the
-   * browser without a replica. `newMember` is null for a stand-in, which has no tab to continue in.
+   * Stores the fetched copy as `newMember`, and only then replaces the node's own member, so that a crash never leaves
+   * the browser without a replica. `newMember` is null for a stand-in, which has no tab to continue in.
    */
   async replaceOwn(own: MemberId, newMember: MemberId | null): Promise<void> {
     const { stored, copy, guard } = this;
@@ -49,7 +50,9 @@ export class Adoption {
     });
   }
 
-  /** Deletes an old member, whose lock the caller holds. If its vote is still needed, it gets the fetched copy instead. */
+  /**
+   * Deletes an old member, whose lock the caller holds. If its vote is still needed, it gets the fetched copy instead.
+   */
   async replace(member: MemberId, { term }: CopyHistory): Promise<void> {
     const { stored, copy } = this;
     if (!this.#needed.includes(member)) return stored.delete(member);
@@ -62,8 +65,8 @@ export class Adoption {
    * The lost voters without which the adopted history could never elect a leader. They get the copy too, so that
    * stand-ins (extra workers that run closed members) can hand their votes over.
    *
-   * A linked voter is lost if its copy is abandoned or has parted from the adopted one. Any other voter is lost if it is
-   * among the `members` of this browser, or has elected a leader that only the abandoned history has.
+   * A linked voter is lost if its copy is abandoned or has parted from the adopted one. Any other voter is lost if it
+   * is among the `members` of this browser, or has elected a leader that only the abandoned history has.
    */
   neededVoters(members: readonly MemberId[]): MemberId[] {
     const { own } = this.guard;

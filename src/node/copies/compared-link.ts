@@ -5,8 +5,8 @@ import type { OwnHistory } from './own-history.ts';
 import { encodeSummary } from './summary-codec.ts';
 
 /**
- * The exchange of summaries on one peer link. A summary describes a node's log by its end and its marks: the first entry
- * of each leader, which identifies that leader's run. `CopyGuard` compares the summaries, and sets `verdict`.
+ * The exchange of summaries on one peer link. A summary describes a node's log by its end and its marks: the first
+ * entry of each leader, which identifies that leader's run. `CopyGuard` compares the summaries, and sets `verdict`.
  */
 export class ComparedLink {
   /** Whether the other node compares copies. Null: its page has not said so yet. */
@@ -31,7 +31,9 @@ export class ComparedLink {
     return this.summary === null && this.compares !== false;
   }
 
-  /** Where this node's marks differ from the summary's. Each message needs that, so it is cached until either changes. */
+  /**
+   * Where this node's marks differ from the summary's. Each message needs that, so it is cached until either changes.
+   */
   differenceFrom(summary: CopySummary): MarkDifference {
     const marks: readonly LeaderMark[] = this.own.marks;
     if (this.#difference?.of[0] !== marks || this.#difference.of[1] !== summary)

@@ -3,7 +3,8 @@ import { MARKED_TERMS, type LeaderMark } from './marks.ts';
 /**
  * The rules for comparing two copies (each a member's log and state, running or only stored) of one cluster. A browser
  * profile that was copied or reverted can lead a term twice, which Raft's own checks miss. So each leader's first entry
- * is a "mark" with a random number of its run, and logs that share a mark are equal up to it (docs/decisions/copied-replicas.md).
+ * is a "mark" with a random number of its run, and logs that share a mark are equal up to it
+ * (docs/decisions/copied-replicas.md).
  */
 
 /** The history of one copy, at one moment. */
@@ -28,7 +29,9 @@ export interface MarkDifference {
   readonly hasTwoLeaders: boolean;
 }
 
-/** Finds where the marks of two copies first differ. It skips the old terms whose marks either copy may have dropped. */
+/**
+ * Finds where the marks of two copies first differ. It skips the old terms whose marks either copy may have dropped.
+ */
 export function differenceOf(one: CopyHistory, other: CopyHistory): MarkDifference {
   const forgotten = Math.max(one.lastTerm, other.lastTerm) - MARKED_TERMS;
   const ones = one.marks.filter(({ term }) => term > forgotten);
@@ -57,16 +60,16 @@ export function haveParted(one: CopyHistory, other: CopyHistory, difference: Mar
 
 /**
  * Whether `one` has committed the entry at `index`, where the logs differ, and `other` contradicts that. If `other` has
- * committed its own entry there, that violates State Machine Safety. If its log comes from a leader of `one`'s term or a
- * later one, that violates Leader Completeness.
+ * committed its own entry there, that violates State Machine Safety. If its log comes from a leader of `one`'s term or
+ * a later one, that violates Leader Completeness.
  */
 function contradictsCommit(one: CopyHistory, other: CopyHistory, index: number): boolean {
   return index <= one.commitIndex && (index <= other.commitIndex || other.lastTerm >= one.term);
 }
 
 /**
- * Whether a copy may have changed the users' data since it parted from another one. Each message needs a verdict, so this
- * hashes nothing. `Discarder` applies the full test, `hasOwnWrites`, before a copy is given up.
+ * Whether a copy may have changed the users' data since it diverged from another one. Each message needs a verdict, so
+ * this hashes nothing. `Discarder` applies the full test, `hasOwnWrites`, before a copy is discarded.
  */
 export function hasWrittenSince({ lastWrite }: CopyHistory, { doubtedFrom }: MarkDifference): boolean {
   return lastWrite >= doubtedFrom;
@@ -102,8 +105,8 @@ export interface CopySummary extends CopyHistory {
 export type CopyVerdict = 'shared' | 'parted' | 'behind' | 'prevails' | 'forked';
 
 /**
- * Decides which of two linked nodes, if any, must abandon its copy. They never both do so for each other: a node compares
- * its present log with an earlier one of the other node, and an abandoned log no longer grows.
+ * Decides which of two linked nodes, if any, must abandon its copy. They never both do so for each other: a node
+ * compares its present log with an earlier one of the other node, and an abandoned log no longer grows.
  */
 export function judgeCopy(
   own: CopyHistory & Pick<CopySummary, 'run'>,
@@ -114,13 +117,14 @@ export function judgeCopy(
   if (other.isAbandoned) return 'prevails';
   if (haveParted(own, other, difference)) {
     if (hasWrittenSince(own, difference)) return hasWrittenSince(other, difference) ? 'forked' : 'prevails';
-    // If neither has writes, the longer log prevails: lock tokens are log indexes, and must keep rising. `run` breaks a tie.
+    // If neither has writes, the longer log prevails: lock tokens are log indexes, and must keep rising. `run` breaks a
+    // tie.
     const isShorter = (own.lastIndex - other.lastIndex || own.run - other.run) < 0;
     return hasWrittenSince(other, difference) || isShorter ? 'parted' : 'prevails';
   }
-  // A copied profile runs one member twice, which could vote twice. Only the node with the newer log goes on.
+  // A copied profile runs one member twice, which could vote twice. Only the node with the newer log continues.
   if (isSameMember) return (compareEnds(own, other) || own.run - other.run) < 0 ? 'behind' : 'prevails';
-  // This disk was reverted if it lacks a vote or an entry that the other log proves it to have had.
+  // This disk was reverted if it lacks a vote or an entry that the other log shows it once had.
   const hasForgottenVote = own.term < other.votedTerm;
   const hasForgottenEntry = Math.min(own.lastIndex, difference.index - 1) < other.storedIndex;
   return hasForgottenVote || hasForgottenEntry ? 'behind' : 'shared';

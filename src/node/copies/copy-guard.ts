@@ -14,9 +14,9 @@ const REVIEW_MS = 250;
 const MAX_EARLY = 1000;
 
 /**
- * Why a node abandons its copy. `parted`: its history contradicts another node's, and has no writes of its own. `behind`:
- * it has forgotten a vote or an entry, or another node runs the same member. `rejected`: the user chose the other side of
- * a fork.
+ * Why a node abandons its copy. `parted`: its history contradicts another node's, and has no writes of its own.
+ * `behind`: it has forgotten a vote or an entry, or another node runs the same member. `rejected`: the user chose the
+ * other side of a fork.
  */
 type AbandonReason = 'parted' | 'behind' | 'rejected';
 
@@ -29,13 +29,14 @@ interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
 }
 
 /**
- * Lets a node hear only nodes that share its history. A copied or reverted browser profile can put different entries at
- * one index and term, and Raft would mix such logs. On a conflict, one node abandons its copy (its stored log and state).
- * If both have writes of their own, that is a fork, and the user chooses (docs/decisions/copied-replicas.md).
+ * Lets a node communicate only with nodes that share its history. A copied or reverted browser profile can put
+ * different entries at one index and term, and Raft would mix such logs. On a conflict, one node abandons its copy (its
+ * stored log and state). If both have writes of their own, that is a fork, and the user chooses
+ * (docs/decisions/copied-replicas.md).
  *
  * Nodes compare summaries, which list their marks: the first entry of each leader. A summary precedes the first message
- * on a peer link, and the first one after each new mark. Links keep their order, so each message is judged by the history
- * that it is from. Each `id` below names a peer link.
+ * on a peer link, and the first one after each new mark. Links keep their order, so each message is judged by the
+ * history that it is from. Each `id` below names a peer link.
  */
 export class CopyGuard {
   readonly own: OwnHistory;
@@ -43,7 +44,10 @@ export class CopyGuard {
   status: CopiesStatus | null = null;
   readonly #links = new Map<string, ComparedLink>();
   #reason: AbandonReason | null = null;
-  /** Another history has had writes that this one will never get. The page reports a fork if it then cannot fetch a copy. */
+  /**
+   * Another history has had writes that this one will never get. The page reports a fork if it then cannot fetch a
+   * copy.
+   */
   #lacksWrites = false;
   #cancelReview: (() => void) | null = null;
 
@@ -109,13 +113,17 @@ export class CopyGuard {
     this.setCompares(id, true);
   }
 
-  /** Call it before each message: it first sends a summary if the marks have changed. False: the message must be dropped. */
+  /**
+   * Call it before each message: it first sends a summary if the marks have changed. False: the message must be
+   * dropped.
+   */
   maySend(id: string): boolean {
     // While a snapshot replaces the state, the marks cannot be read. Only replies to observers are sent then.
     if (this.deps.driver.isRestoring) return true;
     const link = this.#links.get(id);
     if (link === undefined) return false;
-    // A new mark of this node can contradict the other's summary. That node then falls silent, so no message would show it.
+    // A new mark of this node can contradict the other's summary. That node then falls silent, so no message would show
+    // it.
     if (this.#isInDoubt(link)) this.#cancelReview ??= this.deps.clock.after(0, () => this.#review());
     return link.sendIfMarksChanged(this.isAbandoned);
   }
@@ -152,7 +160,7 @@ export class CopyGuard {
     return message.commitIndex > this.own.lastIndex || message.commitIndex >= differsAt;
   }
 
-  /** The node stops voting, leading and writing, for good. The review tells the other nodes and the page. */
+  /** The node permanently stops voting, leading and writing. The review tells the other nodes and the page. */
   abandon(reason: AbandonReason): void {
     if (this.isAbandoned) return;
     this.#reason = reason;
@@ -188,7 +196,10 @@ export class CopyGuard {
     if (this.#isInDoubt(link)) this.#cancelReview ??= this.deps.clock.after(REVIEW_MS, () => this.#review());
   }
 
-  /** Whether the verdict may change without a new mark, as when a commit index advances. Summaries must then be repeated. */
+  /**
+   * Whether the verdict may change without a new mark, as when a commit index advances. Summaries must then be
+   * repeated.
+   */
   #isInDoubt(link: ComparedLink): boolean {
     const { summary, verdict } = link;
     if (summary === null) return false;

@@ -7,8 +7,8 @@ import type { Fingerprinter } from './fingerprinter.ts';
 import type { ReplicaState } from './replica-state.ts';
 
 /**
- * Recovery discards every replica through this class. A mistake in fork detection therefore costs a restore, and not the
- * data (docs/decisions/recovery.md).
+ * Recovery discards every replica through this class. A mistake in fork detection therefore costs a restore, and not
+ * the data (docs/decisions/recovery.md).
  */
 export class Discarder {
   constructor(
@@ -17,8 +17,8 @@ export class Discarder {
   ) {}
 
   /**
-   * Saves the replica as a rollback, unless the survivor provably has all of its writes. Only then calls `remove`. A caller
-   * without `remove` gives the replica up itself, after the result `discarded` or `dropped`.
+   * Saves the replica as a rollback, unless the survivor provably has all of its writes. Only then calls `remove`. A
+   * caller without `remove` abandons the replica itself, after the result `discarded` or `dropped`.
    */
   async discard(
     replica: ReplicaState,

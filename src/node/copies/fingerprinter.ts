@@ -7,7 +7,10 @@ import type { WorkerPlatform } from '../platform/platform.ts';
 import { marksInState } from './marks.ts';
 import type { ReplicaState } from './replica-state.ts';
 
-/** WebCrypto cannot hash a stream, so each chunk starts with the hash of the previous one. All releases must use this size. */
+/**
+ * WebCrypto cannot hash a stream, so each chunk starts with the hash of the previous one. All releases must use this
+ * size.
+ */
 const CHUNK_CHARS = 1024 * 1024;
 
 interface CachedDigest {

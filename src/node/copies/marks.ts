@@ -9,9 +9,9 @@ import type { Raft } from '../../core/raft/state.ts';
 import { decodeEnvelope, encodeEnvelope } from '../../core/session/envelope.ts';
 
 /**
- * A browser profile that was copied or reverted can lead a term for a second time, so a term does not identify a history.
- * Each leader therefore starts its term with a mark, which nodes compare. A mark is a write of a reserved key, so
- * snapshots keep it, and so do nodes of earlier releases (docs/decisions/copied-replicas.md).
+ * A browser profile that was copied or reverted can lead a term for a second time, so a term does not identify a
+ * history. Each leader therefore starts its term with a mark, which nodes compare. A mark is a write of a reserved key,
+ * so snapshots keep it, and so do nodes of earlier releases (docs/decisions/copied-replicas.md).
  */
 export interface LeaderMark {
   readonly index: number;
@@ -21,7 +21,9 @@ export interface LeaderMark {
 }
 
 export interface StoredMark extends LeaderMark {
-  /** The `shortId` of each member that has voted for this leader. A voter whose term is lower has forgotten that vote. */
+  /**
+   * The `shortId` of each member that has voted for this leader. A voter whose term is lower has forgotten that vote.
+   */
   readonly voters: readonly string[];
 }
 
@@ -33,7 +35,10 @@ export const shortId = (member: string): string => member.slice(0, 8);
 /** The keys form a ring: a term's mark overwrites the one from `MARKED_TERMS` terms before. */
 const keyOf = (term: number): string => `${MARKS}${term % MARKED_TERMS}`;
 
-/** The first entry of a new leader: its mark. It is a no-op under cluster versions that would show the reserved key to apps. */
+/**
+ * The first entry of a new leader: its mark. It is a no-op under cluster versions that would show the reserved key to
+ * apps.
+ */
 export function firstEntryOf(raft: Raft, run: number): Payload {
   if (versionInForce(raft) < RANGE_VERSION) return { kind: 'noop' };
   const voters = raft.election.votes.flatMap(({ voter, granted }) => (granted ? shortId(voter) : []));
@@ -73,8 +78,9 @@ export function withMarksOf(entries: readonly LogEntry[], applied: readonly Stor
 }
 
 /**
- * The index of the last of these unapplied entries that may change the users' data in `values`, or 0. A write counts even
- * if its condition will fail. Deleting a key, or making it ephemeral, counts only if that key may be a persistent one.
+ * The index of the last of these unapplied entries that may change the users' data in `values`, or 0. A write counts
+ * even if its condition will fail. Deleting a key, or making it ephemeral, counts only if that key may be a persistent
+ * one.
  */
 export function lastWriteIn(entries: readonly LogEntry[], values: Pick<KeyValueMachine, 'item'>): number {
   const written = new Set<string>();
@@ -98,8 +104,8 @@ function parseMark(text: string, index: number, term: number): StoredMark[] {
 }
 
 /**
- * The key-value instructions of an entry. This file searches them for marks and writes. Empty: it is no transaction. An
- * envelope wraps a command with its session's data. One of kind `epochs` holds a command for the quorum registers
+ * The key-value instructions of an entry. This file searches them for marks and writes. Empty: it is not a transaction.
+ * An envelope wraps a command with its session's data. One of kind `epochs` holds a command for the quorum registers
  * instead.
  */
 function instructionsOf(payload: Payload): Instruction[] {

@@ -102,17 +102,17 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * The run of the leader that has made an entry. Undefined: it has left no mark, or that is forgotten. Watches use it
-   * to notice that they continue on another history.
+   * The run of the leader that wrote an entry. Undefined: it left no mark, or the mark has been dropped. Watches use
+   * this to detect that they have resumed on a different history.
    */
   runAt(index: number): number | undefined {
     return this.marks.findLast((mark) => mark.index <= index)?.run;
   }
 
   /**
-   * Describes this log to the linked `member`, which compares it with its own. `isAbandoned`: this node has given up
-   * its log, and waits for its page to fetch another. `votedTerm` and `storedIndex` are what the log proves that member
-   * to have voted in and stored. If it has less, its disk was reverted.
+   * Describes this log to the linked `member`, which compares it with its own. `isAbandoned`: this node has abandoned
+   * its log, and waits for its page to fetch another. `votedTerm` and `storedIndex` are the term in which this log
+   * shows that the member voted, and the index that it stored. If the member is behind either, its disk was reverted.
    */
   summaryFor(member: string, isAbandoned: boolean): CopySummary {
     const { term, commitIndex, lastIndex, lastTerm, lastWrite, marks, run } = this;

@@ -104,7 +104,9 @@ export class StoredCopies {
     }
   }
 
-  /** Gives a stored member a fetched copy in one batch. After a crash or an error, it has either that copy or its own. */
+  /**
+   * Gives a stored member a fetched copy in one batch. After a crash or an error, it has either that copy or its own.
+   */
   async replace(member: MemberId, copy: LogCopy): Promise<void> {
     await this.#use(member, false, (storage) => writeCopy(storage, copy));
   }

@@ -10,7 +10,9 @@ import type { BootstrapState } from '../replica/bootstrap-state.ts';
 import type { Fingerprinter } from './fingerprinter.ts';
 import { stateOfBootstrap } from './replica-state.ts';
 
-/** Turns a replica of the room `secret` into the initial state of a successor, which records that room as its ancestor. */
+/**
+ * Turns a replica of the room `secret` into the initial state of a successor, which records that room as its ancestor.
+ */
 export async function successorStateOf(
   source: BootstrapState,
   { secret, id }: { readonly secret: string; readonly id: string },
@@ -31,7 +33,10 @@ export async function successorStateOf(
   return { state: { ...source, index: index + REVISION_GAP, data: machine.snapshot() }, base, fingerprint };
 }
 
-/** Tabs of 0.6.0 and older compare their keys with this sum before they join. It can collide, so nothing else relies on it. */
+/**
+ * Tabs of 0.6.0 and older compare their keys with this sum before they join. It can collide, so nothing else relies on
+ * it.
+ */
 function checksumOf(values: KeyValueMachine): number {
   const encoder = new TextEncoder();
   let checksum = 0;

@@ -18,7 +18,7 @@ import type { WorkerPlatform } from '../platform/platform.ts';
 import type { Replica } from '../replica/replica.ts';
 import { Siblings } from './siblings.ts';
 
-/** The status has the round trip in these steps, so that it does not change with each measurement. */
+/** The status rounds the round-trip time down to this step, so that it does not change with each measurement. */
 const ROUND_TRIP_STEP_MS = 250;
 
 interface DeparturesDeps {
@@ -32,9 +32,9 @@ interface DeparturesDeps {
   onNotice?(notice: NodeNotice): void;
 }
 
-/** The worker's side of keeping a cluster working while its tabs come and go (docs/decisions/voters.md). */
+/** The worker's side of keeping a cluster working while its tabs open and close (docs/decisions/voters.md). */
 export class Departures {
-  /** Grows with each change of `status` that the page must act on at once. */
+  /** Incremented on each change of `status` that the page must act on at once. */
   version = 0;
   readonly keepers: Keepers;
   readonly #roster: Roster;
@@ -170,14 +170,16 @@ export class Departures {
   }
 }
 
-/** Only the first snapshot of a successor ends with its founder's configuration. */
+/** Only the first snapshot of a successor ends with its creator's configuration. */
 function originOf({ snapshot }: Raft): VotingStatus['origin'] {
   const { index, term = 0, configurationIndex, configuration } = snapshot?.metadata ?? {};
   const isFirst = index !== undefined && index === configurationIndex && configuration?.namesAssigned === 1;
   return isFirst ? { lastTerm: term, lastIndex: index } : null;
 }
 
-/** A voter campaigns with its newest configuration. A learner cannot, and the voters may have only the committed one. */
+/**
+ * A voter campaigns with its newest configuration. A learner cannot, and the voters may have only the committed one.
+ */
 function ballotOf(raft: Raft, keepers: readonly MemberId[]): VotingStatus['ballot'] {
   const known = new Set([configurationInForce(raft)]);
   const committed = configurationUpTo(raft, raft.commitIndex);

@@ -38,7 +38,10 @@ export class Download {
     return this.clock.now() - this.#startedAt > LONG_MS;
   }
 
-  /** Null: the node is not known to lack committed entries. Screen readers announce each change, so the steps are coarse. */
+  /**
+   * Null: the node is not known to lack committed entries. Screen readers announce each change, so the steps are
+   * coarse.
+   */
   get progress(): DownloadProgress | null {
     const { snapshots, log } = this.raft;
     if (snapshots.incoming !== null) {

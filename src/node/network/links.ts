@@ -36,8 +36,8 @@ export interface LinkTableHandlers<S> {
 }
 
 /**
- * How long to wait for the other page's fault rules. It normally sends them at once, but a page that has just loaded may be
- * busy for a second. After this time, the link is used without them.
+ * How long to wait for the other page's fault rules. It normally sends them at once, but a page that has just loaded
+ * may be busy for a second. After this time, the link is used without them.
  */
 const RULES_TIMEOUT_MS = 3000;
 /** How long a probed link may stay silent. A response takes a round trip, unless the other worker is busy. */
@@ -62,8 +62,8 @@ export class LinkTable<S = never> {
   /** The capabilities of the nodes at the other ends, by link. A page may learn them before it hands over the link. */
   readonly #capabilities = new Map<string, Capabilities>();
   /**
-   * Join requests that have overtaken their link's capabilities, which pass through two pages. A leader drops such a request, and its
-   * sender would repeat it only half a second later.
+   * Join requests that have overtaken their link's capabilities, which pass through two pages. A leader drops such a
+   * request, and its sender would repeat it only half a second later.
    */
   readonly #earlyJoins = new Map<string, Received<S>>();
   /** The links that have been silent since they were probed. Each has the function that cancels its report. */

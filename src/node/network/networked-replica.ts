@@ -59,7 +59,7 @@ export interface RunningParts {
   readonly links: MessagePort;
   /** As in `StartOptions`. */
   readonly shownIndex?: number;
-  /** Absent: this node never rests. The lab's worker leaves that code out. */
+  /** Absent: this node never becomes quiescent. The lab's worker leaves that code out. */
   readonly createRest?: typeof createRest;
   /** Something in `status` may have changed. */
   onChange(): void;
@@ -100,7 +100,7 @@ export class NetworkedReplica<S = never> {
   readonly #comeback: Comeback;
   /** Null: this node treats its members as servers. */
   readonly #departures: Departures | null = null;
-  /** Null in the same case. */
+  /** Null whenever `#departures` is null. */
   readonly copyCalls: CopyCalls | null = null;
   readonly #rest: Rest | undefined;
   readonly #copies: StoredCopies | null = null;
@@ -285,7 +285,7 @@ export class NetworkedReplica<S = never> {
     const fullMembers = this.#fullDisks.others.flatMap((id) => this.nameOf(id) ?? []);
     const copies = this.#links.guard?.status ?? null;
     const ancestors = this.core.values.get(ANCESTORS_KEY);
-    // A node that has given its copy up only acts as a removed one.
+    // Raft treats a node with an abandoned replica as removed, although the cluster has not removed it.
     const removed = raft.membership.isRemoved && copies?.isOutdated !== true;
     return {
       memberId,
@@ -305,7 +305,7 @@ export class NetworkedReplica<S = never> {
       links: this.#links.views((member) => this.pinger.roundTripMs(member)),
       paused: driver.isPaused,
       removed,
-      // Where the cluster places its votes, no user removes a member.
+      // With a voting policy, the cluster removes members automatically, and users cannot.
       removedWhileAway: removed && (this.#wasAway || this.#departures !== null),
       joinRefusal: joinRejection(raft),
       ...this.#arrival(),

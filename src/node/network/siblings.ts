@@ -13,7 +13,7 @@ import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
 import type { Replica } from '../replica/replica.ts';
 
-/** The pause between two checks doubles from the first value to one of the others. */
+/** The polling interval doubles from `first` up to a limit that depends on whether there is a leader. */
 const POLL_MS = { first: 25, withoutLeader: 1000, withLeader: 10_000 };
 /** A tab that wants a member back waits longer than this for its lock. */
 const CONFIRM_MS = 2000;
@@ -36,8 +36,8 @@ interface SiblingsDeps extends Pick<Replica, 'raft' | 'driver'> {
 }
 
 /**
- * Watches the members that this browser stores. It compares the closed ones with this node when that starts, and deletes
- * the copies of those that are removed or run in another browser.
+ * Watches the members that this browser stores. It compares the closed ones with this node when that starts, and
+ * deletes the copies of those that are removed or run in another browser.
  */
 export class Siblings {
   /** Null: not known yet. */
@@ -114,8 +114,8 @@ export class Siblings {
       const former = raft.leader === null ? undefined : closed.find((id) => this.#seemsSpare(id as MemberId));
       if (former !== undefined) await this.#delete(former as MemberId);
     } catch {
-      // A later check repeats a failed deletion.
-      // The node notices by itself if the storage has failed. Until then, its browser counts as having no other members.
+      // A later check repeats a failed deletion. The node notices by itself if the storage has failed. Until then, its
+      // browser counts as having no other members.
       if (this.list === null) this.#set({ stored: [raft.id], closed: [] });
     }
     this.#isChecking = false;
@@ -215,7 +215,9 @@ export class Siblings {
       await this.deps.copies.ifClosed(member, () => this.#compare(member)).catch(() => null);
   }
 
-  /** Returns whether the closed copy has writes that this node lacks, and tells the page. Throws if it cannot be read. */
+  /**
+   * Returns whether the closed copy has writes that this node lacks, and tells the page. Throws if it cannot be read.
+   */
   async #compare(member: MemberId): Promise<boolean> {
     const { copies, history } = this.deps;
     const closed = (await copies.read(member)).history;

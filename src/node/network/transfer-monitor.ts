@@ -7,7 +7,10 @@ import type { Pinger } from '../../runtime/round-trips/pinger.ts';
 import type { MemberLink } from '../../transport/member-link.ts';
 
 const PERIOD_MS = 200;
-/** A transfer survives a silence this long. After that, its member is probably frozen or gone, and the room may rest. */
+/**
+ * A transfer survives a silence this long. After that, its member is probably frozen or gone, and the room may become
+ * idle.
+ */
 const MAX_SILENCE_MS = 10_000;
 
 export interface MonitorDeps {
@@ -22,7 +25,9 @@ export interface MonitorDeps {
   onProgress(): void;
 }
 
-/** Reports slow transfers, so that neither Raft nor a call mistakes one for a failure. It has a timer only during one. */
+/**
+ * Reports slow transfers, so that neither Raft nor a call mistakes one for a failure. It has a timer only during one.
+ */
 export class TransferMonitor {
   #cancel: (() => void) | null = null;
 

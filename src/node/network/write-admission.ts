@@ -45,9 +45,9 @@ interface Distribution {
 }
 
 /**
- * Admits writes to the leader's log no faster than its links carry them. An entry blocks all later ones until a quorum has
- * it, including lease renewals. A write that would take long is therefore preloaded first, while other writes pass it.
- * The writes of one node keep their order. To Raft, all this is only a delay of the request.
+ * Admits writes to the leader's log no faster than its links carry them. An entry blocks all later ones until a quorum
+ * has it, including lease renewals. A write that would take long is therefore preloaded first, while other writes pass
+ * it. The writes of one node keep their order. To Raft, all this is only a delay of the request.
  */
 export class WriteAdmission {
   /** By origin. Only the first write of each is distributed. */
@@ -95,7 +95,7 @@ export class WriteAdmission {
     for (const queue of this.#queues.values()) this.#advance(queue);
   }
 
-  /** A node without flow control would take the delay for a loss, and send copies. */
+  /** A node without flow control would mistake the delay for a loss, and resend the write. */
   #mayDelay(origin: MemberId): boolean {
     const { raft } = this.deps;
     if (raft.leadership === null) return false;
@@ -125,8 +125,9 @@ export class WriteAdmission {
   }
 
   /**
-   * Starts the preload on each link that is ready for it, and returns whether the write may be admitted. Once a quorum has
-   * it, the other members get as much time again, so that they do not fall behind where all share the leader's uplink.
+   * Starts the preload on each link that is ready for it, and returns whether the write may be admitted. Once a quorum
+   * has it, the other members get as much time again, so that they do not fall behind where all share the leader's
+   * uplink.
    */
   #distribute(write: WaitingWrite): boolean {
     const { raft, clock, pinger } = this.deps;

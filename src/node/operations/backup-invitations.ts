@@ -2,7 +2,10 @@ import { GUEST_KEYS_KEY, INVITATIONS_PREFIX, NAMES_PREFIX } from '../../core/kv/
 import { crc32 } from '../../core/raft/checksum.ts';
 import { checkTerms } from '../contract/invitation-terms.ts';
 
-/** Checks the keys under `GUESTS` in a backup, because members trust their state. The values are secrets, so no problem quotes one. */
+/**
+ * Checks the keys under `GUESTS` in a backup, because members trust their state. The values are secrets, so error
+ * messages never quote them.
+ */
 
 const ID = /^[\w-]{22}$/;
 const REMOVAL = /^[\w-]{22}\/guest-[\w-]{22}$/;
@@ -11,7 +14,7 @@ const SECRET = /^[\w-]{43}$/;
 
 type Fields = Partial<Record<string, unknown>>;
 
-/** One wrong character could end a link or let a removed guest in, and would still look valid. The order does not count. */
+/** Detects corruption that looks valid but could break a link or readmit a removed guest. Ignores key order. */
 export function checksumOfInvitations(items: ReadonlyMap<string, string>): number {
   const encoder = new TextEncoder();
   let sum = 0;
@@ -55,7 +58,7 @@ function matches(pattern: RegExp, text: unknown): boolean {
   return typeof text === 'string' && pattern.test(text);
 }
 
-/** A value that is no JSON object has no fields. */
+/** A value that is not a JSON object has no fields. */
 function fieldsIn(value: string): Fields {
   try {
     return Object(JSON.parse(value)) as Fields;

@@ -152,7 +152,7 @@ class BackupReader {
     const count = this.#values.size + this.#invitations.size;
     if (keys !== count) return `it should have ${String(keys)} keys, and has ${count}`;
     const problem = this.#hasInvitations ? checkInvitations(this.#invitations, checksum) : null;
-    // The problem is not in this line, so the message names none.
+    // The problem is not specific to this line, so the message has no line number.
     if (problem !== null) throw rejection(`its invitations are damaged: ${problem}`);
     return null;
   }

@@ -22,7 +22,7 @@ export interface NodeOperationDeps extends Replica {
   readonly clock: Clock;
   /** Traces each operation from its start to its response. Null: this node keeps no trace. */
   readonly follow: Follow | null;
-  /** The tab has shown more than this copy has. A local read would go back, so it asks the leader like any other. */
+  /** The tab has shown newer data than this replica has. Local reads would be stale, so they go through the leader. */
   readonly isBehind?: () => boolean;
 }
 
@@ -69,7 +69,7 @@ export class NodeOperations implements OperationHandlers {
     else this.deps.calls.read(timeout, onRead);
   }
 
-  /** Writing a backup may take longer than any timeout. So only this step has a place among the tab's calls. */
+  /** Writing a backup may take longer than any timeout. So only this step is ordered with the tab's other calls. */
   capture(
     done: Done<OperationResultOf<'capture'>>,
     { consistency }: CallOf<'capture'>,
@@ -109,7 +109,7 @@ export class NodeOperations implements OperationHandlers {
     const { driver, calls, clock } = this.deps;
     driver.stop(RETIRED.reason, driver.unsentRequests());
     calls.queue.expire(RETIRED);
-    // The session sends the writes of this task only after it.
+    // Respond later, because the session sends this task's writes only after the task ends.
     clock.soon(() => done(LEFT));
   }
 

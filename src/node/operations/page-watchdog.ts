@@ -6,7 +6,10 @@ import type { Replica } from '../replica/replica.ts';
 const SILENCE_MS = 2000;
 const COMMIT_TIMEOUT_MS = 30_000;
 
-/** Commits a transaction on behalf of a blocked page. The page supplies it in advance, and renews it while it is responsive. */
+/**
+ * Commits a transaction on behalf of a blocked page. The page supplies it in advance, and renews it while it is
+ * responsive.
+ */
 export class PageWatchdog {
   #instructions: readonly Instruction[] | null = null;
   #expiresAt = 0;

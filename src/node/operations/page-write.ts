@@ -67,7 +67,7 @@ function writeResultOf(result: CommandResult): WriteResult {
   if (transaction.applied) return { outcome: 'ok', index, term };
   if ('malformed' in transaction)
     return { outcome: 'failed', code: 'invalid', reason: transaction.malformed };
-  // This is no condition of the transaction. It could succeed in a new session.
+  // An expired session is not a failed condition: the transaction could succeed in a new session.
   const code =
     'measure' in transaction && transaction.measure === 'session' ? 'session-expired' : 'assertion';
   return { outcome: 'failed', code, reason: reasonOf(transaction), index };

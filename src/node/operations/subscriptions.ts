@@ -28,9 +28,9 @@ export class Subscriptions {
   readonly watches: Watches;
   readonly #watchdog: PageWatchdog;
   readonly #releases = new Map<number, Release>();
-  /** Their readers take an early copy, and this node has none yet. */
+  /** Watches that accept an early state, while this node has none to show. */
   readonly #withoutCopy = new Set<StartingWatch>();
-  /** They share one read at a time, however long no majority responds. */
+  /** Watches awaiting confirmation. They share a single read in flight, however long the outage lasts. */
   readonly #unconfirmed = new Set<ServedWatch>();
 
   constructor(
@@ -83,7 +83,7 @@ export class Subscriptions {
     this.post({ type: 'progress' });
   }
 
-  /** The timeout of a call of the page. `idleMs` 0: it is fixed. */
+  /** The timeout for a call from the page. It is fixed if `idleMs` is 0. */
   timeoutOf(leftMs: number, idleMs: number): Timeout {
     return idleMs === 0 ? leftMs : this.replica.progress.timeout(idleMs, leftMs);
   }
@@ -108,9 +108,9 @@ export class Subscriptions {
   }
 
   /**
-   * A new watch starts with the newest state if a majority confirms it soon, and otherwise with this node's copy. A view gets
-   * that copy meanwhile. A reader that has seen a state never gets an older one: it continues from its revision, or waits
-   * for the majority.
+   * A new watch starts with the newest state if a majority confirms it soon, and otherwise with this node's copy. A
+   * view gets that copy meanwhile. A reader that has seen a state never gets an older one: it continues from its
+   * revision, or waits for the majority.
    */
   #watch(request: StartingWatch['request']): void {
     const { scope, port } = request;
@@ -149,7 +149,9 @@ export class Subscriptions {
     return starting.watch;
   }
 
-  /** A reader that is ahead even after a linearizable read has seen another history (docs/decisions/copied-replicas.md). */
+  /**
+   * A reader that is ahead even after a linearizable read has seen another history (docs/decisions/copied-replicas.md).
+   */
   #confirm(watch: ServedWatch): void {
     const isReading = this.#unconfirmed.size > 0;
     if (watch.needsConfirmation) this.#unconfirmed.add(watch);

@@ -3,8 +3,8 @@ import type { KeyScope } from '../contract/key-scope.ts';
 import { ScopeIndex } from '../contract/scope-index.ts';
 
 /**
- * The page learns the node's revision when other keys have changed by this much, which is a quarter of the history. So it
- * can resume from the history after a restart, however long its own keys have been quiet.
+ * The page learns the node's revision when other keys have changed by this much, which is a quarter of the history. So
+ * it can resume from the history after a restart, however long its own keys have been quiet.
  */
 const PROGRESS_SIZE = 64 * 1024;
 

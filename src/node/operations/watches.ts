@@ -17,7 +17,7 @@ export type MarkAt = (revision: number) => number | undefined;
 
 /** The size of the changes that may wait for a busy reader. The largest transaction has half this size. */
 export const MAX_BACKLOG = 32 * 1024 * 1024;
-/** A message lists no more changed keys. An action writes at most half as many. */
+/** The most changed keys that a message lists. An action writes at most half as many. */
 const MAX_LISTED_KEYS = 8192;
 /** How often a node that is behind its reader checks whether it has caught up. */
 const BEHIND_MS = 100;
@@ -27,7 +27,7 @@ export type ServedWatch = Pick<Watch, 'needsConfirmation' | 'setStanding' | 'tel
 /** Sends changes to pages when this node applies them. Watches cause no traffic in the cluster. */
 export class Watches implements KeyValueListener {
   readonly #watches = new Set<Watch>();
-  /** Those with `listsKeys`. A tab's actions have one. */
+  /** The watches with `listsKeys`. A tab that uses actions has one. */
   readonly #listing = new Set<Watch>();
   readonly #routes = new WatchRoutes<Watch>();
 
@@ -82,7 +82,7 @@ class Watch {
   #backlogSize = 0;
   /** See `WatchMessage.changedKeys`. Null: they are not known, or not wanted. */
   #changedKeys: Set<string> | null = null;
-  /** Whether the reader is to learn the node's revision. */
+  /** Whether to send the node's revision even if no watched key has changed. */
   #isAsked = false;
   /** The revision of the last message. */
   #toldRevision = 0;
@@ -90,11 +90,11 @@ class Watch {
   #isReady = true;
   #also: readonly KeyScope[];
   /**
-   * The further scopes of the last message. The reader keeps their keys until the next one, so the backlog has their changes,
-   * and no others. Null: no message was sent.
+   * The additional scopes of the last message. The reader keeps their keys until the next one, so the backlog has their
+   * changes, and no others. Null: no message was sent.
    */
   #told: readonly KeyScope[] | null = null;
-  /** The further scopes whose keys the reader lacks. Null: it knows the current list. */
+  /** The additional scopes whose keys the reader lacks. Null: it knows the current list. */
   #added: readonly KeyScope[] | null;
   #cancelAlarm: (() => void) | null = null;
   /** The reader's mark, until this node has reached its revision and compared it. */
@@ -200,7 +200,7 @@ class Watch {
     this.#mark = undefined;
   }
 
-  /** Changes of this history would not fit the reader's state. */
+  /** Resends the full state, because the reader's state comes from a different history. */
   #startOver(): void {
     this.scope = { ...this.scope, from: 0 };
     this.#mark = undefined;
@@ -211,7 +211,7 @@ class Watch {
   tell(): void {
     this.#compareHistory();
     if (!this.#isReady || !this.#isDue) return;
-    // A node that has restarted may be behind its reader. The keys of further scopes would then go back.
+    // A node that has restarted may be behind its reader. Sending the additional scopes now would revert their keys.
     if (this.#added !== null && this.values.revision + 1 < (this.scope.from ?? 0)) {
       this.#setAlarm(BEHIND_MS);
       return;

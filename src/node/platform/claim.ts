@@ -23,8 +23,9 @@ export function memberLock(clusterId: string, memberId: string): string {
 }
 
 /**
- * A page holds this lock while it runs the member as its own. A duplicated tab inherits the original's preferred member,
- * and this lock tells it not to wait. Unlike its worker, a page releases its locks before a reload starts the next page.
+ * A page holds this lock while it runs the member as its own. A duplicated tab inherits the original's preferred
+ * member, and this lock tells it not to wait. Unlike its worker, a page releases its locks before a reload starts the
+ * next page.
  */
 export function openTabLock(clusterId: string, memberId: string): string {
   return `open-tab/${memberLock(clusterId, memberId)}`;

@@ -3,8 +3,8 @@ import type * as Opfs from '../../storage/opfs-storage.ts';
 import { StorageError } from '../../storage/common/storage.ts';
 
 /**
- * Replaces `load-opfs.ts` in the package's worker (scripts/package/build-library.mjs). The file that it loads imports nothing,
- * because an app's bundler renames and rewrites the worker.
+ * Replaces `load-opfs.ts` in the package's worker (scripts/package/build-library.mjs). The file that it loads imports
+ * nothing, because an app's bundler renames and rewrites the worker.
  */
 export async function loadOpfs(): Promise<typeof Opfs> {
   try {

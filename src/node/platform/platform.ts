@@ -17,8 +17,8 @@ export interface WorkerPlatform {
   /** A random id for a new member. */
   createId(): string;
   /**
-   * Takes a Web Lock, at most for the life of the worker. Resolves with a function that releases it, or with null if the
-   * lock is not free within `timeoutMs`.
+   * Takes a Web Lock, at most for the life of the worker. Resolves with a function that releases it, or with null if
+   * the lock is not free within `timeoutMs`.
    */
   acquireLock(name: string, timeoutMs: number): Promise<(() => void) | null>;
   /** The names of the Web Locks that are held in this browser, and of those that are requested. */

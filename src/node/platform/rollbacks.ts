@@ -57,8 +57,8 @@ export class Rollbacks {
   }
 
   /**
-   * A browser has a replica for each tab, and they must not push earlier rollbacks out. So of two rollbacks where one has
-   * all writes of the other, only that one is kept.
+   * A browser has a replica for each tab, and they must not push earlier rollbacks out. So a rollback is dropped if
+   * another one contains all of its writes.
    */
   async add(file: RollbackFile, fingerprint: Fingerprint, savedAt: number): Promise<void> {
     const entry = { id: file.id, savedAt, clusters: [this.clusterId], fingerprint };
@@ -74,7 +74,10 @@ export class Rollbacks {
     }, file);
   }
 
-  /** Lists them in the room to which the browser is moving. This room lists them too, in case the move is interrupted. */
+  /**
+   * Adds this room's rollbacks to the room to which the browser is moving. This room lists them too, in case the move
+   * is interrupted.
+   */
   async carryTo(clusterId: string): Promise<void> {
     const isMissing = (entry: RollbackEntry): boolean =>
       this.#isOwn(entry) && !entry.clusters.includes(clusterId);
@@ -84,7 +87,9 @@ export class Rollbacks {
     await this.store.update((index) => trim(index.map(carry), clusterId));
   }
 
-  /** Removes them from this room. A rollback is deleted unless one of the browser's `remaining` rooms lists it too. */
+  /**
+   * Removes this room's rollbacks. A rollback is deleted unless one of the browser's `remaining` rooms lists it too.
+   */
   async erase(remaining: () => Promise<readonly string[]>): Promise<void> {
     if (!(await this.store.index()).some(this.#isOwn)) return;
     const rooms = await remaining();

@@ -3,7 +3,10 @@ import { MAX_CHILDREN } from '../../core/raft/children.ts';
 import { MAX_MEMBERS } from '../../core/raft/log-entry.ts';
 import { SESSION_LIMITS } from '../../runtime/session/session.ts';
 
-/** The limits and long durations that a worker gets from its platform. Only tests lower them (docs/decisions/testing.md). */
+/**
+ * The limits and long durations that a worker gets from its platform. Only tests lower them
+ * (docs/decisions/testing.md).
+ */
 export const WORKER_LIMITS = {
   ...SESSION_LIMITS,
   maxMembers: MAX_MEMBERS,

@@ -51,8 +51,9 @@ export function raftOptions(
 }
 
 /**
- * Founds a cluster, with this member as the only voter. Writes the first configuration into an empty store, and with an
- * `initialState` also the state that the cluster starts from. All of it is committed, because one of one is a majority.
+ * Creates a cluster, with this member as the only voter. Writes the first configuration into an empty store, and with
+ * an `initialState` also the state that the cluster starts from. All of it is committed, because the only voter is a
+ * quorum.
  */
 export async function foundCluster(
   storage: Storage,
@@ -62,7 +63,7 @@ export async function foundCluster(
 ): Promise<void> {
   const names = servers.map(({ name }) => name);
   const { entries, snapshot } = await storage.load();
-  if (entries.length > 0 || snapshot !== null) return; // An earlier run founded the cluster and ended before it could report that.
+  if (entries.length > 0 || snapshot !== null) return; // An earlier run created it, but ended before reporting.
   if (initialState !== null) {
     await storage.write(firstWrite(initialState, memberId, names));
     return;

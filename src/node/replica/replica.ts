@@ -54,7 +54,7 @@ export interface NodeParts extends Pick<DriverDeps, 'offerWrite'> {
   readonly maxPausedMessages: number;
   /** Sends a message to another member. The message may be lost, delayed or duplicated. */
   readonly send: (message: Message) => void;
-  /** The round trip that this node's own writes take, up to twice. Absent: the network is fast. */
+  /** The round-trip time for this node's writes. A write takes up to two round trips. Absent: the network is fast. */
   readonly roundTripMs?: () => number;
   /** Like `roundTripMs`, but a link counts only once several pings have measured it. */
   readonly provenRoundTripMs?: () => number;
@@ -70,7 +70,9 @@ export interface NodeParts extends Pick<DriverDeps, 'offerWrite'> {
   readonly limits?: SessionLimits;
   /** A state that is already restored from the stored snapshot, if that is in chunks. Absent: a new state. */
   readonly state?: NodeState;
-  /** `state` has also applied the committed entries up to `appliedIndex`, which may have upgraded its cluster version. */
+  /**
+   * `state` has also applied the committed entries up to `appliedIndex`, which may have upgraded its cluster version.
+   */
   readonly ahead?: { readonly appliedIndex: number; readonly snapshotVersion: number };
   /** Called once the core exists, before anything runs. */
   readonly observe?: (raft: Raft) => NodeHooks;

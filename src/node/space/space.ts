@@ -58,7 +58,7 @@ export class Space {
   quota: QuotaState = 'ample';
   /** Cancels the next check. Null: a check is running. */
   #cancel: (() => void) | null = null;
-  /** Only `MIN_RESERVE_BYTES` divided by this fitted. */
+  /** The divisor of `MIN_RESERVE_BYTES` with which the reserve last fitted. */
   #divisor = 1;
   /** The size of the state at the last check. */
   #stateBytes = 0;

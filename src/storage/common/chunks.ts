@@ -31,7 +31,7 @@ interface KnownSnapshot {
 }
 
 /**
- * Tracks the chunks in a store. The stored snapshot names its chunks, so a new snapshot can be written beside it. A
+ * Tracks the chunks in a store. The stored snapshot names its chunks, so a new snapshot can be written alongside it. A
  * chunk that both have is stored once. Chunks that no snapshot names are removed together with the previous snapshot.
  */
 export class StoredChunks {
@@ -56,8 +56,8 @@ export class StoredChunks {
   }
 
   /**
-   * Call this before a snapshot of another history is written, whose index may be lower than the stored one's, or equal.
-   * The stored snapshot moves to index 0, so that its chunks stay until it is replaced, and no longer.
+   * Call this before a snapshot of another history is written, whose index may be lower than the stored one's, or
+   * equal. The stored snapshot moves to index 0, so that its chunks stay until it is replaced, and no longer.
    */
   beginHistory(): void {
     const stored = this.#snapshots.get(this.#storedIndex);

@@ -32,8 +32,8 @@ async function withMoreSpace<T>(
 }
 
 /**
- * Writes a batch on a disk that may be full. It retries with the reserve's space, and then without an optional snapshot.
- * `tryToWrite` returns whether there was space. If not, it must have changed nothing.
+ * Writes a batch on a disk that may be full. It retries with the reserve's space, and then without an optional
+ * snapshot. `tryToWrite` returns whether there was space. If not, it must have changed nothing.
  */
 export async function writeWithSpace(
   batch: WriteBatch,

@@ -11,8 +11,8 @@ const PATIENCE_MS = 3000;
 const RETRY_MS = 50;
 
 /**
- * Why this browser has no private files for workers. Null: it has. The functions that only list or remove files check
- * this themselves. A caller that creates files must check it first.
+ * Why this browser has no private files for workers. Null: they are available. The functions that only list or remove
+ * files check this themselves. A caller that creates files must check it first.
  */
 export async function whyNoPrivateFiles(): Promise<string | null> {
   if (

@@ -43,7 +43,7 @@ export async function fillReserve(bytes: number): Promise<boolean> {
       const held = (await db.get('size', 'kept')) ?? 0;
       for (let at = held; at < bytes; at += PART_BYTES) {
         const size = Math.min(PART_BYTES, bytes - at);
-        // A short part must not pass for a whole one that another tab wants.
+        // A short part gets its own key, so that another tab cannot mistake it for a full one.
         const key = size === PART_BYTES ? `from ${at}` : `${size} from ${at}`;
         added.push(key);
         await addPart(db, key, size);
@@ -75,11 +75,14 @@ export async function releaseReserve(): Promise<void> {
   });
 }
 
-/** Skips a part that is there. The tabs of a browser see the same state grow, so they all fill the reserve at once. */
+/**
+ * Skips a part that already exists. The tabs of a browser see the same state grow, so they all fill the reserve at
+ * once.
+ */
 async function addPart(db: IDBPDatabase<ReserveSchema>, key: string, bytes: number): Promise<void> {
   const { store, done } = db.transaction('reserve', 'readwrite');
   const add = async (): Promise<void> => {
-    // The transaction knows the reason of a failure, not its request.
+    // The transaction reports the cause of a failure, so the request's error is ignored.
     if ((await store.count(key)) === 0) store.put(randomBytes(bytes), key).catch(() => undefined);
   };
   await Promise.all([add(), done]);

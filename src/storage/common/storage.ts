@@ -81,10 +81,10 @@ export interface Storage {
   close(): Promise<void>;
 }
 
-/** Stores large snapshots in chunks, beside the current one. */
+/** Stores large snapshots in chunks, alongside the current one. */
 export interface StagingStorage {
   /**
-   * Adds the chunk at `offset` to the snapshot at `index`. Offset 0 starts that snapshot anew. It takes effect with the
+   * Adds the chunk at `offset` to the snapshot at `index`. Offset 0 restarts that snapshot. It takes effect with the
    * batch that names it, and is lost if the storage is closed earlier. Resolves once the chunk is durable, with its
    * checksum (CRC-32). Null: there is no space, and the snapshot's earlier chunks are deleted. A chunk that `isNeeded`
    * gets all the space that can be freed, and the storage fails if that is not enough.

@@ -55,9 +55,9 @@ export async function deleteStoredMember(identity: StoreIdentity): Promise<void>
 }
 
 /**
- * Opens a member's database, or creates it. A member that is known to exist (`mustExist`) is never created anew,
- * because it would have forgotten its vote. `onLost` reports at once that the browser has closed or deleted the
- * database. Every later call fails then.
+ * Opens a member's database, or creates it. A member that is known to exist (`mustExist`) is never recreated, because
+ * it would have forgotten its vote. `onLost` reports at once that the browser has closed or deleted the database. Every
+ * later call fails then.
  */
 export async function openIndexedDbStorage(
   identity: StoreIdentity,

@@ -45,7 +45,7 @@ export function databaseName({ clusterId, memberId }: StoreIdentity): string {
 }
 
 /**
- * Opens a member's database, or creates it. A database that must exist is never created anew. `onLost` reports that the
+ * Opens a member's database, or creates it. A database that must exist is never recreated. `onLost` reports that the
  * browser has closed or deleted it.
  */
 export async function openDatabase(

@@ -12,7 +12,7 @@ const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 
  * Reclaims the space of deleted log entries. Chromium keeps small records in LevelDB, where deleted ones count towards
  * the quota until a compaction. Only further writes would cause one, and a full disk accepts none. So this causes it in
  * two steps: deleting a database moves the tombstones into a file, and reading absent keys makes LevelDB compact that
- * file. Other browsers only lose the time.
+ * file. In other browsers, this only adds a delay.
  */
 export async function reclaimSpace(db: NodeDatabase, lastIndex: number): Promise<void> {
   const scratch = `tabraft-scratch/${db.name}`;

@@ -26,9 +26,7 @@ import { applyTo, entriesOf, Rewriting, writeRecord } from './rewriting.ts';
 
 export interface LogOptions {
   readonly identity: StoreIdentity;
-  /**
-   * Whether the member is known to exist. Then it is never created anew, because it would have forgotten its vote.
-   */
+  /** Whether the member is known to exist. Then it is never recreated, because it would have forgotten its vote. */
   readonly mustExist: boolean;
   /** The log is rewritten once it has more outdated bytes than this, and more than valid ones. */
   readonly maxDeadBytes: number;
@@ -162,7 +160,9 @@ export class WriteAheadLog {
     return chunk.checksum;
   }
 
-  /** See `SpaceSources.discard`. Chunks at the end of the file free their space now, and others with the next rewrite. */
+  /**
+   * See `SpaceSources.discard`. Chunks at the end of the file free their space now, and others with the next rewrite.
+   */
   discard(isChosen: (index: number) => boolean): void {
     this.#live.removeChunks(this.#chunks.discard(isChosen));
     const kept = this.#lastChunks.findLastIndex(({ id }) => this.#live.chunks.has(id));
@@ -218,8 +218,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Moves the log to the other file once too much of it is outdated. Large snapshots are copied over several calls, each of
-   * which copies more than it was given to write. On a full disk the log stays in its file, and is moved later.
+   * Moves the log to the other file once too much of it is outdated. Large snapshots are copied over several calls,
+   * each of which copies more than it was given to write. On a full disk the log stays in its file, and is moved later.
    */
   #tidy(written: number): void {
     const deadBytes = this.#end - this.headBytes - this.#live.bytes;
@@ -287,7 +287,7 @@ function isFull(error: unknown): boolean {
   return error instanceof StorageError && error.kind === 'quota';
 }
 
-/** Empties a file durably. Otherwise an old log could come back beside what is written elsewhere later. */
+/** Empties a file durably. Otherwise an old log could reappear after a crash, alongside the newer one. */
 function empty(file: LogFile): void {
   file.truncate(0);
   file.flush();

@@ -46,8 +46,8 @@ export class LogStorage implements Storage {
   #failure: StorageError | null = null;
   #lastCall: Promise<unknown> = Promise.resolve();
   /**
-   * Gives each call a task of its own. The log blocks its thread during a flush. Messages that came meanwhile are handled
-   * before the next task, so that their writes share the next flush.
+   * Gives each call a task of its own. The log blocks its thread during a flush. Messages that came meanwhile are
+   * handled before the next task, so that their writes share the next flush.
    */
   readonly #tasks = new Tasks();
   readonly #space: SpaceSources = {

@@ -9,7 +9,7 @@ const NOT_REPLACEABLE = ['EBUSY', 'EXDEV', 'EACCES', 'EPERM', 'EROFS'];
 
 const RESTORED = /^# Room (\w{8}) was restored as (\w{8})/gm;
 
-/** What takes the place of a room's line. */
+/** The replacement for a room's line. */
 export interface Retirement {
   /** The line becomes a comment that starts with this. Null: it is deleted, with all comments that have its link. */
   readonly note: string | null;
@@ -17,7 +17,7 @@ export interface Retirement {
   readonly successor?: string | undefined;
 }
 
-/** The file of links. Each edit may be repeated, and leaves the other lines as they are. */
+/** The file of links. Edits are idempotent, and leave other lines unchanged. */
 export class LinkFile {
   #editing: Promise<unknown> = Promise.resolve();
 
@@ -107,7 +107,7 @@ export class LinkFile {
     return done;
   }
 
-  /** A file in an older encoding has only its comments in it. As Latin-1, each of their bytes is written back as it was. */
+  /** In a legacy encoding, only comments have non-ASCII bytes. Reading them as Latin-1 preserves them on write. */
   async #read(): Promise<{ readonly text: string; readonly encoding: 'utf8' | 'latin1' }> {
     const bytes = await readFile(this.path);
     const text = decodeText(bytes);
@@ -133,14 +133,14 @@ export class LinkFile {
   }
 }
 
-/** The file then ends with a line end, so that its owner can append a link too. */
+/** Ends the file with a newline, so that its owner can also append a link. */
 function appended(lines: readonly string[], added: readonly string[]): string[] {
   return [...(lines.at(-1) === '' ? lines.slice(0, -1) : lines), ...added, ''];
 }
 
 /**
- * One write covers all of the old content, so a kill before the truncation leaves only empty lines. The file first grows
- * by empty lines, so that a full disk cannot cut that write short.
+ * One write covers all of the old content, so a kill before the truncation leaves only empty lines. The file first
+ * grows by empty lines, so that a full disk cannot cut that write short.
  */
 async function overwrite(path: string, bytes: Buffer): Promise<void> {
   const handle = await open(path, 'r+');

@@ -40,22 +40,22 @@ const NO_BACKUP = '--restore: the file is corrupt or is not a backup.';
 const UNKNOWN_ROOM =
   '--restore: the file does not identify its room. Add --room ID to replace an existing room, or add --site with the app’s URL.';
 
-/** Carries a command out, whether or not the keeper has its rooms open. The caller syncs afterwards. */
+/** Runs a command, whether or not the keeper has its rooms open. The caller syncs afterwards. */
 export async function runTask(keeper: Keeper, task: RoomTask): Promise<TaskResult> {
   if (task.kind === 'add') return addRoom(keeper, task.link);
   if (task.kind === 'restore') return restoreRoom(keeper, task);
-  // A release that cannot end must not keep its room from being forgotten.
+  // A stuck release must not prevent the room from being forgotten.
   if (task.kind === 'forget') return keeper.exclusively(task.room, () => forgetRoom(keeper, task.room));
   const operation = task.kind === 'release' ? releaseRoom : backUpRoom;
   return afterEarlierTask(keeper, task.room, () => operation(keeper, task.room));
 }
 
-/** A command that was killed ends first. A copy that cannot be deleted yet holds no other command up. */
+/** Finishes any interrupted command first. A replica that cannot be deleted yet does not block the new command. */
 function afterEarlierTask<T>(keeper: Keeper, id: string, task: () => Promise<T>): Promise<T> {
   return keeper.exclusively(id, async () => {
     const hasLeftover = (await finishTask(keeper, id)) !== null;
     return task().catch(async (error: unknown) => {
-      // The owner must not take a command that will still take effect for one that has failed.
+      // Tell the owner if the command will still take effect despite this error.
       const step = (await keeper.deps.journal.read(id))?.step;
       if (step === 'leave' || step === 'unlist' || (step === 'erase' && !hasLeftover))
         throw new Error(`${causeOf(error)} ${UNFINISHED}`, { cause: error });
@@ -107,7 +107,7 @@ async function releaseRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   const obstacle = diagnosis && obstacleToLeaving(diagnosis);
   if (obstacle !== null) throw new Error(`The room was not released. ${obstacle}`);
   await takeLeaveStep(keeper, link).catch(async (error: unknown) => {
-    // Once the keeper has begun to leave, only another look tells whether it has.
+    // Once the keeper has started leaving, only another attempt can show whether it succeeded.
     const step = (await keeper.deps.journal.read(id))?.step;
     if (step !== 'leave' && step !== 'unlist') throw error;
   });
@@ -119,7 +119,7 @@ async function releaseRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   };
 }
 
-/** It also finds what is left of a room that was released or restored. */
+/** Deletes a room, including anything left over after it was released or restored. */
 async function forgetRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   const { file, journal } = keeper.deps;
   const earlier = await journal.read(id);
@@ -141,7 +141,7 @@ async function forgetRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   return { room: id, state: 'forgotten', message: `Room ${id} and its backups were deleted.${also}` };
 }
 
-/** Founds a room from a backup. Nobody can use it before its link is in the file, so an undone restore loses no write. */
+/** Creates a room from a backup. It is unusable until its link is in the file, so undoing this loses no writes. */
 async function restoreRoom(
   keeper: Keeper,
   task: Extract<RoomTask, { kind: 'restore' }>,
@@ -167,7 +167,7 @@ async function restoreRoom(
     let hasPage = false;
     const found = async (page: RoomPage): Promise<string> => {
       hasPage = true;
-      // If the page fails to list its rooms, the restore goes on, but this step is not in the journal.
+      // If the page fails to list its rooms, the restore continues, but this step is not in the journal.
       const stored = await page.storedRooms().catch(() => null);
       if (stored !== null) await journal.write(id, { step: 'found', url: link.url, stored });
       const secret = (await page.restore(backup.bytes)).slice('#c='.length);
@@ -227,8 +227,8 @@ function hasData(keeper: Keeper, id: string): boolean {
 }
 
 /**
- * Backs up the replica that a restore replaces, which may be newer than every backup. Returns why it must not be deleted,
- * or null. A failure does not stop the restore, because the replica may be corrupt.
+ * Backs up the replica that a restore replaces, which may be newer than every backup. Returns why it must not be
+ * deleted, or null. A failure does not stop the restore, because the replica may be corrupt.
  */
 async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | null> {
   if (keeper.roomOf(link.id) === null) keeper.open(link, true);

@@ -7,8 +7,8 @@ import { writePrivateFile } from '../keep/private-file.ts';
  * The step that a command is about to take for a room. Each step may be repeated. `url` is the room's link.
  *
  * - `leave`: the keeper hands its votes over. It is done if the keeper no longer has the room.
- * - `found`: a restore founds a room. Until its link is in the file, that room is deleted again. `stored` has the secrets
- *   of the rooms that the profile had before.
+ * - `found`: a restore creates a room. Until its link is in the file, that room is deleted again. `stored` has the
+ *   secrets of the rooms that the profile had before.
  * - `unlist`: the room's line changes. From here on, the command only goes forward. Without `url`, the replicas stay.
  * - `erase`: the profile's copies of the room are deleted.
  */

@@ -5,16 +5,17 @@ import { pollPage } from '../keep/poll-page.ts';
 import type { RoomPage } from '../keep/room-page.ts';
 import { causeOf, stateOf, withoutSecrets } from '../keep/room-state.ts';
 
-// The steps of the commands that change a room. `TaskJournal` has the next one, so a killed command can go on.
+// The steps of the commands that change a room. `TaskJournal` records the next step, so that an interrupted command can
+// resume.
 
-/** Only one restore founds a room at a time, so that undoing one deletes no room of another. */
+/** Only one restore creates a room at a time, so that undoing it cannot delete another restore's room. */
 export const FOUNDING = 'founding';
 /** A release gives up after leaving this many times. Deploys leave a profile with only a few replicas of a room. */
 const MAX_LEAVES = 8;
 
 /**
- * Takes the room's remaining steps. Throws if the command has to be undone, or cannot go on now. If only the deletion of
- * a copy fails, it resolves with a sentence about that, and a later call tries again.
+ * Runs the room's remaining steps. Throws if the command has to be undone, or cannot continue now. If only the deletion
+ * of a copy fails, it resolves with a sentence about that, and a later call tries again.
  */
 export async function finishTask(keeper: Keeper, id: string): Promise<string | null> {
   const { journal, file } = keeper.deps;
@@ -112,7 +113,9 @@ export function obstacleToLeaving(diagnosis: Diagnosis): string | null {
   return hasHeir ? null : 'No other member has it open.';
 }
 
-/** Deletes the link's room. With `stored`, it instead deletes the rooms that are neither among these nor in the file. */
+/**
+ * Deletes the link's room. With `stored`, it instead deletes the rooms that are neither among these nor in the file.
+ */
 async function erase(keeper: Keeper, link: RoomLink, stored: readonly string[] | null): Promise<void> {
   const { file, journal } = keeper.deps;
   if (stored === null) {
@@ -126,7 +129,8 @@ async function erase(keeper: Keeper, link: RoomLink, stored: readonly string[] |
     const successors = steps.flatMap((task) => (task?.step === 'unlist' ? (task.successor ?? []) : []));
     const listed = roomsIn([...successors, await file.text()].join('\n'));
     const current = await page.storedRooms();
-    // A kept room that has moved to a successor has a new secret too, and cannot be told from the restored one.
+    // A kept room that has moved to a successor has a new secret too, and cannot be distinguished from the restored
+    // one.
     if ((await file.rooms()).some(({ secret }) => stored.includes(secret) && !current.includes(secret)))
       return;
     for (const secret of current)
@@ -135,7 +139,7 @@ async function erase(keeper: Keeper, link: RoomLink, stored: readonly string[] |
   return keeper.exclusively(FOUNDING, () => withLendingPage(keeper, link, undo));
 }
 
-/** The page opens no room. It only lends the app's options. */
+/** Runs `task` in a page that opens no room, and only provides the app's options. */
 export function withLendingPage<T>(
   keeper: Keeper,
   link: RoomLink,

@@ -26,7 +26,8 @@ export function roomOfBackup(file: string): string | undefined {
 /**
  * The backup files that `tabraft keep` writes for one room, named by the room's id and the time. There are three kinds:
  * regular ones, `-last` from a stop of the keeper, and `-empty` without any key of the app. A new file pushes out only
- * older ones of its kind, so neither restarts nor an emptied room can displace good backups. Other files are left alone.
+ * older ones of its kind, so neither restarts nor an emptied room can displace good backups. Other files are left
+ * alone.
  *
  * Rollbacks share the folder, but never count as backups, because they have data that the room has discarded.
  */
@@ -44,7 +45,7 @@ export class RoomBackups {
 
   /**
    * A backup is due if no file is newer than the interval. A `-last` file does not count, or frequent restarts would
-   * prevent regular backups. Nor does a file dated in the future, or a clock that was set back would.
+   * prevent regular backups. Files dated in the future are also ignored, in case the clock was set back.
    */
   async isDue(): Promise<boolean> {
     const from = this.#stemAt(this.now() - this.policy.everyMs + 1);
@@ -73,8 +74,9 @@ export class RoomBackups {
   }
 
   /**
-   * Writes a backup, and returns its path. Deletes the surplus of its kind only once the new file is durable. A later file
-   * can have older data, from a lagging replica or a reverted profile, so it never replaces one with a higher revision.
+   * Writes a backup, and returns its path. Deletes the surplus of its kind only once the new file is durable. A later
+   * file can have older data, from a lagging replica or a reverted profile, so it never replaces one with a higher
+   * revision.
    */
   async add(text: string): Promise<string> {
     const { folder, count } = this.policy;
@@ -84,7 +86,7 @@ export class RoomBackups {
     const older = (await this.#names()).filter(
       (name) => name.endsWith(`Z${ending}`) && name !== basename(file),
     );
-    // The next backup removes what a killed command has left of this one.
+    // If this write is interrupted, the next backup removes the partial file.
     await writePrivateFile(file, text, this.#partFile);
     for (const surplus of this.isRoomReplaced ? [] : older.slice(ending === LAST ? 0 : count - 1))
       if (await this.isSuperseded(surplus, revisionOf(text)))
@@ -100,7 +102,10 @@ export class RoomBackups {
     );
   }
 
-  /** Takes all rollbacks that the browser has, and writes those that the folder lacks. Calls `onSaved` for each new file. */
+  /**
+   * Takes all rollbacks that the browser has, and writes those that the folder lacks. Calls `onSaved` for each new
+   * file.
+   */
   async addRollbacks(rollbacks: readonly PageRollback[], onSaved?: (file: string) => void): Promise<void> {
     if (rollbacks.length === 0) return;
     const { folder } = this.policy;

@@ -19,7 +19,7 @@ export interface KeptRoomDeps extends DeployPlanDeps {
   newPage(): Promise<RoomPage>;
   diskSpace(): DiskSpace;
   onChange(state: KeptState): void;
-  /** Gets the errors of the app, its actions and its timers, at a bounded rate and fit for the log. */
+  /** Receives errors from the app, its actions and its timers, rate-limited and sanitized for the log. */
   onError(message: string): void;
 }
 
@@ -36,9 +36,9 @@ const STARTING: KeptState = { state: 'starting', message: null };
 const SHARED_SLOTS = new TrialSlots();
 
 /**
- * Keeps one room open for `tabraft keep`: it loads the app's page, reports the room's state, and writes backups. Whenever
- * that *serving* page fails, it closes, and a new one opens after a backoff. After a deploy of the app, a second page
- * opens as a *trial*, and replaces the serving page only if it works (docs/decisions/keepers.md).
+ * Keeps one room open for `tabraft keep`: it loads the app's page, reports the room's state, and writes backups.
+ * Whenever that *serving* page fails, it closes, and a new one opens after a backoff. After a deploy of the app, a
+ * second page opens as a *trial*, and replaces the serving page only if it works (docs/decisions/keepers.md).
  */
 export class KeptRoom {
   /** The serving page's last diagnosis. Null: no page has the room open. */
@@ -92,7 +92,8 @@ export class KeptRoom {
 
   /**
    * Resolves once all pages of the room are closed. No further one opens. Called when the keeper ends, when the room's
-   * link is changed or removed in the file of links, and when a command leaves or unlists the room. It writes no backup.
+   * link is changed or removed in the file of links, and when a command leaves or unlists the room. It writes no
+   * backup.
    */
   async stop(): Promise<void> {
     this.#isStopped = true;
@@ -192,7 +193,8 @@ export class KeptRoom {
       try {
         await this.#watch(page, plan);
       } catch (error) {
-        // The poll of a page that was replaced or stopped fails because that page closes. That is no failure of the room.
+        // The poll of a page that was replaced or stopped fails because that page closes. The room itself has not
+        // failed.
         if (page === this.#page) throw error;
       }
       await this.#trial;
@@ -232,8 +234,8 @@ export class KeptRoom {
   }
 
   /**
-   * The state of an open room. Missing actions count as `starting` until the page has an error or the timeout has passed.
-   * Actions are functions of the app, which the keeper's page must run.
+   * The state of an open room. Missing actions count as `starting` until the page has an error or the timeout has
+   * passed. Actions are functions of the app, which the keeper's page must run.
    */
   #stateOf(page: RoomPage, { diagnosis, roomActions }: OpenRoom, servedMs: number): KeptState {
     const state = stateOf(diagnosis, roomActions);
@@ -243,7 +245,10 @@ export class KeptRoom {
     return { ...state, message: `${state.message}${lastErrorOf(page)}` };
   }
 
-  /** Loads a second page, which replaces `old` if it works, and closes otherwise. Frees the slot that the caller has taken. */
+  /**
+   * Loads a second page, which replaces `old` if it works, and closes otherwise. Frees the slot that the caller has
+   * taken.
+   */
   async #runTrial(old: RoomPage, plan: DeployPlan): Promise<void> {
     let page: RoomPage | null = null;
     try {
@@ -301,8 +306,8 @@ export class KeptRoom {
 }
 
 /**
- * Changes when the tab moves or replaces its replica, which can leave a rollback. Listing rollbacks loads them, so it is too
- * expensive for every poll. The next backup finds any that this misses.
+ * Changes when the tab moves or replaces its replica, which can leave a rollback. Listing rollbacks loads them, so it
+ * is too expensive for every poll. The next backup finds any that this misses.
  */
 function recoveryMarkOf({ phase, name, isForked, node }: Diagnosis): string {
   return [phase, name, isForked, node?.term].join();

@@ -24,9 +24,9 @@ export interface RoomPage extends LoadedPage {
   /** Gets each new `lastError`, each error in the page's console, and the library's warnings. */
   onError: (message: string) => void;
   /**
-   * Navigates to the link. `keep`: the page serves the room as a keeper. `trial`: it tries a new deploy, and its actions
-   * commit nothing yet. `leave`: it opens the room only to leave it. `restore`: it does not open the room, and only
-   * restores, lists or deletes rooms.
+   * Navigates to the link. `keep`: the page serves the room as a keeper. `trial`: it tries a new deploy, and its
+   * actions commit nothing yet. `leave`: it opens the room only to leave it. `restore`: it does not open the room, and
+   * only restores, lists or deletes rooms.
    */
   load(link: RoomLink, purpose: AgentOptions['purpose']): Promise<void>;
   /** The actions of a page with the purpose `trial` may execute from now on. */
@@ -37,7 +37,7 @@ export interface RoomPage extends LoadedPage {
   export(consistency?: Consistency): Promise<string>;
   /** Loads the room's rollbacks in the page. They can be read until `use` has finished. */
   withRollbacks<T>(use: (rollbacks: PageRollback[]) => Promise<T>): Promise<T>;
-  /** Founds a new room from a backup, and returns its invitation. It needs the purpose `restore`. */
+  /** Creates a new room from a backup, and returns its invitation. It needs the purpose `restore`. */
   restore(backup: Buffer): Promise<string>;
   /** Deletes this browser's copies of a room of the app, and asks no member. It needs the purpose `restore`. */
   erase(secret: string): Promise<void>;
@@ -118,7 +118,9 @@ export class ChromiumPage implements RoomPage {
     if (response?.ok() === false) throw new Error(`The app’s server returned status ${response.status()}.`);
   }
 
-  /** Before the navigation: injects the scripts, and begins to record the page's code, by which deploys are detected. */
+  /**
+   * Before the navigation: injects the scripts, and begins to record the page's code, by which deploys are detected.
+   */
   async #prepare(options: AgentOptions): Promise<void> {
     const { page } = this;
     await page.addInitScript(installAgent, options);
@@ -154,7 +156,7 @@ export class ChromiumPage implements RoomPage {
     try {
       return await this.#withDeadline(polling, waitMs + this.timeoutMs);
     } catch (error) {
-      // The app may reload or redirect its page. That is no failure, because the next document can open the room.
+      // The app may reload or redirect its page. That is not a failure, because the next document can open the room.
       if (causeOf(error).includes('context was destroyed')) return { kind: 'no-room' };
       throw error;
     }
@@ -193,7 +195,7 @@ export class ChromiumPage implements RoomPage {
   }
 
   /**
-   * Sends the backup to the page in chunks, founds the room there, and closes it once it is ready. The room stays in
+   * Sends the backup to the page in chunks, creates the room there, and closes it once it is ready. The room stays in
    * the browser's storage, and another page serves it later.
    */
   async #restore(backup: Buffer): Promise<string> {
@@ -223,7 +225,9 @@ export class ChromiumPage implements RoomPage {
     return this.#withDeadline(this.#leave(), BULK_FACTOR * this.timeoutMs);
   }
 
-  /** `leave()` also resolves for the room's last member. Every release lists a room for as long as it keeps a replica. */
+  /**
+   * `leave()` also resolves for the room's last member. Every release lists a room for as long as it keeps a replica.
+   */
   async #leave(): Promise<boolean> {
     // After a recovery, this is not the link's secret.
     const secret = await this.page.evaluate(() => tabraftKeeper.room().invitation.slice('#c='.length));

@@ -24,7 +24,9 @@ export class OpenWrites {
     return this.#end;
   }
 
-  /** Like `begin`, for an edit that takes several writes, such as typed text. A drain accepts new writes until it ends. */
+  /**
+   * Like `begin`, for an edit that takes several writes, such as typed text. A drain accepts new writes until it ends.
+   */
   beginSeries(): () => void {
     const end = this.begin();
     this.#seriesCount += 1;

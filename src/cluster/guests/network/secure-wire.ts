@@ -8,11 +8,11 @@ import { MAX_WIRE_CHARS, type Wire } from './network.ts';
 import type { Bytes, TransportCiphers } from './noise.ts';
 
 /**
- * The first byte of a payload. The second one numbers the wires between two pages, so that the last payloads of one do
- * not end the next. `open` and the first `more` of the member carry the handshake. Each later one carries a record.
+ * The first byte of a payload. The second byte is the wire number, which keeps an old wire's late payloads from closing
+ * the next one. `open` and the member's first `more` carry the handshake. Each later `more` carries a record.
  */
 export const PayloadType = { open: 0, more: 1, close: 2 } as const;
-/** That byte has so many values. */
+/** The wire number is one byte. */
 export const WIRE_NUMBERS = 256;
 
 /** The paths that a guest accepts. It says so in its handshake. */
@@ -33,17 +33,17 @@ export function decodeOffers([bits = 0]: Bytes): GuestOffers {
   return { dataOnCarrier: (bits & DATA_ON_CARRIER_BIT) !== 0, webRtc: (bits & WEB_RTC_BIT) !== 0 };
 }
 
-/** In the member's part of the handshake: it keeps the requests that come on the carrier before the admission. */
+/** Set in the member's handshake if it buffers requests that arrive on the carrier before admission. */
 export const EARLY_DATA_BIT = 1;
 
 /** The first character of a record. After `moved`, the sender's texts take the data channel. */
 const RecordType = { text: 't', signal: 's', moved: 'm' } as const;
-/** What a waiting record or text costs besides its length. This bounds a flood of empty ones. */
+/** The fixed cost added to each queued record or text. This bounds a flood of empty ones. */
 const OVERHEAD_BYTES = 64;
 
 type Way = 'carrier' | 'direct';
 
-/** The way to the other end before the wire moves. */
+/** The route to the other end until the wire moves to a data channel. */
 export interface WireRoute {
   readonly carrier: PayloadCarrier;
   readonly peer: string;
@@ -65,8 +65,8 @@ export function decodePayload(payload: Bytes): { type: number; number: number; b
 }
 
 /**
- * What both ends of a wire have in common. Records are the transport messages of Noise. The wire closes at the first one
- * that is missing, repeated, altered or out of order. It uses no timer, so it works at full speed in a hidden page.
+ * What both ends of a wire have in common. Records are the transport messages of Noise. The wire closes at the first
+ * one that is missing, repeated, altered or out of order. It uses no timer, so it works at full speed in a hidden page.
  */
 export abstract class SecureWire implements Wire {
   onText: (text: string) => void = () => undefined;
@@ -80,7 +80,7 @@ export abstract class SecureWire implements Wire {
   /** Resolves once the records so far are with the carrier. WebCrypto is asynchronous, so this keeps them in order. */
   sending: Promise<unknown> = Promise.resolve();
 
-  /** Null: no attempt of WebRTC has begun. A wire makes only one. */
+  /** Null: WebRTC has not been attempted. A wire makes only one attempt. */
   protected direct: DirectPath | null = null;
   protected maxWaitingBytes = MAX_WAITING_BYTES;
   #resolveCiphers: (ciphers: TransportCiphers | null) => void = () => undefined;
@@ -137,7 +137,7 @@ export abstract class SecureWire implements Wire {
       return;
     }
     if (!this.#reserve(body.length)) return;
-    // There is none if it is forged, if one before it is missing, or if the wire has closed.
+    // Decryption yields nothing if the record is forged, an earlier one is missing, or the wire has closed.
     const record = this.#ciphers.then((ciphers) => ciphers?.receiving.run('decrypt', body)).catch(() => null);
     this.#inOrder(async () => {
       const plain = await record;
@@ -169,7 +169,7 @@ export abstract class SecureWire implements Wire {
     this.onClose();
   };
 
-  /** Begins the attempt of WebRTC, unless it has begun. */
+  /** Starts the WebRTC attempt, unless it has already started. */
   protected connect(role: SignalingRole): DirectPath {
     this.direct ??= new DirectPath(this.web, role, this.iceServers, {
       onSignal: (signal) => {
@@ -194,8 +194,8 @@ export abstract class SecureWire implements Wire {
   }
 
   /**
-   * The offerer moves first. Its limit for connecting ends first too, and it may have given up while the channel opened at the
-   * other end. This is called again when ICE chooses other candidates.
+   * The offerer moves first. It also times out first, and it may have given up while the channel opened at the other
+   * end. This is called again when ICE chooses other candidates.
    */
   #moveIfOpen(): void {
     const kind = this.#openKind;
@@ -250,13 +250,13 @@ export abstract class SecureWire implements Wire {
     this.fail();
   }
 
-  /** The records that have arrived are still read. */
+  /** Runs `work` after the records received so far have been processed. */
   #afterRecords(work: () => void): void {
     if (this.#waitingBytes === 0) work();
     else this.#inOrder(work);
   }
 
-  /** False: too much waits, and the wire is closed. */
+  /** Returns false if the wire is closed. Exceeding the queue limit closes it. */
   #reserve(bytes: number): boolean {
     this.#waitingBytes += bytes + OVERHEAD_BYTES;
     if (this.#waitingBytes > this.maxWaitingBytes) this.fail();

@@ -5,24 +5,24 @@ import { CreditWindow, INITIAL_BURST_BYTES, MAX_WINDOW_BYTES } from '../../../tr
 import type { Wire } from '../network/network.ts';
 
 /**
- * The first character of a text on the wire. A message is any number of `part`s and a `last`. An `ackRequest` asks for an `ack` once
- * all before it has been handled.
+ * The first character of a text on the wire. A message is any number of `part`s and a `last`. An `ackRequest` asks for
+ * an `ack` once all before it has been handled.
  */
 const Kind = { part: '+', last: '.', ackRequest: '?', ack: '!', ping: 'p', pong: 'q' } as const;
 const MAX_PART_CHARS = 8192;
 const MIN_SHARED_WINDOW_BYTES = 1024;
 /** A text counts as this much longer, so the window also limits the number of short ones. */
 const TEXT_COST = 64;
-/** A peer that keeps its credit window never makes this much wait. */
+/** A peer that respects its credit window never queues this much. */
 const MAX_INBOX_COST = 2 * MAX_WINDOW_BYTES;
-/** The most pings and pongs that a peer may send: each second, and at once. */
+/** The rate limit for a peer's pings and pongs. */
 const PINGS = { perSecond: 4, burst: 20 };
 
 /** The owner calls `tick` this often. */
 export const TICK_MS = 1000;
 const PING_TICKS = 2;
 const SILENT_TICKS = 6;
-/** The first text takes the round trips of the handshake, and nobody knows yet how long they are. */
+/** The first text gets a longer timeout, because it follows the handshake and the round-trip time is unknown. */
 const FIRST_TICKS = 20;
 
 export interface StreamOwner {
@@ -41,7 +41,7 @@ export interface SharedUplink {
   unacknowledgedBytes: number;
 }
 
-/** What a member allows a guest. */
+/** The limits that a member imposes on a guest. */
 export interface StreamLimits {
   /** The longest message that the peer may send. */
   messageChars: number;
@@ -52,8 +52,9 @@ export interface StreamLimits {
 }
 
 /**
- * JSON messages of any size on a wire, with flow control. The receiver acknowledges what it has handled, and the sender keeps
- * a credit window. So a peer that sends too fast only has to wait, and a peer that does not read fills no buffer of the network.
+ * JSON messages of any size on a wire, with flow control. The receiver acknowledges what it has handled, and the sender
+ * keeps a credit window. So a peer that sends too fast only has to wait, and a peer that does not read fills no buffer
+ * of the network.
  */
 export class MessageStream {
   /** The characters that wait to be sent. */
@@ -64,7 +65,9 @@ export class MessageStream {
   /** Messages as JSON. The first one lacks the parts that have been sent. */
   #outbox: string[] = [];
   readonly #window: CreditWindow;
-  /** The size of the text before each outstanding ack request. A peer that sends an unrequested ack has broken a rule. */
+  /**
+   * The size of the text before each outstanding ack request. A peer that sends an unrequested ack has broken a rule.
+   */
   readonly #dueAcks: number[] = [];
   readonly #uplink: SharedUplink;
   readonly #onDrained: (() => void)[] = [];
@@ -77,7 +80,7 @@ export class MessageStream {
   #hasPartialGrown = false;
   #isReading = false;
 
-  // Noticing a peer that is gone
+  // Failure detection
   #silentTicks = 0;
   #maxSilentTicks = FIRST_TICKS;
   /** Ticks since this side has sent anything. On a slow link, the peer would hear the response to its ping too late. */
@@ -144,7 +147,7 @@ export class MessageStream {
     this.resume();
   }
 
-  /** Ends the stream unless the peer shows within this time that the path works. */
+  /** Pings the peer, and ends the stream if nothing arrives before the timeout. */
   probe(timeoutMs: number): void {
     if (this.hasUnansweredProbe) return;
     this.#cancelProbe = this.clock.after(timeoutMs, () => this.#end());
@@ -160,7 +163,7 @@ export class MessageStream {
     this.#write();
   }
 
-  /** `lastMessage` is short. It is left out if other messages wait, because one of them may be sent in part. */
+  /** `lastMessage` must be short. It is dropped if other messages are queued, because one may be partly sent. */
   close(lastMessage?: unknown): void {
     if (this.isClosed) return;
     if (lastMessage !== undefined && this.#outbox.length === 0)
@@ -268,7 +271,10 @@ export class MessageStream {
     if (this.#outbox.length === 0) this.#reportDrained();
   }
 
-  /** Takes the next part of the first message. None ends within a surrogate pair, because a wire encodes each text alone. */
+  /**
+   * Takes the next part of the first message. None ends within a surrogate pair, because a wire encodes each text
+   * alone.
+   */
   #takeText(): string {
     const json = this.#outbox.shift() ?? '';
     const maxChars = Math.min(MAX_PART_CHARS, this.#window.partBytes);

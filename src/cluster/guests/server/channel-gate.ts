@@ -18,8 +18,8 @@ interface ChannelGateDeps {
 }
 
 /**
- * Keeps a channel value from overtaking a revocation that its sender knew of (docs/decisions/guests.md). The value waits
- * until this member's mirror of the invitations is as recent as the sender's.
+ * Keeps a channel value from overtaking a revocation that its sender knew of (docs/decisions/guests.md). The value
+ * waits until this member's mirror of the invitations is as recent as the sender's.
  */
 export class ChannelGate {
   #mirrorRevision = 0;

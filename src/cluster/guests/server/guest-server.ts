@@ -48,11 +48,11 @@ export interface GuestServerSetup {
   readonly onNotice: (notice: NodeNotice) => void;
 }
 
-/** A member that has had no quorum for this many election timeouts sends its guests away. An election takes less. */
+/** A member that has had no quorum for this many election timeouts disconnects its guests. Elections are faster. */
 const NO_QUORUM_TIMEOUTS = 4;
 /** The worker's alarm may come this much early by the page's clock. */
 const ALARM_TOLERANCE_MS = TICK_MS / 10;
-/** A voter repeats each finding of its probe. Gossip tells only of changes, which a member that opens later would miss. */
+/** A voter broadcasts each fork that its probe finds. Gossip reports only changes, which later members would miss. */
 const OTHER_ORIGIN_TOPIC = 'other-origin';
 
 interface Listening {
@@ -73,7 +73,7 @@ export class GuestServer<V> implements ServingMember<V> {
   readonly directory: GuestDirectory;
   readonly calls: CallRouter<V>;
   readonly channelGate: ChannelGate;
-  /** Each mirror has its own. */
+  /** Replaced whenever the mirror is reopened. */
   expiries = new ExpiryIndex();
   readonly #admission: GuestAdmission<V>;
   readonly #leftovers: LeftoverCollector<V>;
@@ -81,7 +81,7 @@ export class GuestServer<V> implements ServingMember<V> {
   /** The guest keys and the invitations. Null: the cluster has none, or is closed. */
   #mirror: Mirror | null = null;
   #listening: Listening | null = null;
-  /** Null: this tab is no voter of a restored cluster with a quorum. */
+  /** Null unless this tab is a voter in a restored cluster that has a quorum. */
   #probe: OriginProbe | null = null;
   /** Null: no alarm is set, because no guest is connected. */
   #nextTickAt: number | null = null;
@@ -145,7 +145,7 @@ export class GuestServer<V> implements ServingMember<V> {
     return this.#sessions.filter(({ permit }) => permit.allows({ channel })).length;
   }
 
-  /** For the executor of actions. The guest may be one of another member. */
+  /** Reads a grant for the action executor. The guest may be connected to another member. */
   async readGrant(grant: Grant, source: Source): Promise<InvitationAt> {
     const found = await Promise.all(keysOfGrant(grant).map((key) => source.item(key)));
     const items = byKey(found.filter((item) => item !== undefined));
@@ -270,7 +270,7 @@ export class GuestServer<V> implements ServingMember<V> {
       throw new Error('The proof is wrong.');
     if (origin === this.#origin) return { type: 'origin', isSame: true };
     if (!this.#hasQuorum) {
-      // That is no fork, but this tab must not start anew.
+      // Without a quorum this is not a fork, but the tab must not start anew.
       this.#onOtherOrigin();
       throw new Error('This cluster serves no guests now.');
     }

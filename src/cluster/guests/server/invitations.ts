@@ -30,7 +30,9 @@ const MAX_EXPIRED = 50;
 const INVITATION_ID = /^[\w-]{22}$/;
 const GUEST_ID = /^guest-[\w-]{22}$/;
 
-/** `invite`, `invitations`, `liveInvitations` and `revoke`. Their commits do not wait for the claims of transactions. */
+/**
+ * `invite`, `invitations`, `liveInvitations` and `revoke`. Their commits do not wait for the claims of transactions.
+ */
 export class Invitations<V> {
   constructor(private readonly server: GuestServer<V>) {}
 
@@ -44,7 +46,7 @@ export class Invitations<V> {
     if (checkValue(JSON.stringify(stored), data.deps.config.limits.valueBytes) !== null)
       throw invalid('invite: the rights are too long');
 
-    // Of two first invitations, one creates the guest keys, and the other starts over. So does one of two with the same name.
+    // Retries if a concurrent call has created the guest keys or taken the same name.
     for (;;) {
       const items = await this.#read(terms.name, timeLeft);
       // A browser that is new to the cluster has learned the time meanwhile.
@@ -82,7 +84,10 @@ export class Invitations<V> {
     return applied;
   }
 
-  /** Reads the guest keys, the name and its invitation at one revision. This tab's mirror usually knows which one that is. */
+  /**
+   * Reads the guest keys, the name and its invitation at one revision. This tab's mirror usually knows which one that
+   * is.
+   */
   async #read(name: string | null, timeLeft: () => Timeout): Promise<ReadonlyMap<string, ItemView>> {
     const read = async (...keys: string[]): Promise<Map<string, ItemView>> =>
       byKey(await this.server.data.items([GUEST_KEYS_KEY, ...keys], { timeout: timeLeft() }));
@@ -124,7 +129,7 @@ export class Invitations<V> {
     if (storedKeys === undefined)
       instructions.push({ op: 'SET', key: GUEST_KEYS_KEY, val: JSON.stringify(keys) });
     const expired = expiries.expired(sharedClock.estimate(), MAX_EXPIRED);
-    // An expired invitation would hold again if the cluster's time went back.
+    // An expired invitation would become valid again if the cluster's time went back.
     for (const { key } of [...expired, ...(namesake === undefined ? [] : [namesake])])
       instructions.push({ op: 'DELETE_PREFIX', key });
     instructions.push({ op: 'SET', key: invitationKeyOf(terms.id), val: JSON.stringify(invitation) });

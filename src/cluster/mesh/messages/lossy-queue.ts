@@ -6,8 +6,8 @@ const MIN_WINDOW_CHARS = 4096;
 export const MAX_WAITING_CHARS = 64 * 1024;
 
 /**
- * Sends lossy messages over one path, no faster than the path carries them. They wait here and not in the network, where
- * they would delay the node's frames. If too many wait, the oldest are dropped.
+ * Sends lossy messages over one path, no faster than the path carries them. They wait here and not in the network,
+ * where they would delay the node's frames. If too many wait, the oldest are dropped.
  */
 export class LossyQueue {
   readonly #window: CreditWindow;

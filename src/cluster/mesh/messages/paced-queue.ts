@@ -16,8 +16,8 @@ export interface OutgoingMessage {
 }
 
 /**
- * Sends large control messages over one path, no faster than the path carries them. They wait here instead of in the modem's
- * queue, where they would delay heartbeats. Small messages of other lanes overtake them.
+ * Sends large control messages over one path, no faster than the path carries them. They wait here instead of in the
+ * modem's queue, where they would delay heartbeats. Small messages of other lanes overtake them.
  */
 export class PacedQueue {
   waitingChars = 0;

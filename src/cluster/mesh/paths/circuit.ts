@@ -10,14 +10,15 @@ import { Path } from '../../net/path.ts';
 import { deriveCircuitKey, type ClusterKeys, type SignalEnvelope } from '../../net/secret.ts';
 
 /**
- * The first byte of a payload. `open` and `answer` carry the nonces of the two ends. `sealed` and `last` carry a record,
- * encrypted with AES-GCM. A record's number is its IV and is not sent. So only the next record can be decrypted.
+ * The first byte of a payload. `open` and `answer` carry the nonces of the two ends. `sealed` and `last` carry a
+ * record, encrypted with AES-GCM. A record's number is its IV and is not sent. So only the next record can be
+ * decrypted.
  */
 const Payload = { open: 0, answer: 1, sealed: 2, last: 3 } as const;
 /** The first byte of a record. `WANTS_ACK` may be added to it. */
 const Record = { empty: 0, ack: 1, frame: 2, control: 3, preview: 4 } as const;
 const WANTS_ACK = 0x80;
-/** The number of the `last` record. A circuit may encrypt several with it, and sends one at most. */
+/** The number of the `last` record. A circuit may encrypt several records with it, but sends at most one. */
 const LAST_NUMBER = -1;
 const NONCE_BYTES = 16;
 /** An ack holds its sender's time. */
@@ -52,9 +53,9 @@ export function isOpening(payload: Bytes): boolean {
 }
 
 /**
- * A path through the signaling server (docs/decisions/connections.md). It opens once the other page has proved that it has the
- * cluster's secret. It closes at the first payload that is missing, repeated, altered or out of order. Only its check
- * for silence uses a timer, so it works at full speed in a hidden page.
+ * A path through the signaling server (docs/decisions/connections.md). It opens once the other page has proved that it
+ * has the cluster's secret. It closes at the first payload that is missing, repeated, altered or out of order. Only its
+ * check for silence uses a timer, so it works at full speed in a hidden page.
  */
 export class Circuit extends Path {
   readonly link: string;

@@ -16,18 +16,18 @@ import { PartJoiner } from '../messages/parts.ts';
 import type { Path } from '../../net/path.ts';
 import type { RemoteContext } from './remote-context.ts';
 
-/** How many messages are held for a path that is not delivered yet. Further ones are lost. */
+/** The most messages buffered from a new path while the old one drains. Any more are dropped. */
 const MAX_HELD = 1000;
 
 /**
- * The control messages between this page and another one. They keep their order when a path replaces another: those of the
- * new path are held until the old one has carried its last message, or has closed.
+ * The control messages between this page and another one. They keep their order when a path replaces another: those of
+ * the new path are held until the old one has carried its last message, or has closed.
  */
 export class ControlChannel {
   /** Null: the page has not greeted yet. */
   memberId: string | null = null;
   readonly early: EarlyMessages;
-  /** Those of the page's node. */
+  /** The capabilities of the remote page's node. */
   #capabilities: Capabilities | null = null;
   readonly #sender: ControlSender;
   /** The path whose messages are delivered. Null: the path of the next message. */
@@ -86,7 +86,7 @@ export class ControlChannel {
     this.#lossy = lossy;
     this.send(path, this.hello);
     for (const message of unsent) this.#queueOf(path).add(message);
-    // The node waits for them, and the page's new greeting may be held.
+    // The node waits for the capabilities, and the page's new greeting may be held.
     if (this.#capabilities !== null) this.context.host.setCapabilities(path.link, this.#capabilities);
   }
 
@@ -184,7 +184,7 @@ export class ControlChannel {
   }
 }
 
-/** A lost part would corrupt its message, and a lost ack would block the sender's window for good. */
+/** A lost part would corrupt its message, and a lost ack would block the sender's window forever. */
 function sendOrClose(path: Path, text: string): void {
   if (!path.sendControl(text)) path.close();
 }

@@ -12,9 +12,9 @@ export interface AgentOptions {
   readonly origin: string;
   readonly secret: string;
   /**
-   * `keep`: the page serves the room. `trial`: it tries a new deploy beside the serving page. `restore`: the app's call
-   * of `openCluster` stays pending, and the command uses its options to restore, list or delete rooms. `leave`: the app's
-   * calls also stay pending, and the agent opens the room once, so that the app cannot add replicas.
+   * `keep`: the page serves the room. `trial`: it tries a new deploy alongside the serving page. `restore`: the app's
+   * call of `openCluster` stays pending, and the command uses its options to restore, list or delete rooms. `leave`:
+   * the app's calls also stay pending, and the agent opens the room once, so that the app cannot add replicas.
    */
   readonly purpose: 'keep' | 'trial' | 'restore' | 'leave';
 }
@@ -24,7 +24,7 @@ export interface OpenRoom extends ActionsFindings {
   readonly diagnosis: Diagnosis;
 }
 
-/** How far the page has come with its room. `opening`: the app has asked for it. */
+/** The page's progress in opening its room. `opening`: the app has requested it. */
 export type PageState =
   | { readonly kind: 'no-room' | 'other-room' | 'opening' }
   | { readonly kind: 'failed'; readonly reason: string }
@@ -89,7 +89,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       agent.isHookCalled = true;
       if (scope.location.origin !== origin)
         throw agent.refuse(`The link redirects to another site. Use the final URL: ${scope.location.origin}`);
-      // The app may open further rooms. They get no keeper, and are reported only while the wanted room is missing.
+      // The app may open other rooms. They get no keeper, and are reported only while the wanted room is missing.
       if (opening.secret !== secret) {
         if (pageState.kind === 'no-room') page.set({ kind: 'other-room' });
         return opening.asAsked();
@@ -153,7 +153,8 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
 
 /**
  * Keeps a library before 0.5.0, which calls no hook, from joining as an ordinary member. Such a library opens a certain
- * `BroadcastChannel` before it joins, so that constructor throws. Playwright injects this function after `installAgent`.
+ * `BroadcastChannel` before it joins, so that constructor throws. Playwright injects this function after
+ * `installAgent`.
  */
 export function stopOlderLibrary(scope = globalThis): void {
   scope.BroadcastChannel = new Proxy(scope.BroadcastChannel, {

@@ -5,9 +5,9 @@ import { costOf, MAX_VALUE_BYTES, RATE } from '../../../topics/channels.ts';
 import type { GuestChannelValue } from './requests.ts';
 import type { SessionContext } from './session-context.ts';
 
-/** The network may bunch the values of a guest that keeps its rate, so the member allows a larger burst. */
+/** The network may bunch the values of a guest that respects its rate limit, so the member allows a larger burst. */
 const BURST = 2 * RATE;
-/** A value counts once for so many guests that get it. */
+/** A value is charged once per this many receiving guests. */
 const AUDIENCE_UNIT = 10;
 
 /** Carries the values of channels from and to one guest. */
@@ -23,7 +23,7 @@ export class ChannelHandler<V> {
     const { member, permit, grant, tab } = this.session;
     if (!permit.allows({ channel })) throw new Error('The guest may not use this channel.');
     if (checkValue(json, MAX_VALUE_BYTES) !== null) throw new Error('The guest may not send this.');
-    // This throws for a text that is no JSON, before any other tab has to parse it.
+    // Throws on invalid JSON, before any other tab has to parse it.
     JSON.parse(json);
 
     if (!member.isGranted(grant)) return;

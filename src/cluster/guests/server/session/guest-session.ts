@@ -22,9 +22,9 @@ import type { SessionContext } from './session-context.ts';
 import { WatchHandler } from './watch-handler.ts';
 
 const MAX_RUNNING_TASKS = 4;
-/** A guest that is this far behind misses the messages that may be lost. */
+/** Lossy messages are dropped while this many characters are queued for the guest. */
 const MAX_LOSSY_CHARS = 32 * 1024;
-/** A guest whose grant is in doubt waits this long for the reason, and the round trips of a read. */
+/** The timeout for reading why a grant is invalid. `VERDICT_ROUND_TRIPS` round trips are added. */
 const VERDICT_MS = 1500;
 const VERDICT_ROUND_TRIPS = 2;
 /** A smaller change of the member's round trip is not reported. */
@@ -32,12 +32,12 @@ const TRIP_CHANGE_MS = 250;
 
 export type DismissalReason = RefusalReason | GrantEnding;
 
-/** A tab of a guest whose grant held when it connected. */
+/** A guest tab whose grant was valid when it connected. */
 export interface AdmittedGuest {
   readonly grant: Grant;
   /** They never change, because an invitation is written once. */
   readonly terms: InvitationTerms;
-  /** As `tabOf` names it. */
+  /** The id returned by `tabOf`. */
   readonly tab: string;
 }
 
@@ -148,7 +148,7 @@ export class GuestSession<V> implements SessionContext<V> {
     if (this.#runningTasks < MAX_RUNNING_TASKS) void this.#runTasks();
   }
 
-  /** Ends the session unless the grant holds in this member's copy. */
+  /** Ends the session unless the grant is valid in this member's replica. */
   async confirmGrant(): Promise<void> {
     const holds = await this.member.confirmer.confirm(this.grant);
     if (holds || this.#hasEnded) return;
@@ -219,7 +219,7 @@ export class GuestSession<V> implements SessionContext<V> {
   }
 }
 
-/** Closes a guest's stream. Without a reason, the guest takes it for a lost connection. */
+/** Closes a guest's stream. Without a reason, the guest treats this as a lost connection. */
 export function hangUp(stream: MessageStream, reason?: DismissalReason): void {
   if (reason === undefined) stream.close();
   // A guest of 0.3.0 knows only `revoked` as a final reason.
