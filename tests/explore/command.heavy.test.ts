@@ -1,8 +1,7 @@
-import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { parseOptions } from '../../explore/options.ts';
 import { DEEP, GATE } from '../../explore/plans.ts';
-import { command } from './support.ts';
+import { command, spawnCommand } from './support.ts';
 
 const LOST_WRITE = '--mutant commit-during-hand-over';
 const replayOf = (output: string) =>
@@ -38,10 +37,10 @@ describe('a failure', () => {
     expect(output).toContain(again.output.slice(again.output.indexOf('Voters')));
   });
 
-  it('replays in another process, and passes once the bug is fixed', () => {
+  it('replays in another process, and passes once the bug is fixed', async () => {
     const flags = replayOf(command(`--members 1+1 --operations write,change ${LOST_WRITE}`).output);
-    const { status, stdout } = spawnSync(`npm run explore -- ${flags}`, { shell: true, encoding: 'utf8' });
-    expect([status, stepsOf(stdout).length]).toEqual([1, 5]);
+    const { status, output } = await spawnCommand(flags);
+    expect([status, stepsOf(output).length]).toEqual([1, 5]);
     expect(command(flags.replace(` ${LOST_WRITE}`, '')).status).toBe(0);
   });
 });

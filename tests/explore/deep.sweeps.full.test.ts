@@ -1,4 +1,5 @@
 import { DEEP } from '../../explore/plans.ts';
-import { testPlan } from './support.ts';
+import { spawnCommand, testPlan } from './support.ts';
 
-testPlan(DEEP);
+// Each search gets its own process, because the memory limit counts all of it.
+testPlan(DEEP, spawnCommand);

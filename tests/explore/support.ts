@@ -1,3 +1,4 @@
+import { exec } from 'node:child_process';
 import { expect, it } from 'vitest';
 import type { Bounds } from '../../explore/explore.ts';
 import { parseOptions } from '../../explore/options.ts';
@@ -12,9 +13,20 @@ export function command(flags: string): { status: number; output: string } {
   return { status, output: lines.join('\n') };
 }
 
-export function testPlan(plan: readonly Bounds[]): void {
-  it.each(plan.map(flagsOf))('no run violates an invariant: %s', (flags) => {
-    const { status, output } = command(flags);
+export function spawnCommand(flags: string): Promise<ReturnType<typeof command>> {
+  return new Promise((resolve) => {
+    const child = exec(`npm run explore -- ${flags}`, (_, stdout, stderr) =>
+      resolve({ status: child.exitCode ?? -1, output: stdout + stderr }),
+    );
+  });
+}
+
+export function testPlan(
+  plan: readonly Bounds[],
+  start: typeof command | typeof spawnCommand = command,
+): void {
+  it.each(plan.map(flagsOf))('no run violates an invariant: %s', async (flags) => {
+    const { status, output } = await start(flags);
     expect(status, output).toBe(0);
   });
 }
