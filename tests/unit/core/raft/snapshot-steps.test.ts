@@ -5,10 +5,11 @@ import {
   CLUSTER_VERSION,
 } from '../../../../src/core/common/cluster-version.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
-import type { RaftOptions } from '../../../../src/core/raft/interface.ts';
+import type { Input, RaftOptions } from '../../../../src/core/raft/interface.ts';
 import { MAX_SNAPSHOT_BYTES, type SnapshotMetadata } from '../../../../src/core/raft/log-entry.ts';
 import { entryBytes } from '../../../../src/core/raft/log.ts';
 import { createProgress, type Progress } from '../../../../src/core/raft/progress.ts';
+import { step } from '../../../../src/core/raft/raft.ts';
 import { retryTick } from '../../../../src/core/raft/retry.ts';
 import * as receiver from '../../../../src/core/raft/snapshot-receiver.ts';
 import * as sender from '../../../../src/core/raft/snapshot-sender.ts';
@@ -453,5 +454,25 @@ describe('the receiver of a snapshot', () => {
       return raft.snapshots.incoming !== null;
     });
     expect(isKept).toEqual([true, false]);
+  });
+});
+
+describe('a full disk', () => {
+  const taken: Input = { type: 'snapshotTaken', index: 10, data: DATA };
+  const envelope = { from: id('A'), to: id('C'), term: 2 };
+  const received: Input = {
+    type: 'message',
+    message: { type: 'snapshotRequest', ...envelope, metadata: metadataOf(15), offset: 0, part: DATA },
+  };
+
+  it.each([
+    ['may omit a snapshot of the stored log', [taken], 10, true],
+    ['may not omit a received snapshot', [received], 15, undefined],
+    ['may not omit a received snapshot that replaces a taken one', [taken, received], 15, undefined],
+  ])('%s', (_, inputs, index, isOptional) => {
+    const raft = patched(raftOf(10, { retainedEntries: 0 }), { snapshots: { isWanted: true } });
+    step(raft, []);
+    const write = step(raft, inputs).find((effect) => effect.type === 'persist');
+    expect([write?.snapshot?.metadata.index, write?.isSnapshotOptional]).toEqual([index, isOptional]);
   });
 });

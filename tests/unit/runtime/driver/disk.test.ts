@@ -64,6 +64,13 @@ describe('batches merged into one', () => {
     expect(merged({ entries: run(5, 1) }, { truncateFrom: 3, entries: run(3, 2) })).toBe('cut 3, 3:2');
   });
 
+  it('the merged batch keeps the snapshots that were in transfer at its newest snapshot', () => {
+    const older = batch({ snapshot: snapshotAt(4, 1), inTransfer: [2] });
+    const newer = batch({ snapshot: snapshotAt(6, 1) });
+    expect(mergeBatches([older, { ...newer, inTransfer: [4] }, batch({})]).inTransfer).toEqual([4]);
+    expect(mergeBatches([older, newer]).inTransfer).toBeUndefined();
+  });
+
   it('the merged batch has the newest snapshot, and compacts as far as any of them', () => {
     const changes = [
       batch({ snapshot: snapshotAt(4, 1), compactTo: 4 }),

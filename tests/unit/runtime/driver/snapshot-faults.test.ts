@@ -201,6 +201,16 @@ describe('the receiver of a snapshot', () => {
     expect(() => receiver.load(METADATA)).toThrow(BROKEN);
   });
 
+  it('does not store the queued chunks of a transfer that has restarted', async () => {
+    const spy = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
+    const { receiver } = rig({ stage: spy });
+    const first = new Uint8Array(10).fill(1);
+    arrive(receiver);
+    receiver.stage(METADATA, 0, first);
+    await receiver.settled();
+    expect(spy.mock.calls).toEqual([[METADATA.index, 0, first, true]]);
+  });
+
   it('starts anew if the snapshot is sent again', async () => {
     const { receiver, restoring, fed } = rig({ stage });
     restoring.add.mockImplementationOnce(() => {

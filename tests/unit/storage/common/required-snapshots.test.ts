@@ -7,6 +7,7 @@ import { foundCluster } from '../../../../src/node/replica/options.ts';
 import { createState } from '../../../../src/node/replica/replica.ts';
 import { mergeBatches } from '../../../../src/runtime/driver/disk.ts';
 import { fakeFiles } from '../../../../src/sim/disk/fake-files.ts';
+import { writeWithSpace, type SpaceSources } from '../../../../src/storage/common/full-disk.ts';
 import { openLogStorage } from '../../../../src/storage/wal/storage.ts';
 import { batch, entries, snapshotAt } from '../../../contracts/storage-suite.ts';
 
@@ -45,4 +46,20 @@ it('a merged snapshot is optional only if each of its predecessors is', () => {
   expect(mergeBatches([optional, batch({}), optional]).isSnapshotOptional).toBe(true);
   expect(mergeBatches([required, optional]).isSnapshotOptional).toBeUndefined();
   expect(mergeBatches([optional, required]).isSnapshotOptional).toBeUndefined();
+});
+
+it('a large snapshot that does not fit leaves no chunks behind', async () => {
+  let unfinished: number[] = [];
+  const space: SpaceSources = {
+    freeSpace: () => Promise.resolve(),
+    discard: (isChosen) => {
+      unfinished = unfinished.filter((index) => !isChosen(index));
+    },
+  };
+  const writing = writeWithSpace(batch({ snapshot: snapshotAt(7) }), space, () => {
+    unfinished.push(7);
+    return false;
+  });
+  await expect(writing).rejects.toMatchObject({ kind: 'quota' });
+  expect(unfinished).toEqual([]);
 });
