@@ -1,6 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseOptions } from '../../explore/options.ts';
 import { DEEP, GATE } from '../../explore/plans.ts';
+import { flagsOf } from '../../explore/run.ts';
 import { command, spawnCommand } from './support.ts';
 
 const LOST_WRITE = '--mutant commit-during-hand-over';
@@ -51,6 +52,19 @@ it('a replay whose step cannot happen is not a pass', () => {
   expect(output).toContain('step 1 cannot happen');
 });
 
+it('a replay does not continue after a step that cannot happen', () => {
+  const flags = replayOf(command(`--members 1+1 --operations write,change ${LOST_WRITE}`).output);
+  const { status, output } = command(flags.replace('--replay ', '--replay 000000.'));
+  expect([status, stepsOf(output)]).toEqual([3, []]);
+});
+
+it('a pass prints its speed', () => {
+  const now = vi.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValue(500);
+  onTestFinished(() => now.mockRestore());
+  const { output } = command('--protocol lab --members 1 --operations write --slow all');
+  expect(output).toContain('3 states in 1 scenario (0.5 s, 6 states/s');
+});
+
 it('a pass prints its bounds and the number of states', () => {
   // The states are the start, a pending write and a stored one.
   const { status, output } = command('--protocol lab --members 1 --operations write --slow all');
@@ -63,6 +77,10 @@ it('an unfinished search is not a pass', () => {
   const { status, output } = command('--members 5 --operations 4 --slow all --time-limit 1ms');
   expect(status).toBe(3);
   expect(output).toContain('scenario 1 of 715 (campaign,campaign,campaign,campaign): the time limit');
+});
+
+it('the flags that are printed for the deeper bounds are valid', () => {
+  for (const bounds of DEEP) expect(() => parseOptions(flagsOf(bounds).split(' '))).not.toThrow();
 });
 
 it('--all adds the deeper bounds to the default ones', () => {

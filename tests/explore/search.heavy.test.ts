@@ -1,7 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { explore, transitionsOf, type Bounds } from '../../explore/explore.ts';
+import { checkDurability } from '../../explore/abd/invariants.ts';
+import { explore, topologyOf, transitionsOf, type Bounds } from '../../explore/explore.ts';
 import { checkRestart, record, type Fact, type History } from '../../explore/raft/invariants.ts';
+import { raftModel } from '../../explore/raft/model.ts';
 import { Fingerprints, Integers } from '../../explore/search/compact.ts';
 import { Freezer } from '../../explore/search/frozen.ts';
 import { idOf, type Event, type Model } from '../../explore/search/model.ts';
@@ -45,6 +47,20 @@ describe('the scheduler', () => {
     const channels = { slow: Infinity, isOrdered: true };
     const scheduler = new Scheduler(new Transitions({ ...broadcast, run }), ['write'], channels);
     expect(search(scheduler, () => null).states).toBe(1 + 3 * 3);
+  });
+
+  it('counts a link with several held messages as one slow link', () => {
+    // Each of the two writes goes to a different receiver.
+    const model: typeof broadcast = {
+      ...broadcast,
+      choices: (_node, _kind, request) => [{ kind: 'action', at: sender, action: receivers[request % 2] }],
+      run: (node, event) => {
+        const { events, facts } = broadcast.run(node, event);
+        return { events: events.filter(({ at }) => event.kind === 'action' && at === event.action), facts };
+      },
+    };
+    const scheduler = new Scheduler(new Transitions(model), ['write', 'write'], { slow: 2, isOrdered: true });
+    expect(search(scheduler, () => null).states).toBe(1 + 3 + 3 * 3);
   });
 
   // A receiver has nothing, 1, or 1 and 2. With reordering, it can also have 2, or 2 and 1.
@@ -170,4 +186,33 @@ describe('the invariants reject', () => {
     );
     expect(() => checkRestart(nodes, empty())).toThrow('differ up to entry');
   });
+});
+
+it('a stale ABD replica violates durability only until it seals its epoch', () => {
+  const latest = { counter: 1, writer: id('B'), operation: 1 };
+  const history = {
+    calls: [],
+    epochs: [{ number: 1, replicas: [id('A')], ready: [id('A')], previous: null }],
+    latest,
+  };
+  const check = (sealed: number) =>
+    checkDurability(() => ({ state: { ready: 1, sealed }, registers: [] }), history);
+  expect(() => check(0)).toThrow('would miss an acknowledged value');
+  expect(() => check(1)).not.toThrow();
+});
+
+it('the lab aims for the topology’s number of voters, so that it does not promote the learners', () => {
+  const { raft } = raftModel('lab', topologyOf('1+2'), null).createNode(idOf('A'));
+  expect(raft.options.targetVoters).toBe(1);
+});
+
+it('a completed leadership transfer is not mistaken for an uncommitted write', () => {
+  const bounds: Bounds = {
+    protocol: 'room',
+    members: '2',
+    operations: ['transfer'],
+    slow: 1,
+    isOrdered: true,
+  };
+  expect(explore(bounds).verdict).toBe('passed');
 });

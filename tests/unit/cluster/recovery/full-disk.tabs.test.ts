@@ -108,3 +108,24 @@ it(
     expect(b.cluster.status.phase).toBe('ready');
   }),
 );
+
+it(
+  'startAnew() without space for the redirect succeeds, and warns that the old link opens the old room',
+  inTabs(async (tabs) => {
+    const [host] = await tabs.gather('a');
+    const tab = tabs.openTab();
+    const openCatalog = tab.browser.openCatalog.bind(tab.browser);
+    tab.browser.openCatalog = (page, app) => ({
+      ...openCatalog(page, app),
+      redirect: () => Promise.reject(new Error('No space.')),
+    });
+    const { cluster } = await tabs.open(tab);
+    await cluster.put('key', '1');
+    await tabs.sleep(1000);
+    host.tab.crash();
+    await tabs.sleep(15_000);
+    await cluster.startAnew();
+    expect(await cluster.get('key')).toMatchObject({ value: '1' });
+    expect(tab.notices).toContainEqual(expect.stringContaining('Keep the new link. No space.'));
+  }),
+);

@@ -85,3 +85,25 @@ it(
     expect(await cluster.get('mine')).toMatchObject({ value: '1' });
   }),
 );
+
+it(
+  'startAnew() prefers a removed replica that is one write ahead of a running one',
+  inTabs(async (tabs) => {
+    const [host, visitor, other] = await tabs.gather('abc');
+    await host.cluster.put('key', 'older');
+    await tabs.sleep(1000);
+    other.tab.crash();
+    await host.cluster.put('key', 'newer');
+    await tabs.sleep(500);
+    const [former = ''] = visitor.tab.browser.storage.members;
+    tabs.options.onReplica = ({ raft }) => {
+      if (raft.id === former) raft.membership.isRemoved = true;
+    };
+    for (const { tab } of [visitor, host]) tab.crash();
+    await tabs.open(other.tab);
+    const { cluster } = await tabs.open(visitor.tab);
+    await tabs.sleep(30_000);
+    await cluster.startAnew();
+    expect(await cluster.get('key')).toMatchObject({ value: 'newer' });
+  }),
+);

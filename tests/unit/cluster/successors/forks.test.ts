@@ -22,6 +22,22 @@ test('a side that should move keeps the guests whose invitation is newer than it
   expect([forks.sendsGuestsOn(5), forks.sendsGuestsOn(12)]).toEqual([true, false]);
 });
 
+test.each([
+  ['sends its guests to a successor that started from its data', 'own', true],
+  ['keeps its guests if the successor started from other data', 'older', false],
+])('without a common leader, a side %s', (_, digest, sendsOn) => {
+  const forks = new Forks({ secret: 'own', run: { status: { hasQuorum: true, lastIndex: 12 } } } as never);
+  vi.spyOn(forks.fingerprint, 'current', 'get').mockReturnValue(OWN);
+  const bases = [{ id: 'base', digest, lastWrite: 5 }];
+  const fingerprint = { digest: 'other', lastWrite: 100, leaders: [], bases };
+  forks.sides.add(
+    'page',
+    { secret: 'other', base: null, generation: 1, fingerprint, isSuccessor: true },
+    () => true,
+  );
+  expect(forks.sendsGuestsOn(5)).toBe(sendsOn);
+});
+
 test('a closed run leaves no timer for a restored room that it has met', () => {
   const clock = new ManualClock();
   const onChange = vi.fn();

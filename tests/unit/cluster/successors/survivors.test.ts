@@ -123,6 +123,20 @@ describe('startAnew()', () => {
   );
 
   it(
+    'rejects in a healthy successor without first searching for its predecessor',
+    inTabs(async (tabs) => {
+      const [host, { tab, cluster }] = await tabs.gather('ab');
+      host.tab.closeWithGoodbye();
+      await tabs.until(() => cluster.status.advice === 'start-anew');
+      await cluster.startAnew();
+      await tabs.sleep(1000);
+      const calledAt = tab.page.now();
+      await expect(cluster.startAnew()).rejects.toMatchObject({ code: 'invalid' });
+      expect(tab.page.now()).toBe(calledAt);
+    }),
+  );
+
+  it(
     'does not fork while the only voter reloads',
     inTabs(async (tabs) => {
       const [host, guest] = await tabs.gather('ab');

@@ -494,3 +494,18 @@ describe('`close`', () => {
     expect(memory.get(MEMORY_KEY)).toBe('new 1');
   });
 });
+
+it('rejoin() resolves once another member runs, and does not wipe the removed one', async () => {
+  const supervisor = await startMember();
+  await supervisor.rejoin(supervisor.run ?? expect.fail('No member runs.'));
+  expect(happened()).toEqual(['end new 1', 'start new 2']);
+  expect(supervisor.run?.options.removedMembers).toEqual(['new 1']);
+});
+
+it('a tab runs its member again if startAnew() cannot leave the cluster', async () => {
+  const supervisor = await startMember();
+  const leave = () => Promise.reject(new Error('No space.'));
+  await expect(supervisor.startAnew(SEED, { leave })).rejects.toThrow('No space.');
+  expect(happened()).toEqual(['end new 1', 'start new 1']);
+  expect(supervisor.keys.secret).toBe(SECRET);
+});

@@ -1,12 +1,14 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { storedConfigurations } from '../../../../src/core/raft/state.ts';
 import { Adoption } from '../../../../src/node/copies/adoption.ts';
 import type { LogCopy } from '../../../../src/node/copies/log-copy.ts';
 import { StoredCopies } from '../../../../src/node/copies/stored-copies.ts';
 import { createState } from '../../../../src/node/replica/replica.ts';
+import { StorageError } from '../../../../src/storage/common/storage.ts';
 import { MemoryStorage } from '../../../../src/storage/memory.ts';
 import { snapshotAt } from '../../../contracts/storage-suite.ts';
 import { id } from '../../../support/core-cluster.ts';
+import { settled } from '../../../support/held-storage.ts';
 import { GuardedNode, markedLog, type Step } from '../../../support/marked-log.ts';
 
 const ADOPTED: readonly Step[] = [[4, 8], 'write'];
@@ -78,6 +80,18 @@ describe('an adoption', () => {
     expect(parted).toEqual([id('D')]);
   });
 
+  it('frees the new member’s space before it reports that a kept voter’s copy does not fit', async () => {
+    const { disks, stored, adoptionOf } = browser();
+    vi.spyOn(stored, 'replace').mockRejectedValue(new Error('No space.'));
+    vi.spyOn(stored, 'delete').mockImplementation(async (member) => {
+      await settled();
+      disks.delete(member);
+    });
+    const adoption = adoptionOf(new GuardedNode('A', [[3, 7, 'AB']]));
+    await expect(adoption.replaceOwn(id('A'), id('N'))).rejects.toThrow('No space.');
+    expect([...disks.keys()]).toEqual([id('A')]);
+  });
+
   it('changes nothing on a full disk', async () => {
     const { disks, state, adoptionOf } = browser();
     state.isFull = true;
@@ -86,4 +100,13 @@ describe('an adoption', () => {
     );
     expect([...disks.keys()]).toEqual([id('A')]);
   });
+});
+
+it.each([
+  ['deleted', 'deleted'],
+  ['corrupt', 'unreadable'],
+] as const)('a closed copy whose store is %s counts as %s', async (kind, result) => {
+  const platform = { openMember: () => Promise.reject(new StorageError(kind, 'It cannot be opened.')) };
+  const stored = new StoredCopies(platform as never, 'cluster', 'indexeddb');
+  expect(await stored.readIfIntact(id('D'))).toBe(result);
 });

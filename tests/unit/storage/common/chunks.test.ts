@@ -73,21 +73,24 @@ it('snapshots share equal chunks, and a write deletes those that no snapshot nee
   expect([store.read(12), store.write(13, '')]).toEqual([undefined, [6]]);
 });
 
-it.each([1, 5, 9])('a snapshot of another history at %i deletes the stored chunks only when it is written', (index) => {
-  const store = new Store();
-  const stored = store.stage(5, 'ab');
-  store.write(5, 'ab');
-  store.pieces.beginHistory();
-  // The first attempt finds the disk full.
-  const unfinished = store.stage(index, 'c');
-  expect(store.pieces.discard(() => true)).toEqual(unfinished);
+it.each([1, 5, 9])(
+  'a snapshot of another history at %i deletes the stored chunks only when it is written',
+  (index) => {
+    const store = new Store();
+    const stored = store.stage(5, 'ab');
+    store.write(5, 'ab');
+    store.pieces.beginHistory();
+    // The first attempt finds the disk full.
+    const unfinished = store.stage(index, 'c');
+    expect(store.pieces.discard(() => true)).toEqual(unfinished);
 
-  store.pieces.beginHistory();
-  expect(store.pieces.mayStage(index, 0)).toBe(true);
-  store.stage(index, 'cd');
-  expect(store.write(index, 'cd')).toEqual(stored);
-  expect(store.read(index)).toBe('c0-10 d0-10');
-});
+    store.pieces.beginHistory();
+    expect(store.pieces.mayStage(index, 0)).toBe(true);
+    store.stage(index, 'cd');
+    expect(store.write(index, 'cd')).toEqual(stored);
+    expect(store.read(index)).toBe('c0-10 d0-10');
+  },
+);
 
 it('a range is found in exactly the chunks that hold it', () => {
   const store = new Store();

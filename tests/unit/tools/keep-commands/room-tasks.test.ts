@@ -492,3 +492,19 @@ describe.each([
     expect(outcomes.size).toBe(2);
   }, 120_000);
 });
+
+test('a backup waits for a room that is about to become ready', async () => {
+  const machine = machineWithRooms();
+  let polls = 0;
+  Object.defineProperty(machine, 'diagnosis', {
+    get: () => {
+      polls += 1;
+      return polls > 3 ? {} : { phase: 'no-quorum', advice: 'wait', message: 'An election is running.' };
+    },
+  });
+  const keeper = machine.start();
+  const depsOf = keeper.deps.depsOf.bind(keeper.deps);
+  vi.spyOn(keeper.deps, 'depsOf').mockImplementation((link) => ({ ...depsOf(link), timeoutMs: 3_600_000 }));
+  const { message } = await runTask(keeper, { kind: 'backup-now', room: LINK.id });
+  expect(message).toMatch(/^Room \w+ was backed up/);
+});

@@ -240,3 +240,11 @@ test('a printed error has no link and no control character', async () => {
   page.onError(`${LINK.url} ${SECRET}\n\u001b[2J\u202e\u2028%23g%3D${OTHER_SECRET}`);
   expect(errors).toEqual(['https://app.test … [2J %23g%3D…']);
 });
+
+test('a backup of a room that is still opening reports that, and not a failed rollback', async () => {
+  const { room, page, pass } = start();
+  page.poll.mockResolvedValue({ kind: 'opening' });
+  page.rollbacks.mockRejectedValue(new Error('The page has no room.'));
+  await pass(500);
+  await expect(room.backUp()).rejects.toThrow('No page has the room open.');
+});
