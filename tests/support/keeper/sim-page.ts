@@ -8,13 +8,18 @@ import type { SimTab } from '../../../src/sim/platform/tab.ts';
 type Script = (...given: unknown[]) => unknown;
 
 const HOOK = Symbol.for(KEEPER_HOOK);
-const hooks = new AsyncLocalStorage<KeeperHook>();
+const hooks = new AsyncLocalStorage<KeeperHook | null>();
 /** All simulated tabs share one global hook, which passes each call on to the agent of the calling page. */
 const DISPATCHER: KeeperHook = { open: (opening) => hooks.getStore()?.open(opening) ?? opening.asAsked() };
 const DEVTOOLS = {
   on: () => undefined,
   send: () => Promise.resolve({ frameTree: { frame: {} }, result: {} }),
 };
+
+/** Runs another browser's code, which would otherwise inherit the agent if a keeper's step triggers it. */
+export function withoutAgent<T>(task: () => T): T {
+  return hooks.run(null, task);
+}
 
 /**
  * The part of Playwright's `Page` that `ChromiumPage` uses, on a simulated tab. It runs the keeper's real agents. `keeper` is

@@ -4,6 +4,7 @@ import { patch } from '../../../src/sim/scenarios/tabs/patch.ts';
 import { SimTabs, votersIn, type OpenTab } from '../sim-tabs.ts';
 import { MemoryFiles } from './memory-files.ts';
 import { APP, LINKS_FILE, SimKeeper } from './sim-keeper.ts';
+import { withoutAgent } from './sim-page.ts';
 
 /** `isRunning`: the command goes to a running keeper. `peers` has a letter for each other member, as in `SimTabs.gather`. */
 export const SETUPS = {
@@ -44,7 +45,7 @@ export async function simulate<T>(seed: number, body: (tabs: SimTabs) => Promise
 
 export async function openIn(tabs: SimTabs, browser: SimBrowser, invitation: string): Promise<OpenTab> {
   const tab = tabs.openTab(browser);
-  return { tab, cluster: await tab.openCluster({ ...APP, invitation }) };
+  return { tab, cluster: await withoutAgent(() => tab.openCluster({ ...APP, invitation })) };
 }
 
 export function createWorld(setup: Setup): Promise<World> {
