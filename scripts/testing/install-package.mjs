@@ -1,4 +1,4 @@
-// Installs the package as its users do, from a tarball and from a git URL, for tests/e2e/package.e2e.ts.
+// Installs the package as its users do, from a tarball and from a git URL, for tests/e2e/packaging/package.e2e.ts.
 //
 //   node scripts/testing/install-package.mjs
 //

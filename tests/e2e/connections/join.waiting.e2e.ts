@@ -1,0 +1,132 @@
+import { join } from 'node:path';
+import { chromium, type BrowserContext } from '@playwright/test';
+import { certificateFor } from '../../../signaling/site/certificate.ts';
+import { startServer } from '../../../signaling/http.ts';
+import { changeConfig } from '../support/changed-config.ts';
+import {
+  agreedLeader,
+  expect,
+  openCluster,
+  ROOT,
+  Tab,
+  test,
+  goTo,
+  openMembers,
+} from '../support/fixtures.ts';
+import { LAUNCH } from '../support/launch.ts';
+
+/** This machine by a name for which browsers make no exception, as they do for localhost. */
+const NAME = 'table.test';
+
+interface Site {
+  readonly context: BrowserContext;
+  readonly url: string;
+}
+
+/** A server and a browser of its own, which takes any certificate. */
+async function withSite(
+  profile: string,
+  isSecure: boolean,
+  use: (site: Site) => Promise<void>,
+): Promise<void> {
+  const store = { directory: join(profile, 'certificates'), nowMs: Date.now() };
+  const tls = isSecure ? await certificateFor([NAME], store) : null;
+  const files = { distDir: join(ROOT, 'dist'), configFile: join(ROOT, 'config.json') };
+  const origins = [`https://${NAME}`];
+  const server = await startServer({ port: 0, host: '127.0.0.1', tls, origins, ...files });
+  const context = await chromium.launchPersistentContext(join(profile, 'browser'), {
+    ...LAUNCH,
+    args: [...LAUNCH.args, `--host-resolver-rules=MAP ${NAME} 127.0.0.1`],
+    ignoreHTTPSErrors: true,
+  });
+  try {
+    await use({ context, url: `${isSecure ? 'https' : 'http'}://${NAME}:${server.port}/` });
+  } finally {
+    await context.close();
+    await server.close();
+  }
+}
+
+test('over HTTPS two tabs form a cluster at an address that is not localhost', async ({ profile }) => {
+  await withSite(profile, true, async ({ context, url }) => {
+    const tabs = await openCluster(context, url, 2);
+    const leader = await agreedLeader(tabs);
+    expect(await leader.put('key', 'value')).toMatchObject({ outcome: 'ok' });
+    for (const tab of tabs) {
+      const { page } = tab;
+      await tab.show();
+      await openMembers(page);
+      await expect(page.getByText(/wss:\/\/table\.test:\d+\/signaling/)).toBeVisible();
+      await expect(page.getByText('Other devices cannot open a localhost link')).toHaveCount(0);
+      const rows = page.getByRole('group', { name: /^Member / });
+      await expect(rows.filter({ hasText: 'this tab' })).toHaveText(/Chrom\w+ on /);
+      await expect(rows.filter({ hasText: 'this browser' })).toHaveText(/Chrom\w+ on /);
+    }
+  });
+});
+
+test('over plain HTTP at an address that is not localhost, the page says what it needs', async ({
+  profile,
+}) => {
+  await withSite(profile, false, async ({ context, url }) => {
+    const page = await context.newPage();
+    await page.goto(url);
+    const alert = page.getByRole('alert');
+    await expect(alert).toContainText('This address is not secure');
+    await expect(alert).toContainText('needs https: or localhost');
+    await expect(alert).toContainText('npm start -- --https --host 0.0.0.0');
+    expect(await page.evaluate(() => 'tabraft' in window)).toBe(false);
+  });
+});
+
+test('what draws the QR code is loaded when it is first shown', async ({ context, server }) => {
+  const [tab] = await openCluster(context, server.url, 1);
+  if (tab === undefined) throw new Error('one tab');
+  const { page } = tab;
+  const scripts: string[] = [];
+  page.on('request', (request) => {
+    if (request.resourceType() === 'script') scripts.push(request.url());
+  });
+  await goTo(page, 'Invite');
+  await expect(page.getByText('Other devices cannot open a localhost link')).toBeVisible();
+  await page.getByRole('button', { name: 'QR code' }).click();
+  await expect(page.getByRole('img', { name: /^QR code for the member link http:.*#c=/ })).toBeVisible();
+  expect(scripts.length).toBeGreaterThan(0);
+});
+
+test('a guest from another browser may leave for good, and can start anew once its host is gone for good', async ({
+  server,
+  otherBrowser,
+}) => {
+  const browser = await otherBrowser();
+  await changeConfig(browser, server.url, 'timing', { removeLearnerMs: 5000 });
+  const [home] = await openCluster(browser, server.url, 1);
+  if (home === undefined) throw new Error('one tab');
+  const guests = await otherBrowser();
+  const [guest] = await openCluster(guests, home.page.url(), 1);
+  if (guest === undefined) throw new Error('one tab');
+  for (const { page } of [home, guest]) {
+    await openMembers(page);
+    const other = page.getByRole('group', { name: /^Member / }).filter({ hasNotText: 'this tab' });
+    await expect(other).toHaveText(/Chrom\w+ on /);
+    await expect(other).not.toContainText('this browser');
+  }
+
+  const { memberId, clusterId } = await guest.status();
+  await guest.page.close();
+  expect(await home.put('key', 'value')).toMatchObject({ outcome: 'ok' });
+  await expect.poll(async () => (await home.status()).members).toHaveLength(1);
+
+  const again = await Tab.open(guests, home.page.url());
+  expect((await again.ready()).memberId).not.toBe(memberId);
+  expect(await again.get('key')).toEqual({ outcome: 'ok', value: 'value' });
+  await expect(again.page.evaluate(() => window.tabraft.startAnew())).rejects.toThrow('reaches a majority');
+  await browser.close();
+  await again.page.getByRole('button', { name: 'Start anew…' }).click();
+  await again.page.getByRole('button', { name: 'Yes, start anew' }).click();
+  await expect(again.page.getByText('This tab has started a new cluster with its data.')).toBeVisible();
+  expect(await again.ready()).toMatchObject({ role: 'leader' });
+  expect((await again.status()).clusterId).not.toBe(clusterId);
+  expect(await again.get('key')).toEqual({ outcome: 'ok', value: 'value' });
+  expect(await again.put('key', 'new')).toMatchObject({ outcome: 'ok' });
+});

@@ -1,0 +1,32 @@
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { expect, ROOT, test } from '../support/fixtures.ts';
+import { hasInterface } from '../support/loopback.ts';
+
+/** These tests run again in a network namespace that has nothing but loopback. */
+const TESTS = ['without any network interface', 'with the server stopped'];
+
+test('tabs meet, and open without their server, on a machine without any network interface', async () => {
+  test.skip(!hasInterface, 'this machine has none, so the tests themselves show it');
+  // One of these tests is in the tier `full`.
+  const env = { ...process.env, TEST_TIER: '' };
+  const run = async (command: readonly string[]): Promise<{ stdout: string }> =>
+    promisify(execFile)('sh', ['scripts/netns.sh', '--loopback-only', ...command], { cwd: ROOT, env });
+  const canRun = await run(['true']).then(
+    () => true,
+    () => false,
+  );
+  test.skip(!canRun, 'network namespaces need Linux and root');
+  const { stdout } = await run([
+    'npx',
+    'playwright',
+    'test',
+    'network',
+    'offline',
+    '-g',
+    TESTS.join('|'),
+    '--reporter=line',
+    '--output=test-results/loopback',
+  ]).catch((error: unknown) => error as { stdout: string });
+  expect(stdout).toContain(`${TESTS.length} passed`);
+});

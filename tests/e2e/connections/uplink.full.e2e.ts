@@ -1,0 +1,21 @@
+import { expect, test } from '@playwright/test';
+import { findMissing, runTransfer } from '../../../bench/uplink/sandbox.ts';
+import { IMPORT, payloadBytesOf } from '../../../bench/uplink/workloads.ts';
+
+// This test needs root, so it cannot be a part of `npm test`, which CI runs as an ordinary user.
+test('a 1 MB import over real DSL packets disrupts no member', async () => {
+  const missing = findMissing();
+  test.skip(missing !== null, missing ?? '');
+  test.setTimeout(360_000);
+
+  const { failures, smallWrites, sentBytes, stallMs } = await runTransfer(IMPORT, 'direct');
+
+  expect(failures, `failures, with router stalls of up to ${stallMs} ms`).toEqual({
+    elections: 0,
+    'lost locks': 0,
+    'false outages': 0,
+    'failed small writes': 0,
+  });
+  expect(smallWrites).toBeGreaterThan(0);
+  expect(sentBytes, 'the data crossed the shaped line').toBeGreaterThan(payloadBytesOf(IMPORT));
+});

@@ -1,0 +1,32 @@
+import { writeFile } from 'node:fs/promises';
+import { buildKitScripts } from '../../../scripts/package/build-kits.mjs';
+import { playwrightTestOf } from '../../../src/lab/inspect/tests/scripts.ts';
+import { Pages } from '../../../src/testing/playwright/pages.ts';
+import { expect, ROOT, test } from '../support/fixtures.ts';
+import { runAsUser } from '../support/user-command.ts';
+
+test('the Playwright test that the lab and the manual show passes', async ({
+  server,
+  launchOptions,
+}, info) => {
+  const config = info.outputPath('playwright.config.js');
+  const options = { testDir: '.', outputDir: 'results', use: { launchOptions } };
+  await writeFile(config, `export default ${JSON.stringify(options)};`);
+  await writeFile(info.outputPath('lab.spec.ts'), playwrightTestOf(server.url));
+  const { code, output } = await runAsUser(ROOT, 'npx', 'playwright', 'test', '--config', config);
+  expect([code, output]).toEqual([0, expect.stringContaining('1 passed')]);
+});
+
+test('openPeople says that the kit is not for the lab, and explains a wait for any other page', async ({
+  server,
+  browser,
+  profile,
+}) => {
+  const tabraft = new Pages(browser, await buildKitScripts(profile), 1);
+  await expect(tabraft.openPeople(3, server.url)).rejects.toThrow(/is the lab, .* with plain Playwright/);
+  tabraft.openPeople(3, 'about:blank').catch(() => undefined);
+  await expect(() => {
+    expect(() => tabraft.explainTimeout()).toThrow(/about:blank has opened no cluster.*use openPerson/);
+  }).toPass();
+  await tabraft.close();
+});

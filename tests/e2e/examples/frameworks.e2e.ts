@@ -1,0 +1,233 @@
+import { execFile } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import type { Page } from '@playwright/test';
+import { build as esbuild } from 'esbuild';
+import { compile } from 'svelte/compiler';
+import * as vite8 from 'vite';
+import { installPackage, type InstalledPackage } from '../../../scripts/testing/install-package.mjs';
+import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
+import type plugin from '../../../src/bindings/vite.ts';
+import { placeExample } from '../support/example-builds.ts';
+import { expect, ROOT } from '../support/fixtures.ts';
+import { test } from '../support/kit.ts';
+import { visit } from '../support/visit.ts';
+
+// The bindings and the game, in projects that have the package from its tarball.
+
+const run = promisify(execFile);
+const QUIET = { logLevel: 'error', server: { port: 0 }, preview: { port: 0 } } as const;
+
+let installed: InstalledPackage;
+
+test.beforeAll(async () => {
+  test.setTimeout(600_000); // npm and two builds, on a machine that may be busy
+  installed = await installPackage();
+});
+
+// A build of Vite leaves this process in production mode, in which a dev server has neither StrictMode nor hot reload.
+test.beforeEach(() => {
+  delete process.env['NODE_ENV'];
+});
+
+const load = async <T>(...path: string[]) => (await import(pathToFileURL(join(...path)).href)) as T;
+const urlOf = ({ resolvedUrls }: { resolvedUrls: { local: string[] } | null }) =>
+  resolvedUrls?.local[0] ?? '';
+
+async function recipeOf(heading: string): Promise<string> {
+  return (await codeBlocksOf('docs/frameworks.md')).find((block) => block.heading === heading)?.code ?? '';
+}
+
+test('three browsers play the game to its end while the host leaves', async ({ tabraft }) => {
+  const root = await placeExample(installed.fromTarball, 'game');
+  await vite8.build({ ...QUIET, root });
+  const server = await vite8.preview({ ...QUIET, root });
+  const arrive = async (name: string, url: string) => {
+    const page = await tabraft.openPerson(url, { name });
+    await page.getByLabel('Your name').fill(name);
+    return page;
+  };
+  const click = (page: Page, name: string) => page.getByRole('button', { name }).click();
+  const play = async (...moves: [Page, number][]) => {
+    for (const [page, column] of moves) {
+      await expect(page.getByRole('status')).toHaveText('Your turn.');
+      await click(page, `Column ${column}`);
+      await expect(page.getByRole('status')).not.toHaveText('Your turn.');
+      await expect(page.locator('.board')).toHaveAttribute('aria-busy', 'false');
+    }
+  };
+  const host = await arrive('Ada', urlOf(server));
+  await click(host, 'New room');
+  await click(host, 'Play Red');
+  const link = await host.getByLabel('Invitation').inputValue();
+  const guest = await arrive('Bob', link);
+  const spectator = await arrive('Cleo', link);
+  await click(guest, 'Play Yellow');
+  await expect(host.getByText('Watching: Cleo', { exact: true })).toBeVisible();
+  await play([host, 4], [guest, 1], [host, 4], [guest, 2]);
+  await guest.reload();
+
+  await click(host, 'Leave');
+  await expect(host.getByRole('button', { name: 'New room' })).toBeVisible();
+  await click(spectator, 'Play Red');
+  await play([spectator, 4], [guest, 3], [spectator, 4]);
+  for (const page of [guest, spectator]) await expect(page.getByRole('status')).toHaveText('Red wins!');
+
+  const lobby = await tabraft.openTab(guest, urlOf(server));
+  await click(lobby, 'Delete');
+  await expect(guest.getByRole('status')).toHaveText('This cluster was deleted from this browser.');
+  await expect(lobby.getByRole('link')).toHaveCount(0);
+  const stored = () =>
+    guest.evaluate(async () => {
+      const databases = (await indexedDB.databases()).map(({ name = '' }) => name);
+      return [...databases, ...Object.keys(localStorage), ...Object.keys(sessionStorage)].filter((name) =>
+        name.startsWith('tabraft/'),
+      );
+    });
+  await expect.poll(stored).toEqual([]);
+  await click(spectator, 'Play again');
+  await expect(spectator.getByRole('status')).toHaveText('Your turn.');
+  await server.close();
+});
+
+for (const major of [6, 7]) {
+  test(`Vite ${major} serves the worker and signaling with the plugin, and the remedy without it`, async ({
+    otherBrowser,
+  }) => {
+    const vite = await load<typeof vite8>(
+      installed.olderTools,
+      `node_modules/vite-${major}/dist/node/index.js`,
+    );
+    expect(vite.version).toMatch(new RegExp(`^${major}\\.`));
+    const root = await placeExample(installed.fromTarball);
+    const { default: tabraft } = await load<{ default: typeof plugin }>(
+      root,
+      'node_modules/tabraft/lib/vite.js',
+    );
+    const config = { ...QUIET, root, configFile: false, build: { target: 'es2022' } } as const;
+    const host = await (await otherBrowser()).newPage();
+    const guest = await (await otherBrowser()).newPage();
+    const meet = async (url: string) => {
+      await host.goto(url);
+      await expect(host.locator('#cluster')).toHaveText('Tabs in this cluster: 1');
+      await guest.goto(url + ((await host.locator('#invitation').getAttribute('href')) ?? ''));
+      await expect(host.locator('#cluster')).toHaveText('Tabs in this cluster: 2');
+    };
+
+    const dev = await (await vite.createServer({ ...config, plugins: [tabraft()] })).listen();
+    await meet(urlOf(dev));
+    await vite.build({ ...config, plugins: [tabraft()] });
+    const preview = await vite.preview({ ...config, plugins: [tabraft()] });
+    await meet(urlOf(preview));
+    await dev.close();
+    const bare = await (await vite.createServer(config)).listen();
+    await guest.goto(urlOf(bare));
+    await expect(guest.locator('#cluster')).toContainText('optimizeDeps.exclude');
+    await bare.close();
+    const optimizeDeps = { exclude: ['tabraft'] };
+    const mended = await (await vite.createServer({ ...config, optimizeDeps })).listen();
+    const newcomer = await (await otherBrowser()).newPage();
+    await newcomer.goto(urlOf(mended));
+    await expect(newcomer.locator('#cluster')).toContainText('Tabs in this cluster: 1');
+    await Promise.all([preview.close(), mended.close()]);
+  });
+}
+
+for (const major of [18, 19]) {
+  test(`React ${major} renders on the server, and opens one member under StrictMode and hot reload`, async ({
+    context,
+  }) => {
+    const root = await placeExample(
+      installed.fromTarball,
+      'game',
+      major === 18 ? installed.olderTools : ROOT,
+    );
+    const recipe = await recipeOf('React');
+    await writeFile(join(root, 'app.tsx'), recipe);
+    await writeFile(
+      join(root, 'tree.tsx'),
+      `import { StrictMode } from 'react';
+      import { ClusterProvider, useCluster, useStatus } from 'tabraft/react';
+      import { App } from './app.tsx';
+      const Members = () => <p>{useStatus().members.map(({ name }) => name).join()}</p>;
+      const Invited = () => <ClusterProvider options={{ app: 'quiz', signaling: '/signaling', invitation: '#/route' + useCluster().invitation }}><Members /></ClusterProvider>;
+      export const Tree = () => <StrictMode><App /><ClusterProvider options={{ app: 'quiz', signaling: '/signaling', codec: 'json' }}><Invited /></ClusterProvider></StrictMode>;`,
+    );
+    const client = `import { hydrateRoot } from 'react-dom/client'; import { Tree } from './tree.tsx'; hydrateRoot(document.querySelector('main'), <Tree />);`;
+    await writeFile(join(root, 'main.tsx'), client);
+    const contents = `import { version } from 'react'; import { renderToString } from 'react-dom/server'; import { Tree } from './tree.tsx'; console.log(JSON.stringify([version, renderToString(<Tree />)]));`;
+    await esbuild({
+      stdin: { contents, resolveDir: root, loader: 'tsx' },
+      outfile: join(root, 'server.js'),
+      bundle: true,
+      packages: 'external',
+      format: 'esm',
+      jsx: 'automatic',
+    });
+    const [version, html] = JSON.parse((await run(process.execPath, [join(root, 'server.js')])).stdout) as [
+      string,
+      string,
+    ];
+    expect([version.slice(0, 2), html]).toEqual([`${major}`, 'Opening…']);
+    const index = join(root, 'index.html');
+    await writeFile(index, (await readFile(index, 'utf8')).replace('<main>', `<main>${html}`));
+
+    const server = await (await vite8.createServer({ ...QUIET, root })).listen();
+    const page = await context.newPage();
+    const errors: string[] = [];
+    page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
+    page.on('pageerror', ({ message }) => errors.push(message));
+    await page.goto(urlOf(server));
+    await page.getByRole('button', { name: '0 points, 1 here' }).click();
+    await expect(page.getByRole('button')).toHaveText('1 points, 1 here');
+    const [worker] = page.workers();
+    // Another hook makes React mount the component anew.
+    const edited = recipe.replace('points', 'goals').replace('App() {', 'App() {\n  useId();');
+    await writeFile(join(root, 'app.tsx'), `import { useId } from 'react';\n${edited}`);
+    await page.getByRole('button', { name: '1 goals, 1 here' }).click();
+    await expect(page.getByRole('button')).toHaveText('2 goals, 1 here');
+    await expect(page.getByRole('paragraph')).toHaveText('A');
+    expect([page.workers().map((each) => each === worker), errors]).toEqual([[true], []]);
+    await server.close();
+  });
+}
+
+test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) => {
+  const root = await placeExample(installed.fromTarball);
+  await writeFile(join(root, 'vue.ts'), await recipeOf('Vue'));
+  await writeFile(join(root, 'lit.ts'), await recipeOf('Lit'));
+  await writeFile(join(root, 'svelte.js'), compile(await recipeOf('Svelte'), {}).js.code);
+  await writeFile(
+    join(root, 'main.js'),
+    `import { html, LitElement } from 'lit';
+    import { mount } from 'svelte';
+    import { openCluster } from 'tabraft';
+    import { createApp, h } from 'vue';
+    import { live } from './lit.ts';
+    import Seats from './svelte.js';
+    import { useLive } from './vue.ts';
+    const cluster = await openCluster({ app: 'recipes' });
+    document.body.innerHTML = '<div id="vue"></div><div id="svelte"></div><lit-seats></lit-seats><button>Buy</button>';
+    document.querySelector('button').onclick = () => cluster.update('seat/1', (guests = '') => guests + 'Ada');
+    mount(Seats, { target: document.querySelector('#svelte'), props: { room: cluster } });
+    const setup = () => {
+      const seats = useLive(cluster, 'seat/');
+      return () => seats.value.entries.map(({ value }) => h('p', value));
+    };
+    createApp({ setup }).mount('#vue');
+    customElements.define('lit-seats', class extends LitElement {
+      seats = live(this, cluster, 'seat/');
+      render() { return this.seats().map(({ value }) => html\`<p>\${value}</p>\`); }
+    });`,
+  );
+  await vite8.build({ ...QUIET, root, build: { minify: false } });
+  const server = await vite8.preview({ ...QUIET, root });
+  const page = await visit(context, urlOf(server));
+  for (const guests of ['Ada', 'AdaAda']) {
+    await page.getByRole('button').click();
+    await expect(page.getByRole('paragraph')).toHaveText([guests, guests, guests]);
+  }
+  await server.close();
+});

@@ -1,0 +1,126 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, ROOT } from '../support/fixtures.ts';
+import { slowDown } from '../support/slow-line.ts';
+import { test, TodoTab } from '../support/todo-app.ts';
+
+// `examples/todo`, with real keys and clicks. todo-seeds.e2e.ts works it at random.
+
+test('the data layer has at most 30 lines', async () => {
+  const text = await readFile(join(ROOT, 'examples/todo/data.ts'), 'utf8');
+  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+});
+
+test('a second device at a round trip of 150 ms works the list without waiting, and two tabs follow', async ({
+  context,
+  otherBrowser,
+  todoUrl,
+}) => {
+  const first = await TodoTab.open(context, todoUrl);
+  const second = await TodoTab.open(context, todoUrl);
+  const device = await TodoTab.open(await slowDown(await otherBrowser(), 150), await first.link());
+  const { page } = device;
+  expect(page.url()).toBe(`${todoUrl}?list=${first.listId}`);
+  await device.saved();
+
+  // Each of these reads the page once, so the write must show without its round trip.
+  await device.add('milk', ' <b>eggs</b> ', 'tea');
+  expect(await device.shown()).toEqual(['milk', '<b>eggs</b>', 'tea']);
+  await device.item('tea').getByRole('checkbox').check();
+  expect(await page.getByTestId('todo-count').textContent()).toBe('2 items left');
+  await page.getByLabel('Mark all as complete').check();
+  await device.item('milk').getByRole('checkbox').uncheck();
+  await device.edit('milk', ' oat milk ');
+  await device.edit('tea', 'coffee', 'Escape');
+  expect(await device.shown()).toEqual(['oat milk', '+<b>eggs</b>', '+tea']);
+  await device.edit('tea', ' ');
+  await device.follow('Completed');
+  await device.expectToShow('+<b>eggs</b>');
+  await page.goBack();
+  await page.getByRole('button', { name: 'Clear completed' }).click();
+  await device.expectToShow('oat milk');
+
+  await device.title.pressSequentially('summer party', { delay: 40 });
+  await page.keyboard.press('Home');
+  await page.keyboard.type('big ', { delay: 120 });
+  await device.saved();
+  for (const tab of [first, second, device]) {
+    await expect(tab.title).toHaveValue('big summer party');
+    await tab.expectToShow('oat milk');
+  }
+
+  // The note is a trimmed property of the todo. Another tab changes the same object while it is typed.
+  const note = (tab: TodoTab) => tab.page.getByLabel('Note');
+  await Promise.all([
+    note(device).pressSequentially('2 l or so ', { delay: 250 }),
+    expect(note(first))
+      .not.toHaveValue('')
+      .then(() => first.edit('oat milk', 'soy milk')),
+  ]);
+  await device.saved();
+  await expect(note(device)).toHaveValue('2 l or so ');
+  await page.keyboard.press('Tab');
+  for (const tab of [first, second, device]) {
+    await expect(note(tab)).toHaveValue('2 l or so');
+    await tab.expectToShow('soy milk');
+  }
+
+  // The device has no vote, so its write fails once the others have gone.
+  await Promise.all([first.page.close(), second.page.close()]);
+  await device.add('bread');
+  await expect(page.getByRole('alert')).not.toBeEmpty();
+  expect(await device.shown()).toEqual(['soy milk']);
+});
+
+test('each list has an address that founds nothing elsewhere, and signing out leaves none in any tab', async ({
+  context,
+  otherBrowser,
+  todoUrl,
+}) => {
+  const work = await TodoTab.open(context, todoUrl);
+  await work.title.pressSequentially('Work');
+  await work.add('report');
+  await work.saved();
+  const home = await TodoTab.open(context, todoUrl);
+  await home.follow('New list');
+  await expect(home.page.getByRole('link', { name: 'Work' })).toBeVisible();
+  await home.loaded();
+  await home.title.pressSequentially('Home');
+  await home.saved();
+  await expect(home.title).toHaveValue('Home');
+  await work.follow('Active');
+  await work.page.reload();
+  await expect(work.title).toHaveValue('Work');
+  expect(work.page.url()).toBe(`${todoUrl}?list=${work.listId}#/active`);
+
+  const elsewhere = new TodoTab(await (await otherBrowser()).newPage());
+  const { page } = elsewhere;
+  await page.goto(work.page.url());
+  await expect(page.getByRole('alert')).toContainText('does not have this room');
+  expect(page.workers()).toEqual([]);
+  // The user follows that advice, and later pastes another link behind the address.
+  await page.goto(await work.link());
+  await elsewhere.expectToShow('report');
+  await page.goto(page.url() + new URL(await home.link()).hash);
+  await expect(elsewhere.title).toHaveValue('Home');
+  expect(page.url()).toBe(home.page.url());
+  await page.evaluate(() => history.back());
+  await expect(elsewhere.title).toHaveValue('Work');
+  await elsewhere.follow('Home');
+  await expect(elsewhere.title).toHaveValue('Home');
+
+  const sibling = await TodoTab.open(page.context(), await home.link());
+  page.once('dialog', (dialog) => void dialog.accept());
+  await page.getByRole('button', { name: 'Sign out' }).click();
+  for (const each of [page, sibling.page]) {
+    await expect(each.getByRole('alert')).toContainText('You are signed out.');
+    await expect.poll(() => each.evaluate(() => Object.keys(localStorage))).toEqual([]);
+  }
+  for (const each of [page, sibling.page]) {
+    await each.reload();
+    await expect(each.getByRole('alert')).toContainText('does not have this room');
+  }
+  await work.add('after');
+  await work.saved();
+  await work.expectToShow('report', 'after');
+});

@@ -1,0 +1,101 @@
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
+import { installPackage, type InstalledPackage } from '../../../scripts/testing/install-package.mjs';
+import { brokenLinks } from '../../support/links.ts';
+import { placeExample } from '../support/example-builds.ts';
+import { expect, ROOT, test } from '../support/fixtures.ts';
+import { PLAIN, STRICT, typeErrorsOf } from '../support/type-errors.ts';
+
+// The manual, as the package ships it.
+
+const PLAIN_PAGES = ['README.md', 'docs/recipes.md', 'docs/signaling.md'];
+const LAB_PAGE = 'docs/lab-api.md';
+/** tutorial.e2e.ts checks it step by step. */
+const TUTORIAL = 'docs/tutorial.md';
+
+let installed: InstalledPackage;
+let root: string;
+let pages: string[];
+
+test.beforeAll(async () => {
+  test.setTimeout(600_000); // npm and two builds, on a machine that may be busy
+  installed = await installPackage();
+  root = join(installed.fromTarball, 'node_modules/tabraft');
+  pages = (await readdir(root, { recursive: true })).filter((path) =>
+    /^(?!.*node_modules).*\.md$/.test(path),
+  );
+});
+
+/** Checks each code block of these pages as a module. `given` declares the names that the blocks do not. */
+async function errorsInBlocks(
+  checked: string[],
+  extension: string,
+  given: string,
+  options: object,
+): Promise<string> {
+  const project = await placeExample(installed.fromTarball, 'game');
+  const files = [];
+  for (const page of checked) {
+    // A service worker has other globals than a page, and does not call the package.
+    const blocks = (await codeBlocksOf(join(root, page))).filter(
+      ({ language, file }) => /^[jt]sx?$/.test(language) && file !== 'sw.js',
+    );
+    for (const [at, { code }] of blocks.entries()) {
+      const file = `${page.replace(/\W/g, '-')}-${at}.${extension}`;
+      await writeFile(join(project, file), `${code}export {};`);
+      files.push(file);
+    }
+  }
+  expect(files).not.toEqual([]);
+  await writeFile(join(project, 'given.d.ts'), given);
+  return typeErrorsOf(project, [...files, 'given.d.ts'], options);
+}
+
+test('the package has the users’ pages, and each of their links leads to a file and a heading in it', () => {
+  expect(pages).toEqual(expect.arrayContaining(['README.md', TUTORIAL, 'docs/testing/your-app.md']));
+  expect(
+    pages.filter((page) => /decisions|internals|mutants|results|targets|CONTRIBUTING/.test(page)),
+  ).toEqual([]);
+  expect(brokenLinks(root, pages)).toEqual([]);
+});
+
+test('the code blocks for apps have the right types', async () => {
+  const typed = pages.filter((page) => ![...PLAIN_PAGES, LAB_PAGE, TUTORIAL].includes(page));
+  const given = `declare const room: import('tabraft').Cluster, banner: HTMLElement, text: string;
+    declare function render(what: unknown): void;
+    declare function showLink(link: string): void;
+    declare function cleanUp(): Promise<void>;`;
+  expect(await errorsInBlocks(typed, 'tsx', given, STRICT)).toBe('');
+});
+
+test('the code blocks in plain JavaScript call the package correctly', async () => {
+  const given = `declare const server: import('node:http').Server, room: import('tabraft').Cluster;
+    declare const createSignalingServer: typeof import('tabraft/signaling').createSignalingServer;
+    declare function isSignedIn(request: import('node:http').IncomingMessage): boolean;
+    interface ImportMeta { env: { PROD: boolean } }
+    declare function show(what: unknown): void;
+    declare function showLink(link: string): void;`;
+  expect(await errorsInBlocks(PLAIN_PAGES, 'js', given, PLAIN)).toBe('');
+});
+
+test('the code blocks for the lab fit window.tabraft', async () => {
+  const api = JSON.stringify(join(ROOT, 'src/lab/model/api.ts'));
+  const sources = await readdir(join(ROOT, 'src'), { recursive: true });
+  const references = sources
+    .filter((path) => path.endsWith('.d.ts'))
+    .map((path) => `/// <reference path=${JSON.stringify(join(ROOT, 'src', path))} />`);
+  const given = [...references, `declare const tabraft: import(${api}).Tabraft;`].join('\n');
+  const options = { ...STRICT, allowImportingTsExtensions: true, lib: ['esnext', 'dom'] };
+  expect(await errorsInBlocks([LAB_PAGE], 'ts', given, options)).toBe('');
+});
+
+test('the package exports each of its types', async () => {
+  for (const entry of ['index', 'guest', 'actions', 'react', 'vite', 'testing', 'playwright']) {
+    const types = await readFile(join(root, `lib/${entry}.d.ts`), 'utf8');
+    const exported = /^export \{.*/m.exec(types)?.[0].split(/\W+/) ?? [];
+    const declared = Array.from(types.matchAll(/^(?:interface|type) (\w+)/gm), ([, name = '']) => name);
+    expect(declared.length).toBeGreaterThan(0);
+    expect(declared.filter((name) => !exported.includes(name))).toEqual([]);
+  }
+});

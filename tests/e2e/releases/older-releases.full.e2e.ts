@@ -1,0 +1,22 @@
+import { test as appTest } from '../support/app-site.ts';
+import { test } from '../support/fixtures.ts';
+import { hasReleases } from '../support/release-builds.ts';
+import { expectLabsToCooperate } from '../support/release-labs.ts';
+import { expectRollingUpgrade } from '../support/rolling-upgrade.ts';
+
+// recent-releases.e2e.ts covers the previous release.
+
+test.skip(!hasReleases(), 'this copy of the repository has no history');
+
+for (const release of ['0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const)
+  test(`the labs of ${release} and of this release share a cluster`, async ({ context, profile }) => {
+    await expectLabsToCooperate(release, context, profile);
+  });
+
+for (const release of ['0.3.0', '0.4.0', '0.5.0', '0.6.0'] as const)
+  appTest(
+    `tabs of ${release} keep working while each is upgraded in turn`,
+    async ({ otherBrowser, site }) => {
+      await expectRollingUpgrade(release, { otherBrowser, site });
+    },
+  );

@@ -1,0 +1,96 @@
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { createServer, type AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { runSource } from '../support/command.ts';
+import { expect, Tab, test } from '../support/fixtures.ts';
+import { copyProject } from '../support/copy-project.ts';
+import { endAll, LOCAL_URL, start } from '../support/started.ts';
+import { visit } from '../support/visit.ts';
+
+async function npmStart(
+  directory: string,
+  port: number,
+  ...args: string[]
+): Promise<ChildProcessWithoutNullStreams> {
+  return spawn(process.execPath, ['scripts/start.mjs', ...args], {
+    cwd: await copyProject(directory),
+    env: { ...process.env, PORT: `${port}` },
+  });
+}
+
+test.afterEach(endAll);
+
+test('npm run example seats serves an app that sells a seat once, also to a page into which its link is pasted', async ({
+  otherBrowser,
+  profile,
+}) => {
+  const copy = await copyProject(profile);
+  const { url } = await start(
+    copy,
+    [process.execPath, 'scripts/example.mjs', 'seats', '--port', '0'],
+    LOCAL_URL,
+    150_000,
+  );
+  const host = await visit(await otherBrowser(), url);
+  const visitor = await visit(await otherBrowser(), url);
+  for (const page of [host, visitor])
+    await expect(page.locator('#cluster')).toHaveText('Tabs in this cluster: 1');
+  await visitor.goto(url + ((await host.locator('#invitation').getAttribute('href')) ?? ''));
+  await expect(visitor.locator('#cluster')).toHaveText('Tabs in this cluster: 2');
+  for (const [page, response] of [
+    [host, 'You have seat 1.'],
+    [visitor, 'Somebody else has seat 1.'],
+  ] as const) {
+    await page.locator('[id="seat/1"]').click();
+    await expect(page.locator('#message')).toHaveText(response);
+  }
+});
+
+test('npm start builds, serves with the configuration that --config names, says where, and ends cleanly', async ({
+  context,
+  profile,
+}) => {
+  const config = join(profile, 'own.json');
+  await writeFile(config, '{"servers":[{"name":"Ada"}]}');
+  const child = await npmStart(profile, 0, '--config', config);
+  let output = '';
+  child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
+  await expect.poll(() => /http:\/\/localhost:\d+\//.exec(output)?.[0], { timeout: 120_000 }).toBeDefined();
+  const address = /http:\/\/localhost:\d+\//.exec(output)?.[0] ?? '';
+  const tab = await Tab.open(context, address);
+  expect(await tab.ready()).toMatchObject({ role: 'leader', name: 'Ada' });
+  const exited = once(child, 'exit');
+  child.kill('SIGTERM');
+  expect(await exited).toEqual([0, null]);
+});
+
+test('npm start at a taken port says so in one line', async ({ profile }) => {
+  const taken = createServer();
+  await new Promise<void>((resolve) => taken.listen(0, '127.0.0.1', resolve));
+  const { port } = taken.address() as AddressInfo;
+  const child = await npmStart(profile, port);
+  let errors = '';
+  child.stderr.on('data', (chunk: Buffer) => (errors += chunk.toString()));
+  expect(await once(child, 'exit')).toEqual([1, null]);
+  expect(errors.trim().split('\n').at(-1)).toMatch(new RegExp(`${port}.*(in use|taken)`));
+  taken.close();
+});
+
+test('the installed command at a taken port says what to type instead', async () => {
+  const taken = createServer().listen(0, '127.0.0.1');
+  await once(taken, 'listening');
+  const { port } = taken.address() as AddressInfo;
+  const results = await Promise.all(
+    ['exec', 'run-script'].map((npm_command) =>
+      runSource('src/tools/cli/tabraft.ts', ['--port', `${port}`], { ...process.env, npm_command }),
+    ),
+  );
+  taken.close();
+  const advice = `Port ${port} is taken: stop the program that is using it, or choose another port, as in`;
+  expect(results).toEqual([
+    { status: 1, out: '', err: `${advice} npx tabraft --port 5174\n` },
+    { status: 1, out: '', err: `${advice} tabraft --port 5174\n` },
+  ]);
+});
