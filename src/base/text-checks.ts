@@ -1,4 +1,5 @@
 import type { Instruction } from '../core/kv/instruction.ts';
+import { isCondition, OPS } from '../core/kv/ops.ts';
 
 /** Each check returns null for valid input, and otherwise a description of the problem. */
 
@@ -18,7 +19,9 @@ export function checkWrite(instructions: readonly Instruction[], limits: WriteLi
     return `transaction: expected at most ${limits.transactionInstructions} conditions and changes, received ${counted.length}`;
   for (const [position, instruction] of counted.entries()) {
     const { op, key } = instruction;
-    if (op === 'ASSERT_LOCK' || op === 'ASSERT_RANGE' || (op === 'DELETE_PREFIX' && key === '')) continue;
+    const { target } = OPS[op];
+    if (target === 'range' || (target === 'prefix' && key === '')) continue;
+    if (target === 'lock' && isCondition(instruction)) continue;
     const problem =
       checkKey(key, limits.keyBytes) ??
       ('val' in instruction ? checkValue(instruction.val, limits.valueBytes) : null);

@@ -1,15 +1,8 @@
 import { DecodeError, encodePooled, Reader, type Writer } from '../common/bytes.ts';
-import {
-  COORDINATION_VERSION,
-  FIRST_CLUSTER_VERSION,
-  JSON_VERSION,
-  CLUSTER_VERSION,
-  NotYetError,
-  PREFIX_VERSION,
-  RANGE_VERSION,
-  UnknownKindError,
-} from '../common/cluster-version.ts';
+import { unreachable } from '../common/assert.ts';
+import { CLUSTER_VERSION, NotYetError, UnknownKindError } from '../common/cluster-version.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
+import { OPS, type Op } from './ops.ts';
 import { LOCK_MODES } from './lock-mode.ts';
 import type { LockParameters } from './locks.ts';
 import type { Bounds } from './range.ts';
@@ -68,32 +61,8 @@ interface EncodedSet {
 /** An instruction as the state machine takes it. */
 export type MachineInstruction = Instruction | EncodedSet;
 
-type Op = Instruction['op'];
-
-/** A tag never changes its meaning. A new instruction gets the next one, and is used from a later cluster version on. */
-const OPS = [
-  'ASSERT',
-  'SET',
-  'ASSERT_REVISION',
-  'ASSERT_VERSION',
-  'ASSERT_LOCK',
-  'ELSE',
-  'OWN',
-  'LOCK',
-  'UNLOCK',
-  'DISOWN',
-  'ASSERT_JSON',
-  'DELETE_PREFIX',
-  'ASSERT_RANGE',
-] as readonly Op[];
-const TAGS = Object.fromEntries(OPS.map((op, tag) => [op, tag])) as Record<Op, number>;
-
-function versionOf(op: Op): number {
-  if (op === 'ASSERT' || op === 'SET') return FIRST_CLUSTER_VERSION;
-  if (op === 'DELETE_PREFIX') return PREFIX_VERSION;
-  if (op === 'ASSERT_RANGE') return RANGE_VERSION;
-  return op === 'ASSERT_JSON' ? JSON_VERSION : COORDINATION_VERSION;
-}
+const OP_BY_TAG: Op[] = [];
+for (const op of Object.keys(OPS) as Op[]) OP_BY_TAG[OPS[op].tag] = op;
 
 /** Far more than a client may send. It only bounds what a corrupt command can do. */
 const MAX_INSTRUCTIONS = 65_536;
@@ -102,7 +71,7 @@ export function encodeTransaction(instructions: readonly Instruction[]): Uint8Ar
   return encodePooled((writer) => {
     writer.integer(instructions.length);
     for (const instruction of instructions) {
-      writer.byte(TAGS[instruction.op]);
+      writer.byte(OPS[instruction.op].tag);
       writer.text(instruction.key);
       writeRest(writer, instruction);
     }
@@ -152,6 +121,9 @@ function writeRest(writer: Writer, instruction: Instruction): void {
       return;
     case 'DISOWN':
       writer.integer(instruction.owner);
+      return;
+    default:
+      unreachable(instruction);
   }
 }
 
@@ -173,7 +145,7 @@ function readBound(reader: Reader): string {
  * transaction. Throws `DecodeError`.
  */
 export function decodeSingleSet(command: Uint8Array): { key: string; value: Uint8Array | null } | null {
-  if (command[0] !== 1 || command[1] !== TAGS.SET) return null;
+  if (command[0] !== 1 || command[1] !== OPS.SET.tag) return null;
   const reader = new Reader(command, 2);
   const set = { key: reader.text(MAX_TEXT_BYTES), value: reader.utf8OrNull(MAX_TEXT_BYTES) };
   reader.end();
@@ -236,9 +208,9 @@ export function checkTransaction(command: Uint8Array, clusterVersion: number): v
 
 function readOp(reader: Reader, clusterVersion: number): Op {
   const tag = reader.byte();
-  const op = OPS[tag];
+  const op = OP_BY_TAG[tag];
   if (op === undefined) throw new UnknownKindError(`${tag} is not a kind of instruction`);
-  if (versionOf(op) > clusterVersion) throw new NotYetError();
+  if (OPS[op].version > clusterVersion) throw new NotYetError();
   return op;
 }
 

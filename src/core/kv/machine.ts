@@ -1,6 +1,8 @@
 import { DecodeError, decodeText, encoded, encodeText, type Reader, type Writer } from '../common/bytes.ts';
+import { unreachable } from '../common/assert.ts';
 import { COORDINATION_VERSION, judgeUndecodable, SHORT_REPLY_VERSION } from '../common/cluster-version.ts';
 import { evaluate, type EntryContext, type OwnerChange } from './draft.ts';
+import { isChange } from './ops.ts';
 import { History, type StoredChange } from './history.ts';
 import {
   decodeForMachine,
@@ -125,11 +127,25 @@ export class KeyValueMachine {
     const changes = new Map<string, string | null>();
     let growth = 0;
     for (const instruction of instructions) {
-      const { op, key } = instruction;
-      if (op === 'SET' || op === 'OWN') changes.set(key, instruction.val);
-      if (op === 'DELETE_PREFIX')
-        for (const found of this.#items.keysWith(key)) if (!isHidden(found, key)) changes.set(found, null);
-      if (op === 'LOCK') growth += entryBytes(key, '');
+      if (!isChange(instruction)) continue;
+      const { key } = instruction;
+      switch (instruction.op) {
+        case 'SET':
+        case 'OWN':
+          changes.set(key, instruction.val);
+          break;
+        case 'DELETE_PREFIX':
+          for (const found of this.#items.keysWith(key)) if (!isHidden(found, key)) changes.set(found, null);
+          break;
+        case 'LOCK':
+          growth += entryBytes(key, '');
+          break;
+        case 'UNLOCK':
+        case 'DISOWN':
+          break;
+        default:
+          unreachable(instruction);
+      }
     }
     for (const [key, value] of changes)
       growth += (value === null ? 0 : entryBytes(key, value)) - this.#items.bytesOf(key);

@@ -1,4 +1,5 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
+import { isChange, isKnownOp } from '../../core/kv/ops.ts';
 import type { LogEntryView } from '../model/api.ts';
 import { LESSON_KEY, type ScriptRun } from '../../base/script-keys.ts';
 import type { KnownEntry } from '../node/contract.ts';
@@ -106,13 +107,23 @@ function contentLabel({ kind, data }: LogEntryView): EntryLabel {
   return { kind: 'write', text: second === undefined ? first : text.andMore(first) };
 }
 
-/** Null: the instruction is a condition, or cleans up after a session. */
+/** Null: the instruction is unknown, is a condition, or cleans up after a session. */
 function changeOf(instruction: Instruction): string | null {
-  const { op, key } = instruction;
-  if (op === 'SET' || op === 'OWN') return writeLabel(key, instruction.val);
-  if (op === 'DELETE_PREFIX') return text.deleted(`${shortKey(key)}*`);
-  if (op === 'LOCK') return text.locked(shortKey(key));
-  return op === 'UNLOCK' ? text.unlocked(shortKey(key)) : null;
+  if (!isKnownOp(instruction.op) || !isChange(instruction)) return null;
+  const { key } = instruction;
+  switch (instruction.op) {
+    case 'SET':
+    case 'OWN':
+      return writeLabel(key, instruction.val);
+    case 'DELETE_PREFIX':
+      return text.deleted(`${shortKey(key)}*`);
+    case 'LOCK':
+      return text.locked(shortKey(key));
+    case 'UNLOCK':
+      return text.unlocked(shortKey(key));
+    case 'DISOWN':
+      return null;
+  }
 }
 
 function assignment(key: string, value: string): string {

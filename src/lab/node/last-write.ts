@@ -1,4 +1,5 @@
 import type { StoredChange } from '../../core/kv/history.ts';
+import { changesOneKey } from '../../core/kv/ops.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
@@ -57,7 +58,7 @@ function keyWrittenBy(entry: LogEntry, isLessonOver: boolean): string | null {
   if (isTooLongToDecode(entry)) return null;
   const { kind, data } = describeEntry(entry);
   if (kind !== 'transaction' || !Array.isArray(data)) return null;
-  const writes = (data as Instruction[]).filter(({ op }) => op === 'SET' || op === 'OWN');
+  const writes = (data as Instruction[]).filter(changesOneKey);
   return writes.find(({ key }) => isShown(key, isLessonOver))?.key ?? null;
 }
 

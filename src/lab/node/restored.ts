@@ -1,4 +1,5 @@
 import type { Instruction, ValueInstruction } from '../../core/kv/instruction.ts';
+import { OPS } from '../../core/kv/ops.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { Raft } from '../../core/raft/state.ts';
@@ -73,7 +74,9 @@ function lastChange(entries: readonly LogEntry[], values: Values, wanted: string
     } else {
       isExact = false;
       if (
-        instructions.some(({ op, key }) => (op === 'DELETE_PREFIX' ? wanted.startsWith(key) : key === wanted))
+        instructions.some(({ op, key }) =>
+          OPS[op].target === 'prefix' ? wanted.startsWith(key) : key === wanted,
+        )
       )
         last = { index };
     }

@@ -1,12 +1,11 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
+import { isChange, OPS } from '../../core/kv/ops.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import type { RaftLog } from '../../core/raft/log.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { scriptOf, type ScriptKind, type ScriptRun } from '../../base/script-keys.ts';
 import { isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
-
-const CHANGES: readonly Instruction['op'][] = ['SET', 'OWN', 'DELETE_PREFIX', 'LOCK', 'UNLOCK'];
 
 /** `clean-up`: a lesson deletes its keys. An entry that cannot be read counts as the user's. */
 type Author = ScriptKind | 'clean-up' | 'cluster' | 'user';
@@ -62,9 +61,9 @@ function decodeAuthor(entry: LogEntry): Author {
   const { kind, data } = describeEntry(entry);
   if (kind !== 'transaction') return 'cluster';
   if (!Array.isArray(data)) return 'user';
-  const changes = (data as Instruction[]).filter(
-    ({ op, key }) => CHANGES.includes(op) && !key.startsWith(RESERVED),
-  );
+  const changes = (data as Instruction[])
+    .filter(isChange)
+    .filter(({ op, key }) => OPS[op].target !== 'session' && !key.startsWith(RESERVED));
   if (changes.length === 0) return 'cluster';
   if (changes.every(({ key }) => scriptOf(key) === 'test')) return 'test';
   if (!changes.every(({ key }) => scriptOf(key) === 'lesson')) return 'user';

@@ -1,4 +1,5 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
+import { isChange, isKnownOp } from '../../core/kv/ops.ts';
 import type { BriefChange, BriefEntry, KnownEntry } from './contract.ts';
 
 /** The maximum reported length of a key or value, in UTF-16 code units. The log diagram shows fewer. */
@@ -19,7 +20,7 @@ export function shortenValue(value: string | null): string | null {
 export function shortenEntry({ index, term, kind, data, run }: KnownEntry): BriefEntry {
   const entry = { index, term, kind, ...(run && { run }) };
   if (kind !== 'transaction' || !Array.isArray(data)) return { ...entry, data: null };
-  const changes = (data as Instruction[]).filter(({ op }) => op !== 'ELSE' && !op.startsWith('ASSERT'));
+  const changes = (data as Instruction[]).filter((each) => !isKnownOp(each.op) || isChange(each));
   return { ...entry, data: changes.slice(0, MAX_CHANGES).map(shortenChange) };
 }
 

@@ -1,5 +1,6 @@
 /** Detects from the page view which tour steps have been completed. */
 import type { LogEntryView, TestReport } from '../model/api.ts';
+import { changesOneKey, isKnownOp } from '../../core/kv/ops.ts';
 import { scriptOf } from '../../base/script-keys.ts';
 import { countOf } from '../consistency/report.ts';
 import { RULE_PREFIX } from '../consistency/common/catalog.ts';
@@ -47,7 +48,7 @@ function isUserKey(key: string): boolean {
 function setsUserKey({ kind, data }: LogEntryView): boolean {
   if (kind !== 'transaction' || !Array.isArray(data)) return false;
   const instructions = data as readonly { readonly op: string; readonly key: string }[];
-  return instructions.some(({ op, key }) => (op === 'SET' || op === 'OWN') && isUserKey(key));
+  return instructions.some(({ op, key }) => isKnownOp(op) && changesOneKey({ op }) && isUserKey(key));
 }
 
 /** Another entry may have been committed at the same index, so the term must match (§5.3). */

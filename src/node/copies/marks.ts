@@ -1,6 +1,8 @@
 import { DecodeError } from '../../core/common/bytes.ts';
+import { unreachable } from '../../core/common/assert.ts';
 import { RANGE_VERSION } from '../../core/common/cluster-version.ts';
 import { decodeTransaction, encodeTransaction, type Instruction } from '../../core/kv/instruction.ts';
+import { changesKeys } from '../../core/kv/ops.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { isUserData, MARKS } from '../../core/kv/reserved.ts';
 import { versionInForce } from '../../core/raft/cluster-versions.ts';
@@ -87,11 +89,20 @@ export function lastWriteIn(entries: readonly LogEntry[], values: Pick<KeyValueM
   let lastWrite = 0;
   for (const { index, payload } of entries) {
     for (const instruction of instructionsOf(payload)) {
-      const { op, key } = instruction;
-      if (op === 'SET' && instruction.val !== null) written.add(key);
-      const isPersistent =
-        (op === 'SET' || op === 'OWN') && (written.has(key) || values.item(key)?.owner === 0);
-      if ((isPersistent || op === 'DELETE_PREFIX') && isUserData(key)) lastWrite = index;
+      if (!changesKeys(instruction) || !isUserData(instruction.key)) continue;
+      const { key } = instruction;
+      switch (instruction.op) {
+        case 'SET':
+        case 'OWN':
+          if (instruction.op === 'SET' && instruction.val !== null) written.add(key);
+          if (written.has(key) || values.item(key)?.owner === 0) lastWrite = index;
+          break;
+        case 'DELETE_PREFIX':
+          lastWrite = index;
+          break;
+        default:
+          unreachable(instruction);
+      }
     }
   }
   return lastWrite;

@@ -1,4 +1,5 @@
 import { isWithin, type KeyRange } from '../../core/kv/range.ts';
+import { changesOneKey, isCondition, isEphemeral, OPS } from '../../core/kv/ops.ts';
 import { isHidden } from '../../core/kv/reserved.ts';
 import type { InitialItem } from '../contract/contract.ts';
 import type { RecordedCall } from './call-log.ts';
@@ -21,12 +22,15 @@ export class KnownKeys {
       if (ending?.answer.outcome === 'read') for (const { key } of ending.answer.items) all.add(key);
       if (call.f === 'read' && 'limit' in call.of) this.#ranges.set(JSON.stringify(call.of), call.of);
       else if (call.f === 'read') for (const key of call.of as readonly string[]) this.#observed.add(key);
-      for (const { op, key } of call.f === 'write' ? call.instructions : []) {
-        if (op === 'SET' || op === 'OWN') all.add(key);
-        if (op === 'SET' && !isHidden(key, '')) written.add(key);
+      for (const instruction of call.f === 'write' ? call.instructions : []) {
+        const { op, key } = instruction;
+        if (changesOneKey(instruction)) {
+          all.add(key);
+          if (!isEphemeral(instruction) && !isHidden(key, '')) written.add(key);
+        }
         if (op === 'ASSERT_JSON') this.#comparedAsJson.add(key);
         if (op === 'ASSERT_VERSION') this.#withVersions.add(key);
-        if (op.startsWith('ASSERT') && op !== 'ASSERT_LOCK' && op !== 'ASSERT_RANGE') this.#observed.add(key);
+        if (isCondition(instruction) && OPS[op].target === 'key') this.#observed.add(key);
       }
     }
     this.all = [...all].sort();

@@ -1,8 +1,10 @@
 import type { HistoryEvent } from '../../check/history/history.ts';
+import { unreachable } from '../../core/common/assert.ts';
 import type { RecordedAnswer, RecordedRequest } from '../../check/history/recorder.ts';
 import type { StoreCondition, RequestedChange, StoreTransaction } from '../../check/history/store-request.ts';
 import { originalName } from '../../cluster/platform.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
+import { isEphemeral } from '../../core/kv/ops.ts';
 import { boundsOfPrefix, isWithin, type KeyRange } from '../../core/kv/range.ts';
 import { isHidden } from '../../core/kv/reserved.ts';
 import type { ItemView } from '../../node/contract/item-view.ts';
@@ -76,8 +78,8 @@ function ofWrite(
     return [{ ...write, ending: { at: ending.at, type: 'fail' } }];
   const written = ending?.answer.outcome === 'written' ? ending.answer : null;
   const expiries = instructions.flatMap((instruction) => {
-    const { op, key } = instruction;
-    if (op !== 'OWN' || !keys.isObserved(key)) return [];
+    const { key } = instruction;
+    if (!isEphemeral(instruction) || !keys.isObserved(key)) return [];
     const value = keys.valueOf(key, instruction.val);
     return expiry(client, written === null ? { key, value } : { key, revision: written.revision }, calledAt);
   });
@@ -103,19 +105,43 @@ function transactionOf(instructions: readonly Instruction[], keys: KnownKeys): S
   const otherwise: RequestedChange[] = [];
   let changes = then;
   for (const instruction of instructions) {
-    const { op, key } = instruction;
+    const { key } = instruction;
     const value =
       'val' in instruction && instruction.val !== null ? keys.valueOf(key, instruction.val) : null;
-    if (op === 'ASSERT' || op === 'ASSERT_JSON') conditions.push({ key, value });
-    else if (op === 'ASSERT_REVISION') conditions.push({ key, revision: instruction.revision });
-    else if (op === 'ASSERT_VERSION') conditions.push({ key, version: instruction.version });
-    else if (op === 'ASSERT_LOCK') conditions.push({ lock: originalName(key), token: instruction.token });
-    else if (op === 'ELSE') changes = otherwise;
-    else if (op === 'SET' || op === 'OWN')
-      changes.push(value === null ? { delete: key } : { put: key, value });
-    else if (op === 'DELETE_PREFIX')
-      for (const known of keys.all)
-        if (known.startsWith(key) && !isHidden(known, key)) changes.push({ delete: known });
+    switch (instruction.op) {
+      case 'ASSERT':
+      case 'ASSERT_JSON':
+        conditions.push({ key, value });
+        break;
+      case 'ASSERT_REVISION':
+        conditions.push({ key, revision: instruction.revision });
+        break;
+      case 'ASSERT_VERSION':
+        conditions.push({ key, version: instruction.version });
+        break;
+      case 'ASSERT_LOCK':
+        conditions.push({ lock: originalName(key), token: instruction.token });
+        break;
+      case 'ELSE':
+        changes = otherwise;
+        break;
+      case 'SET':
+      case 'OWN':
+        changes.push(value === null ? { delete: key } : { put: key, value });
+        break;
+      case 'DELETE_PREFIX':
+        for (const known of keys.all)
+          if (known.startsWith(key) && !isHidden(known, key)) changes.push({ delete: known });
+        break;
+      // The model's transactions have no equivalent of these.
+      case 'ASSERT_RANGE':
+      case 'LOCK':
+      case 'UNLOCK':
+      case 'DISOWN':
+        break;
+      default:
+        unreachable(instruction);
+    }
   }
   return { if: conditions, then, else: otherwise };
 }

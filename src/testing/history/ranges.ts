@@ -1,4 +1,6 @@
 import { isWithin } from '../../core/kv/range.ts';
+import type { Instruction } from '../../core/kv/instruction.ts';
+import { changesKeys, OPS } from '../../core/kv/ops.ts';
 import { isHidden } from '../../core/kv/reserved.ts';
 import type { InitialItem } from '../contract/contract.ts';
 import type { RecordedCall } from './call-log.ts';
@@ -18,16 +20,10 @@ export function problemOfRanges(
     const answer = ending?.answer;
     if (call.f !== 'write' || answer?.outcome === 'failed') return [];
     const { instructions } = call;
-    const changes = instructions.flatMap((instruction) => {
-      const { op, key } = instruction;
-      if (op === 'SET' || op === 'OWN') return [{ key, exists: instruction.val !== null }];
-      if (op !== 'DELETE_PREFIX') return [];
-      return keys.all
-        .filter((each) => each.startsWith(key) && !isHidden(each, key))
-        .map((each) => ({ key: each, exists: false }));
-    });
+    const changes = instructions.flatMap((instruction) => changesOf(instruction, keys));
     const isSure =
-      answer?.outcome === 'written' && !instructions.some(({ op }) => op === 'ELSE' || op === 'OWN');
+      answer?.outcome === 'written' &&
+      !instructions.some(({ op }) => op === 'ELSE' || OPS[op].effect === 'change-ephemeral');
     if (!isSure) for (const { key } of changes) unsure.add(key);
     return isSure && answer.applied ? [{ tab, instructions, changes, revision: answer.revision }] : [];
   });
@@ -45,4 +41,18 @@ export function problemOfRanges(
       else revisions.delete(key);
   }
   return null;
+}
+
+function changesOf(instruction: Instruction, keys: KnownKeys): { key: string; exists: boolean }[] {
+  if (!changesKeys(instruction)) return [];
+  const { key } = instruction;
+  switch (instruction.op) {
+    case 'SET':
+    case 'OWN':
+      return [{ key, exists: instruction.val !== null }];
+    case 'DELETE_PREFIX':
+      return keys.all
+        .filter((each) => each.startsWith(key) && !isHidden(each, key))
+        .map((each) => ({ key: each, exists: false }));
+  }
 }

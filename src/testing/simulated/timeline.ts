@@ -1,5 +1,6 @@
 import { messageOf } from '../../core/common/error-text.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
+import { changesKeys, isCondition } from '../../core/kv/ops.ts';
 import { isHidden } from '../../core/kv/reserved.ts';
 import type { Answer, Call } from '../contract/contract.ts';
 import { isOfExecutor, type RecordedCall } from '../history/call-log.ts';
@@ -83,16 +84,21 @@ function callText(call: Call, isCommit: boolean): string | null {
     return 'limit' in call.of ? `entries from "${call.of.from}"` : `get ${call.of.join(', ')}`;
   const changes = call.instructions.filter(({ key }) => !isHidden(key, '')).flatMap(changeText);
   if (changes.length === 0) return null;
-  const hasConditions = call.instructions.some(({ op }) => op.startsWith('ASSERT'));
+  const hasConditions = call.instructions.some(isCondition);
   return `${isCommit ? 'executor: ' : hasConditions ? 'transact: ' : ''}${changes.join(', ')}`;
 }
 
 function changeText(instruction: Instruction): string[] {
-  const { op, key } = instruction;
-  if (op === 'SET' || op === 'OWN')
-    return [instruction.val === null ? `delete ${key}` : `put ${key} = ${instruction.val}`];
-  if (op === 'DELETE_PREFIX') return [`delete ${key}*`];
-  return op === 'ELSE' ? ['else'] : [];
+  if (instruction.op === 'ELSE') return ['else'];
+  if (!changesKeys(instruction)) return [];
+  const { key } = instruction;
+  switch (instruction.op) {
+    case 'SET':
+    case 'OWN':
+      return [instruction.val === null ? `delete ${key}` : `put ${key} = ${instruction.val}`];
+    case 'DELETE_PREFIX':
+      return [`delete ${key}*`];
+  }
 }
 
 function answerText(answer: Answer): string {

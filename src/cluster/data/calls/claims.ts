@@ -1,4 +1,5 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
+import { isChange, isCondition, OPS } from '../../../core/kv/ops.ts';
 import { boundsOfPrefix, keyAfter, type Bounds } from '../../../core/kv/range.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Topics } from '../../topics/topics.ts';
@@ -93,7 +94,7 @@ export class Claims {
     };
     const turn = (instructions: readonly Instruction[]): Promise<void> =>
       new Promise((resolve) => {
-        const keys = instructions.filter(({ op }) => op.startsWith('ASSERT')).map(boundsOf);
+        const keys = instructions.filter(isCondition).map(boundsOf);
         let attemptBeganAt = Infinity;
         let cancel: () => void;
         const renew = (): void => {
@@ -143,7 +144,7 @@ export class Claims {
   }
 
   #isBehind(ownId: string, ownTicket: number, instructions: readonly Instruction[]): boolean {
-    const written = instructions.filter(({ op }) => !op.startsWith('ASSERT') && op !== 'ELSE').map(boundsOf);
+    const written = instructions.filter(isChange).map(boundsOf);
     for (const [id, { ticket, keys }] of this.#known) {
       const isEarlier = ticket < ownTicket || (ticket === ownTicket && id < ownId);
       if (isEarlier && keys.some((one) => written.some((other) => overlap(one, other)))) return true;
@@ -154,8 +155,8 @@ export class Claims {
 
 function boundsOf(instruction: Instruction): Bounds {
   const { op, key } = instruction;
-  if (op === 'ASSERT_RANGE') return { from: instruction.from, to: instruction.to };
-  return op === 'DELETE_PREFIX' ? boundsOfPrefix(key) : { from: key, to: keyAfter(key) };
+  if ('from' in instruction) return { from: instruction.from, to: instruction.to };
+  return OPS[op].target === 'prefix' ? boundsOfPrefix(key) : { from: key, to: keyAfter(key) };
 }
 
 function overlap(one: Bounds, other: Bounds): boolean {

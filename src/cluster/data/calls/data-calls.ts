@@ -1,6 +1,7 @@
 import { leftMsOf, timeoutUntil, type Timeout } from '../../../base/deadline.ts';
 import type { NodeConfig } from '../../../config/node-config.ts';
 import { encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
+import { isEphemeral, OPS } from '../../../core/kv/ops.ts';
 import type { SessionPlace } from '../../../core/session/client.ts';
 import type {
   CallOf,
@@ -34,8 +35,6 @@ const HELD: Failure = {
   code: 'timed-out',
   reason: 'An earlier write of this tab waited for a transaction, so nothing was done.',
 };
-
-const COMPARISONS = ['ASSERT_REVISION', 'ASSERT_VERSION', 'ASSERT_RANGE', 'ASSERT_LOCK'];
 
 /**
  * `first`: the call need not wait for earlier calls that a claim holds back. `apart`: it is a read that waits for no earlier
@@ -106,13 +105,13 @@ export class DataCalls {
     place: QueuePlace = 'last',
     maxHoldMs = Infinity,
   ): Promise<WriteResult> {
-    const needsOwner = instructions.some(({ op }) => op === 'OWN');
+    const needsOwner = instructions.some(isEphemeral);
     const call = {
       method: 'transact',
       command: encodeTransaction(instructions),
       session,
       needsOwner,
-      comparesRevisions: instructions.some(({ op }) => COMPARISONS.includes(op)),
+      comparesRevisions: instructions.some(({ op }) => OPS[op].effect === 'check-revision'),
     } as const;
     const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
     if (isHeld === null) return this.call(call, timeout, place);

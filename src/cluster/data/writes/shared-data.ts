@@ -1,6 +1,7 @@
 import { deadlineOf, type Deadline, type Timeout } from '../../../base/deadline.ts';
 import { checkNames } from '../../../config/option-names.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
+import { changesKeys, OPS } from '../../../core/kv/ops.ts';
 import type { KeyRange } from '../../../core/kv/range.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
@@ -150,7 +151,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     const [instruction] = instructions as [Instruction];
     const timeout = this.startTimeout(options);
     const deadline = deadlineOf(timeout, platform.clock.now());
-    const text = 'val' in instruction ? instruction.val : null;
+    const text = predictedText(instruction);
     const pending = this.pendingWrites.create(scopeOf(instruction), () => text);
     const endWrite = this.openWrites.begin();
     try {
@@ -237,5 +238,17 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
 
 /** An instruction without a key uses the empty key, which is never stored. */
 function scopeOf({ op, key }: Instruction): KeyScope {
-  return op === 'DELETE_PREFIX' ? { prefix: key } : { key };
+  return OPS[op].target === 'prefix' ? { prefix: key } : { key };
+}
+
+/** The value that live views show while the write is pending. Null: the keys appear deleted. */
+function predictedText(instruction: Instruction): string | null {
+  if (!changesKeys(instruction)) return null;
+  switch (instruction.op) {
+    case 'SET':
+    case 'OWN':
+      return instruction.val;
+    case 'DELETE_PREFIX':
+      return null;
+  }
 }
