@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import type { FaultRule } from '../faults/rule.ts';
+import { BLOCKING_KINDS, FAULT_KINDS, FAULTS, isBlocking, type FaultRule } from '../faults/rule.ts';
 import { MESSAGE_TYPES } from '../core/message.ts';
 import { NODE_DEFAULTS, SIGNALING_RECONNECT_MS } from './node-config.ts';
 import { originOf } from './page-origin.ts';
@@ -21,13 +21,6 @@ export type Checked<T> = { ok: true; config: T } | { ok: false; problems: string
 export const LOG_LEVELS = ['debug', 'info', 'warn', 'error', 'silent'] as const;
 export type ConfigLogLevel = (typeof LOG_LEVELS)[number];
 
-export const FAULT_KINDS = [
-  'drop',
-  'delay',
-  'hold',
-  'duplicate',
-  'reorder',
-] as const satisfies readonly FaultRule['kind'][];
 const MAX_SEED = 2 ** 32 - 1;
 export const MAX_RULES = 256;
 const HOUR_MS = 3_600_000;
@@ -106,10 +99,13 @@ const FaultRuleSchema = v.pipe(
     ),
     delayMs: v.exactOptional(Range(0, HOUR_MS)),
   }),
-  v.check((rule) => rule.kind !== 'delay' || rule.delayMs !== undefined, 'expected delayMs with kind delay'),
   v.check(
-    ({ kind, delayMs }) => (kind !== 'drop' && kind !== 'hold') || delayMs === undefined,
-    'expected no delayMs with kinds drop and hold: an undelivered message cannot be delayed',
+    ({ kind, delayMs }) => isBlocking(kind) || (delayMs ?? FAULTS[kind].defaultDelayMs) !== null,
+    ({ input }) => `expected delayMs with kind ${input.kind}`,
+  ),
+  v.check(
+    ({ kind, delayMs }) => !isBlocking(kind) || delayMs === undefined,
+    `expected no delayMs with kinds ${BLOCKING_KINDS.join(' and ')}: an undelivered message cannot be delayed`,
   ),
   v.check(
     ({ from, to }) => from === undefined || !isSameOne(from, to),

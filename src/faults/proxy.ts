@@ -1,5 +1,6 @@
-import type { FaultRule } from './rule.ts';
+import type { FaultCounter, FaultRule } from './rule.ts';
 import type { MemberId } from '../core/common/ids.ts';
+import { unreachable } from '../core/common/assert.ts';
 import type { Message } from '../core/message.ts';
 import { createRandom, type Random } from '../core/common/random.ts';
 import type { Clock } from '../base/clock.ts';
@@ -14,8 +15,7 @@ export interface ProxyOptions {
 }
 
 /** What the proxy did to a message. Each has a counter. */
-export type FaultCount =
-  'dropped' | 'delayed' | 'held' | 'duplicated' | 'reordered' | 'delay-overflow' | 'hold-overflow' | 'unsent';
+export type FaultCount = FaultCounter | 'delay-overflow' | 'hold-overflow' | 'unsent';
 
 /** The parts of a message that rules check. */
 type Routed = Pick<Message, 'from' | 'to'> & { readonly type: string };
@@ -86,6 +86,9 @@ export class MessageProxy<M extends Routed = Message> {
         return;
       case 'disturb':
         this.#disturb(verdict, message);
+        return;
+      default:
+        unreachable(verdict);
     }
   }
 

@@ -19,3 +19,61 @@ export interface FaultRule {
    */
   delayMs?: [number, number];
 }
+
+interface FaultTraits {
+  /** The name of the link counter, and of the trace event, for the affected messages. */
+  readonly counter: string;
+  /** How an affected message arrives while the rule is active. */
+  readonly delivery: 'never' | 'in-order' | 'out-of-order' | 'twice';
+  /** The default of `delayMs`. Null: the rule must specify it, unless the message is never delivered. */
+  readonly defaultDelayMs: readonly [number, number] | null;
+  /** How the lab shows an affected link. */
+  readonly linkState: 'holding' | 'lossy' | 'slow' | 'shuffled';
+}
+
+/** Every kind of fault rule. Validation, counters and the test kits read this table. */
+export const FAULTS = {
+  drop: { counter: 'dropped', delivery: 'never', defaultDelayMs: null, linkState: 'lossy' },
+  delay: { counter: 'delayed', delivery: 'in-order', defaultDelayMs: null, linkState: 'slow' },
+  hold: { counter: 'held', delivery: 'never', defaultDelayMs: null, linkState: 'holding' },
+  duplicate: { counter: 'duplicated', delivery: 'twice', defaultDelayMs: [0, 100], linkState: 'shuffled' },
+  reorder: {
+    counter: 'reordered',
+    delivery: 'out-of-order',
+    defaultDelayMs: [10, 200],
+    linkState: 'shuffled',
+  },
+} as const satisfies Record<FaultKind, FaultTraits>;
+
+export type FaultCounter = (typeof FAULTS)[FaultKind]['counter'];
+export type FaultCounters = Record<FaultCounter, number>;
+
+/** The kinds that prevent delivery. */
+export type BlockingKind = {
+  [K in FaultKind]: (typeof FAULTS)[K]['delivery'] extends 'never' ? K : never;
+}[FaultKind];
+
+export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
+export const FAULT_COUNTERS: readonly FaultCounter[] = FAULT_KINDS.map((kind) => FAULTS[kind].counter);
+
+/** In order of precedence. */
+export const BLOCKING_KINDS: readonly BlockingKind[] = FAULT_KINDS.filter(isBlocking);
+
+export function isBlocking(kind: FaultKind): kind is BlockingKind {
+  return FAULTS[kind].delivery === 'never';
+}
+
+/** Whether the trace event or counter with this name means that a rule prevented delivery. */
+export function wasBlocked(counter: string): counter is (typeof FAULTS)[BlockingKind]['counter'] {
+  return BLOCKING_KINDS.some((kind) => FAULTS[kind].counter === counter);
+}
+
+/** Whether the messages that arrive do so once, and in order. */
+export function keepsSequence(kind: FaultKind): boolean {
+  return isBlocking(kind) || FAULTS[kind].delivery === 'in-order';
+}
+
+/** Copies only the fault counters. Missing ones are zero. */
+export function faultCounters(source: Partial<FaultCounters> = {}): FaultCounters {
+  return Object.fromEntries(FAULT_COUNTERS.map((name) => [name, source[name] ?? 0])) as FaultCounters;
+}

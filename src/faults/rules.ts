@@ -1,9 +1,9 @@
-import type { FaultRule } from './rule.ts';
+import { BLOCKING_KINDS, FAULTS, type BlockingKind, type FaultKind, type FaultRule } from './rule.ts';
 import { nextFraction, nextInteger, type Random } from '../core/common/random.ts';
 
 /** What happens to one message. `rule` is the id of the rule that decided. */
 export type FaultVerdict =
-  { readonly action: 'pass' } | { readonly action: 'drop' | 'hold'; readonly rule: string } | Disturbance;
+  { readonly action: 'pass' } | { readonly action: BlockingKind; readonly rule: string } | Disturbance;
 
 /** The message is delivered, but later or twice. */
 export interface Disturbance {
@@ -23,10 +23,6 @@ export interface FaultRoute {
   readonly type: string;
 }
 
-/** Default ranges for the delay of a reordered message and of a copy. */
-const REORDER_MS: readonly [number, number] = [10, 200];
-const COPY_MS: readonly [number, number] = [0, 100];
-
 /**
  * Applies all rules to one message. A `drop` takes precedence, followed by a `hold`. The delays of all other rules add
  * up. Random numbers are drawn only for matching rules, so that a rule for other links does not change a seeded run.
@@ -44,21 +40,23 @@ export function judge(
   );
   if (struck.length === 0) return { action: 'pass' };
   for (const rule of struck) onHit?.(rule);
-  for (const action of ['drop', 'hold'] as const) {
+  for (const action of BLOCKING_KINDS) {
     const rule = struck.find(({ kind }) => kind === action);
     if (rule !== undefined) return { action, rule: rule.id };
   }
-  const drawn = (kind: FaultRule['kind'], otherwise: readonly [number, number]): number | null => {
+  const drawn = (kind: FaultKind): number | null => {
+    const otherwise = FAULTS[kind].defaultDelayMs ?? ([0, 0] as const);
     const bounds = struck.filter((rule) => rule.kind === kind).map(({ delayMs }) => delayMs ?? otherwise);
     if (bounds.length === 0) return null;
     return bounds.reduce((sum, [min, max]) => sum + nextInteger(random, min, max), 0);
   };
-  return {
-    action: 'disturb',
-    delayMs: drawn('delay', [0, 0]),
-    reorderMs: drawn('reorder', REORDER_MS),
-    copyAfterMs: drawn('duplicate', COPY_MS),
+  // Seeded runs depend on the order of these draws.
+  const ms: Record<Exclude<FaultKind, BlockingKind>, number | null> = {
+    delay: drawn('delay'),
+    reorder: drawn('reorder'),
+    duplicate: drawn('duplicate'),
   };
+  return { action: 'disturb', delayMs: ms.delay, reorderMs: ms.reorder, copyAfterMs: ms.duplicate };
 }
 
 function matches(rule: FaultRule, { from, to, type }: FaultRoute): boolean {
@@ -93,13 +91,13 @@ export function linkState(
   const own = rules.filter((rule) => names(rule.from, from) && names(rule.to, to) && rule.probability !== 0);
   const isWhole = ({ messages, probability = 1 }: FaultRule): boolean =>
     messages === undefined && probability === 1;
-  const has = (kind: FaultRule['kind'], whole = false): boolean =>
-    own.some((rule) => rule.kind === kind && (!whole || isWhole(rule)));
+  const has = (state: LinkFaultState, whole = false): boolean =>
+    own.some((rule) => FAULTS[rule.kind].linkState === state && (!whole || isWhole(rule)));
   const worstFirst: readonly (readonly [LinkFaultState, boolean])[] = [
-    ['cut', has('drop', true)],
-    ['holding', has('hold')],
-    ['lossy', has('drop')],
-    ['slow', has('delay')],
+    ['cut', has('lossy', true)],
+    ['holding', has('holding')],
+    ['lossy', has('lossy')],
+    ['slow', has('slow')],
     ['shuffled', own.length > 0],
   ];
   const [state] = worstFirst.find(([, isSo]) => isSo) ?? ['open' as const];

@@ -14,7 +14,7 @@ import { payloadDigest } from '../trace/events/digest.ts';
 import { millis } from '../trace/events/fields.ts';
 import type { OperationTrace } from '../trace/events/operations.ts';
 import type { Stamp, Tracer } from '../trace/log/tracer.ts';
-import { ACT_OF } from './proxy-acts.ts';
+import { actOf } from './proxy-acts.ts';
 
 /** More entries are split into several events, so that the line of each fits into one message to another tab. */
 const MAX_EVENT_ENTRIES = 500;
@@ -93,7 +93,7 @@ export class NodeTrace {
   }
 
   onFault(what: FaultCount, message: Message, stamp: Stamp): void {
-    this.tracer.proxied(ACT_OF[what], message, stamp);
+    this.tracer.proxied(actOf(what), message, stamp);
   }
 
   onRejected(what: string, from: MemberId | null, reason: string): void {

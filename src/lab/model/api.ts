@@ -3,7 +3,7 @@
 import type { LinkChannel, PathKind } from '../../cluster/lab.ts';
 import type { Shared } from '../../cluster/index.ts';
 import type { HistoryEvent } from '../../check/history/history.ts';
-import type { FaultRule } from '../../faults/rule.ts';
+import type { FaultCounters, FaultRule } from '../../faults/rule.ts';
 import type { Role } from '../../node/contract/contract.ts';
 import type { Consistency, ReadResult, SessionResult, WriteResult } from '../../base/results.ts';
 import type { Span } from '../../trace/merging/export.ts';
@@ -83,16 +83,11 @@ export interface LabInstruction {
 }
 
 /** Message counts from one member to another since both nodes started. */
-export interface LinkCounters {
+export interface LinkCounters extends FaultCounters {
   from: string;
   to: string;
   sent: number;
   delivered: number;
-  dropped: number;
-  delayed: number;
-  held: number;
-  duplicated: number;
-  reordered: number;
   /** Messages lost because there was no channel, or a queue was full. */
   lost: number;
 }

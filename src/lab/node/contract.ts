@@ -1,5 +1,5 @@
 import type { PageConfig } from '../../config/schema.ts';
-import type { FaultRule } from '../../faults/rule.ts';
+import type { FaultCounters, FaultRule } from '../../faults/rule.ts';
 import type { NodeApi, NodeStatus } from '../../node/contract/contract.ts';
 import type { Consistency, Failure, SessionResult, WriteResult } from '../../base/results.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
@@ -263,15 +263,10 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
  * Messages between this node and one member, named by its id. All counts but `received` are for messages to that
  * member.
  */
-export interface LinkTraffic {
+export interface LinkTraffic extends FaultCounters {
   peer: string;
   sent: number;
   received: number;
-  dropped: number;
-  delayed: number;
-  held: number;
-  duplicated: number;
-  reordered: number;
   lost: number;
 }
 

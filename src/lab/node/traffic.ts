@@ -1,6 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { FaultCount } from '../../faults/proxy.ts';
-import { ACT_OF } from '../../instruments/proxy-acts.ts';
+import { faultCounters } from '../../faults/rule.ts';
+import { actOf } from '../../instruments/proxy-acts.ts';
 import type { LinkTraffic } from './contract.ts';
 
 type Counters = Record<Exclude<keyof LinkTraffic, 'peer'>, number>;
@@ -10,11 +11,7 @@ const MAX_STRANGERS = 64;
 export const NO_TRAFFIC: Readonly<Counters> = {
   sent: 0,
   received: 0,
-  dropped: 0,
-  delayed: 0,
-  held: 0,
-  duplicated: 0,
-  reordered: 0,
+  ...faultCounters(),
   lost: 0,
 };
 
@@ -31,7 +28,7 @@ export class NodeTraffic {
   }
 
   onFault(what: FaultCount, to: MemberId): void {
-    this.#link(to)[ACT_OF[what]] += 1;
+    this.#link(to)[actOf(what)] += 1;
   }
 
   /**

@@ -1,4 +1,5 @@
 import type { MessageType } from '../../core/message.ts';
+import { wasBlocked } from '../../faults/rule.ts';
 import type { MessageFacts, TraceEvent } from '../../trace/events/event.ts';
 import { firstAt } from '../../base/first-at.ts';
 import type { Algorithm } from '../model/api.ts';
@@ -113,7 +114,7 @@ function flightOf(event: TraceEvent, at: number, leastMs: number): Flight | null
     const { from, node: to, message: type, sent } = event;
     return { from, to, type, sent, end: 'arrives', progress };
   }
-  if (event.kind !== 'proxy' || (event.act !== 'dropped' && event.act !== 'held')) return null;
+  if (event.kind !== 'proxy' || !wasBlocked(event.act)) return null;
   if (at < event.time || at >= event.time + leastMs) return null;
   const progress = (at - event.time) / leastMs;
   return { from: event.node, to: event.to, type: event.message, sent: event.sent, end: event.act, progress };

@@ -1,4 +1,5 @@
 import { TraceInvariants } from '../../check/traces/trace-invariants.ts';
+import { faultCounters, wasBlocked } from '../../faults/rule.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { configurationInForce, createRaft, snapshotIndex, type Raft } from '../../core/raft/state.ts';
@@ -70,7 +71,7 @@ export class WorldView {
     for (const event of run.takeEvents()) {
       this.#newEvents.push(event);
       this.#invariants.feed(event);
-      if (event.kind !== 'proxy' || (event.act !== 'dropped' && event.act !== 'held')) continue;
+      if (event.kind !== 'proxy' || !wasBlocked(event.act)) continue;
       const { node: from, to, message: type, sent, act: end, time } = event;
       const facts = factsAt(this.#newEvents, this.#newEvents.length - 1);
       this.#stopped.push({ from, to, type, sent, end, facts, leftAt: time, endsAt: time + STOPPED_MS });
@@ -146,16 +147,7 @@ export class WorldView {
 
   links(): LinkCounters[] {
     const members = this.#members();
-    const none = {
-      sent: 0,
-      delivered: 0,
-      dropped: 0,
-      delayed: 0,
-      held: 0,
-      duplicated: 0,
-      reordered: 0,
-      lost: 0,
-    };
+    const none = { sent: 0, delivered: 0, ...faultCounters(), lost: 0 };
     return members.flatMap((from) =>
       members
         .filter((to) => to !== from)

@@ -15,8 +15,13 @@ const POLL_MS = 20;
 /** How long `leader` and `ready` wait. */
 const PATIENCE_MS = 60_000;
 
+/** Fails to compile unless the kits have a method for every fault kind. */
+type RuleMethods<H> = Pick<T.Faults<H>, FaultKind>;
+
 /** The faults and the verdict of a test, for both kits. `H` is the test's handle of a tab. */
-export abstract class Conductor<H extends object, S extends SessionTab = SessionTab> implements T.Faults<H> {
+export abstract class Conductor<H extends object, S extends SessionTab = SessionTab>
+  implements T.Faults<H>, RuleMethods<H>
+{
   /** Stops Vue from wrapping this object in a proxy, which could not access its private fields. */
   readonly [Symbol.toStringTag] = 'TestKit';
   /** Every nemesis of this test, including those that have ended. */

@@ -1,6 +1,6 @@
 import { parseFaultRule } from '../../config/schema.ts';
 import { MESSAGE_TYPES } from '../../core/message.ts';
-import type { FaultKind, FaultRule } from '../../faults/rule.ts';
+import { FAULTS, keepsSequence, type FaultKind, type FaultRule } from '../../faults/rule.ts';
 import {
   NO_FAULTS,
   PAGE_MESSAGES,
@@ -83,9 +83,9 @@ function problemOfMessages(kind: FaultKind, messages: readonly string[]): string
     messages.some((type: string) => !known.includes(type))
   )
     return `expected a list of values from ${known.join(', ')}, received ${JSON.stringify(messages)}`;
-  if ((kind === 'duplicate' || kind === 'reorder') && messages.includes(WIRE_MESSAGE))
+  if (!keepsSequence(kind) && messages.includes(WIRE_MESSAGE))
     return 'the messages of a guest arrive once, and in order';
-  return kind === 'duplicate' && messages.includes('channel')
+  return FAULTS[kind].delivery === 'twice' && messages.includes('channel')
     ? 'a value of a channel never arrives twice'
     : null;
 }

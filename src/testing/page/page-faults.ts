@@ -2,7 +2,7 @@ import { REQUEST_TOPIC, RESPONSE_TOPIC } from '../../cluster/addon.ts';
 import type { TopicMessage, Topics } from '../../cluster/platform.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { MessageProxy } from '../../faults/proxy.ts';
-import type { FaultRule } from '../../faults/rule.ts';
+import { FAULTS, type FaultRule } from '../../faults/rule.ts';
 import type { Clock } from '../../base/clock.ts';
 import { NO_FAULTS, PAGE_MESSAGES, type FaultView } from '../contract/contract.ts';
 
@@ -63,6 +63,6 @@ export class PageFaults {
 
 /** Exempts channel messages from duplication. No real path duplicates them, and apps rely on that. */
 function sparingChannels(rule: FaultRule): FaultRule {
-  if (rule.kind !== 'duplicate') return rule;
+  if (FAULTS[rule.kind].delivery !== 'twice') return rule;
   return { ...rule, messages: (rule.messages ?? PAGE_MESSAGES).filter((type) => type !== 'channel') };
 }

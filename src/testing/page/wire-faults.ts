@@ -1,6 +1,7 @@
 import type { GuestNetwork, GuestSide, Wire } from '../../cluster/platform.ts';
 import { createRandom, mixSeed, type Random } from '../../core/common/random.ts';
 import { judge } from '../../faults/rules.ts';
+import { keepsSequence } from '../../faults/rule.ts';
 import type { Clock } from '../../base/clock.ts';
 import { NO_FAULTS, WIRE_MESSAGE, type FaultView, type Uplink } from '../contract/contract.ts';
 
@@ -68,7 +69,7 @@ export class WireFaults {
   #delayOfText(sender: string): number | null {
     if (this.#introduction !== 'done') return null;
     const { pages } = this.#view;
-    const rules = this.#view.rules.filter(({ kind }) => kind !== 'duplicate' && kind !== 'reorder');
+    const rules = this.#view.rules.filter(({ kind }) => keepsSequence(kind));
     if (rules.length === 0) return 0;
     const from = pages[sender];
     const to = pages[this.page];

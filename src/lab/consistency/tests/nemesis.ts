@@ -1,7 +1,7 @@
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import { runNemesis } from '../../../faults/nemesis.ts';
 import { PRESETS } from '../../../faults/presets.ts';
-import type { FaultRule } from '../../../faults/rule.ts';
+import { FAULT_COUNTERS, FAULTS, type FaultCounter } from '../../../faults/rule.ts';
 import type { TestClient } from '../common/client.ts';
 import { LibraryWorkload } from '../library/workload.ts';
 import type { TestRun } from '../common/test-run.ts';
@@ -24,15 +24,6 @@ const MIN_COMPLETED_PER_SECOND = 100 / 3;
 /** The lower rate for a custom selection of faults, which may prevent almost all progress. */
 const MIN_UNDER_CHOSEN_FAULTS = 1;
 const RETURN_TIMEOUT_VOTERS = 3;
-const EFFECTS = ['dropped', 'delayed', 'held', 'duplicated', 'reordered'] as const;
-type Effect = (typeof EFFECTS)[number];
-const EFFECT_OF: Readonly<Record<FaultRule['kind'], Effect>> = {
-  drop: 'dropped',
-  delay: 'delayed',
-  hold: 'held',
-  duplicate: 'duplicated',
-  reorder: 'reordered',
-};
 /** A client gives up on a silent tab after this time. Its write is then unknown. */
 const PATIENCE = { attemptMs: 1000, totalMs: 6000 };
 
@@ -108,7 +99,7 @@ async function strikeAll(
 class FaultsSeen {
   newKindAtMs = performance.now();
   readonly #counts = new Map<string, number>();
-  readonly #effects = new Set<Effect>();
+  readonly #effects = new Set<FaultCounter>();
 
   constructor(private readonly run: TestRun) {}
 
@@ -128,7 +119,7 @@ class FaultsSeen {
   /** Counters reset when a node restarts, so they are read after every fault. */
   async lookAtLinks(): Promise<void> {
     for (const link of await this.run.links())
-      for (const effect of EFFECTS) if (link[effect] > 0) this.#effects.add(effect);
+      for (const effect of FAULT_COUNTERS) if (link[effect] > 0) this.#effects.add(effect);
   }
 
   describe(): string {
@@ -203,9 +194,9 @@ class Workload {
 }
 
 /** The effects that the proxies must count for this fault. A rule that holds all messages masks other effects. */
-export function effectsOf(fault: string): Effect[] {
+export function effectsOf(fault: string): FaultCounter[] {
   if (fault === 'hold') return ['held'];
   const preset = PRESETS.find(({ name }) => name === fault);
   const rules = preset?.rules({ names: preset.needsName === true ? ['A'] : [], members: ['A', 'B', 'C'] });
-  return Array.isArray(rules) ? [...new Set(rules.map(({ kind }) => EFFECT_OF[kind]))] : [];
+  return Array.isArray(rules) ? [...new Set(rules.map(({ kind }) => FAULTS[kind].counter))] : [];
 }

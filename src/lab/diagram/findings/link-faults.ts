@@ -1,5 +1,6 @@
 import type { FaultRule } from '../../model/api.ts';
 import { linkState } from '../../../faults/rules.ts';
+import { FAULTS, isBlocking } from '../../../faults/rule.ts';
 
 /** What the rules do to one direction of a link. */
 export type LinkFault =
@@ -15,7 +16,7 @@ export function faultOf(rules: readonly FaultRule[], from: string, to: string): 
   if (state === 'open') return null;
   if (state === 'slow') return { kind: 'slow', meanMs: meanDelayOf(own) };
   if (state !== 'lossy') return { kind: state };
-  const drops = own.filter(({ kind }) => kind === 'drop');
+  const drops = own.filter(({ kind }) => FAULTS[kind].linkState === 'lossy');
   const random = drops.filter(({ probability = 1 }) => probability < 1);
   if (random.length === 0)
     return { kind: 'filtered', messages: drops.flatMap(({ messages = [] }) => messages) };
@@ -25,7 +26,9 @@ export function faultOf(rules: readonly FaultRule[], from: string, to: string): 
 
 /** The delays of all rules add up. */
 function meanDelayOf(rules: readonly FaultRule[]): number {
-  const ranges = rules.flatMap(({ kind, delayMs }) => (kind === 'delay' && delayMs ? [delayMs] : []));
+  const ranges = rules.flatMap(({ kind, delayMs }) =>
+    FAULTS[kind].linkState === 'slow' && delayMs ? [delayMs] : [],
+  );
   return ranges.reduce((sum, [least, most]) => sum + (least + most) / 2, 0);
 }
 
@@ -33,6 +36,6 @@ function meanDelayOf(rules: readonly FaultRule[]): number {
 export function passes(rules: readonly FaultRule[], from: string, to: string, type: string): boolean {
   return !linkState(rules, from, to).rules.some(
     ({ kind, probability = 1, messages }) =>
-      (kind === 'drop' || kind === 'hold') && probability === 1 && (messages?.includes(type) ?? true),
+      isBlocking(kind) && probability === 1 && (messages?.includes(type) ?? true),
   );
 }

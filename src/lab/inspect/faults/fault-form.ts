@@ -2,7 +2,7 @@ import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js'
 import { LitElement, css, html, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import type { FaultKind, FaultRule } from '../../model/api.ts';
-import { FAULT_KINDS } from '../../../config/schema.ts';
+import { FAULT_KINDS, FAULTS, isBlocking } from '../../../faults/rule.ts';
 import { MESSAGE_TYPES } from '../../../core/message.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
@@ -12,12 +12,10 @@ import { styles } from './styles.ts';
 import * as actions from '../../model/texts/actions.ts';
 import * as text from '../texts/fault-form.ts';
 
-/** The default delay range of each fault kind that has one. */
-const DEFAULT_MS: Partial<Record<FaultKind, readonly [number, number]>> = {
-  delay: [50, 200],
-  duplicate: [0, 100],
-  reorder: [10, 200],
-};
+/** The delay range that the form suggests. */
+function suggestedMs(kind: FaultKind): readonly [number, number] {
+  return isBlocking(kind) ? [0, 0] : (FAULTS[kind].defaultDelayMs ?? [50, 200]);
+}
 
 /** A form that adds or edits a fault rule, with a preview of its effect. */
 @customElement('tabraft-fault-form')
@@ -81,7 +79,7 @@ export class FaultForm extends LitElement {
     this.to = [edited.to ?? []].flat();
     this.messages = edited.messages ?? [];
     this.percent = 100 * (edited.probability ?? 1);
-    [this.minMs, this.maxMs] = edited.delayMs ?? DEFAULT_MS[edited.kind] ?? [0, 0];
+    [this.minMs, this.maxMs] = edited.delayMs ?? suggestedMs(edited.kind);
     this.isOpen = true;
   }
 
@@ -106,7 +104,7 @@ export class FaultForm extends LitElement {
             </select>
           </div>
           ${this.#renderNumber(text.chance, this.percent, 1, 100, (value) => (this.percent = value))}
-          ${DEFAULT_MS[this.kind] === undefined ? null : this.#renderBounds()}
+          ${isBlocking(this.kind) ? null : this.#renderBounds()}
           ${this.#renderChoices(text.from, this.names, this.from, (names) => (this.from = names))}
           ${this.#renderChoices(text.to, this.names, this.to, (names) => (this.to = names))}
           ${this.#renderTypes()}
@@ -191,7 +189,7 @@ export class FaultForm extends LitElement {
 
   #choose(kind: FaultKind): void {
     this.kind = kind;
-    [this.minMs, this.maxMs] = DEFAULT_MS[kind] ?? [0, 0];
+    [this.minMs, this.maxMs] = suggestedMs(kind);
   }
 
   #rule(): FaultRule {
@@ -205,7 +203,7 @@ export class FaultForm extends LitElement {
       ...(to === undefined || to.length === 0 ? {} : { to: one(to) }),
       ...(messages.length === 0 ? {} : { messages: [...messages] }),
       ...(percent === 100 ? {} : { probability: percent / 100 }),
-      ...(DEFAULT_MS[kind] === undefined ? {} : { delayMs: [minMs, maxMs] }),
+      ...(isBlocking(kind) ? {} : { delayMs: [minMs, maxMs] }),
     };
   }
 

@@ -1,5 +1,6 @@
 import type { FaultRule, LinkCounters } from '../../model/api.ts';
 import { linkState } from '../../../faults/rules.ts';
+import { FAULTS } from '../../../faults/rule.ts';
 import { TRANSIENT } from '../../model/transient-rules.ts';
 import type { FaultEffect, FaultPart } from '../common/findings.ts';
 
@@ -58,14 +59,6 @@ function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string
   return groups;
 }
 
-const COUNTERS = {
-  drop: 'dropped',
-  delay: 'delayed',
-  hold: 'held',
-  duplicate: 'duplicated',
-  reorder: 'reordered',
-} as const;
-
 /** Message counts on a fault's links, by fault kind. They include messages affected by earlier faults. */
 export function countsOf(
   { rules }: NetworkFault,
@@ -75,6 +68,6 @@ export function countsOf(
   const kinds = new Set(rules.map(({ kind }) => kind));
   return [...kinds].map((kind) => ({
     kind,
-    count: own.reduce((sum, link) => sum + link[COUNTERS[kind]], 0),
+    count: own.reduce((sum, link) => sum + link[FAULTS[kind].counter], 0),
   }));
 }

@@ -1,4 +1,5 @@
 import type { TraceEvent } from '../../../trace/events/event.ts';
+import { wasBlocked } from '../../../faults/rule.ts';
 import { groupOf, type Group } from './groups.ts';
 import type { Span } from '../../model/api.ts';
 import * as text from '../texts/timeline/model.ts';
@@ -162,8 +163,7 @@ function arrowOf(event: TraceEvent, lanes: ReadonlyMap<Node, number>): Arrow | n
     const { sentAt, time } = event;
     return { event, group: groupOf(event), from, to, sentAt, arrivedAt: time, isHeld: false };
   }
-  if (event.kind !== 'proxy' || (event.act !== 'dropped' && event.act !== 'held' && event.act !== 'lost'))
-    return null;
+  if (event.kind !== 'proxy' || (!wasBlocked(event.act) && event.act !== 'lost')) return null;
   const from = lanes.get(event.node);
   const to = lanes.get(event.to);
   if (from === undefined || to === undefined) return null;

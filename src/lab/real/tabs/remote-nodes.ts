@@ -1,4 +1,5 @@
 import type { LinkCounters, LinkTraffic, NodeAction } from '../../model/api.ts';
+import { faultCounters } from '../../../faults/rule.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { MAX_PROBLEM_LENGTH, type CallResponse, type CallMethod, type LabMessage } from './messages.ts';
 import { InTurn } from './in-turn.ts';
@@ -272,11 +273,10 @@ export function linkCounters(
     members
       .filter((to) => to.id !== from.id)
       .map((to) => {
-        const { sent, dropped, delayed, held, duplicated, reordered, lost } =
-          between(from.id, to.id) ?? NO_TRAFFIC;
+        const outgoing = between(from.id, to.id) ?? NO_TRAFFIC;
         const delivered = between(to.id, from.id)?.received ?? 0;
         const route = { from: from.name, to: to.name };
-        return { ...route, sent, delivered, dropped, delayed, held, duplicated, reordered, lost };
+        return { ...route, sent: outgoing.sent, delivered, ...faultCounters(outgoing), lost: outgoing.lost };
       }),
   );
 }
