@@ -1,18 +1,102 @@
-import type { HistoryProblem, ValidHistory } from './history/history.ts';
+import { formatInitial, withInitialValue } from './formats/initial-value.ts';
+import {
+  isOfRegister,
+  type HistoryOperation,
+  type HistoryProblem,
+  type ValidHistory,
+} from './history/history.ts';
+import { casParts } from './history/models.ts';
 import { checkOperations, type CheckOptions, type CheckResult } from './linearizability.ts';
 
-export type CheckedFile = { readonly ok: true; readonly result: CheckResult } | HistoryProblem;
+export interface FileVerdict {
+  readonly ok: true;
+  readonly result: CheckResult;
+  /** Describes the initial value that the check used. Absent for JSON's default, a missing key. */
+  readonly chosen?: string;
+  /** Names another initial value with which the history would be linearizable. */
+  readonly hint?: string;
+}
 
-/** Checks a parsed file. If its times or indexes contradict its order, both orders must give the same verdict. */
-export function checkFile({ operations, reordered }: ValidHistory, options: CheckOptions): CheckedFile {
+export type CheckedFile = FileVerdict | HistoryProblem;
+
+/** Jepsen's registers start as nil, but Knossos's examples start as 0, and both use the same format. */
+const KNOSSOS_INITIAL = '0';
+
+/**
+ * Checks a parsed file. `initial` is the initial value of every key, if the user has stated one. Otherwise the format's
+ * convention applies. A value that is inferred from the history can explain a failure, but never makes the check pass.
+ */
+export function checkFile(
+  history: ValidHistory,
+  options: CheckOptions,
+  initial?: string | null,
+): CheckedFile {
+  const { convention, notation, operations } = history;
   const deadline = options.now() + options.timeLimitMs;
-  const result = checkOperations(operations, options);
+  const checkFrom = (value: string | null, why: string): CheckedFile => {
+    const checked = checkBothOrders(history, value, { ...options, timeLimitMs: deadline - options.now() });
+    if (!checked.ok || (convention === 'json' && value === null)) return checked;
+    return { ...checked, chosen: `each register is initially ${formatInitial(value, notation)}, ${why}` };
+  };
+  if (initial !== undefined) return checkFrom(initial, 'as --initial states');
+  const checked =
+    convention === 'porcupine' ? checkFrom('', 'as in Porcupine') : checkFrom(null, 'as in Jepsen');
+  const early = checked.ok ? earlyReadOf(checked.result, operations) : null;
+  if (!checked.ok || early === null) return checked;
+
+  const other = checkFrom(early.value, 'because the history is not linearizable with nil');
+  const isAmbiguous = notation === 'edn' && early.value === KNOSSOS_INITIAL && !early.mayBeDirty;
+  if (!other.ok || other.result.verdict !== 'linearizable') return isAmbiguous ? other : checked;
+  const shown = formatInitial(early.value, notation);
+  const flag = /^[\w:.]+$/.test(shown) ? `--initial ${shown}` : `--initial='${shown}'`;
+  const hint = `the verdict depends on the initial value: if each register starts as ${shown}, pass ${flag}`;
+  if (!isAmbiguous) return { ...checked, hint };
+  const { line, column } = early.operation;
+  return { ok: false, line, column, reason: `${hint}, and otherwise --initial nil` };
+}
+
+/** If the file's times or indexes contradict its order, both orders must give the same verdict. */
+function checkBothOrders(
+  { operations, reordered }: ValidHistory,
+  initial: string | null,
+  options: CheckOptions,
+): CheckedFile {
+  const deadline = options.now() + options.timeLimitMs;
+  const check = (order: readonly HistoryOperation[], limits: CheckOptions): CheckResult => ({
+    ...checkOperations(withInitialValue(order, initial), limits),
+    operations: order.length,
+  });
+  const result = check(operations, options);
   if (reordered === undefined || result.verdict === 'unknown') return { ok: true, result };
   const timeLimitMs = deadline - options.now();
-  const other = checkOperations(reordered.operations, { ...options, timeLimitMs, explainLimitMs: 0 });
+  const other = check(reordered.operations, { ...options, timeLimitMs, explainLimitMs: 0 });
   if (other.verdict === result.verdict) return { ok: true, result };
   if (other.verdict === 'unknown') return { ok: true, result: other };
   const { field, place } = reordered;
   const reason = `${field}: the values are out of order, which affects the verdict; sort the events by this field, or remove it`;
   return { ok: false, ...place, reason };
+}
+
+/** A violation in which a `get` or `cas` saw a value before any write to its key had succeeded. */
+interface EarlyRead {
+  readonly operation: HistoryOperation;
+  readonly value: string;
+  /** A client had already tried to write this value, so the read may have seen a failed write. */
+  readonly mayBeDirty: boolean;
+}
+
+function earlyReadOf({ keys }: CheckResult, operations: readonly HistoryOperation[]): EarlyRead | null {
+  const error = keys.find(({ failure }) => failure !== null)?.failure?.error;
+  const ofKey = operations.filter(isOfRegister).filter(({ key }) => key === error?.key);
+  // Writes of the initial value shift the ids, but not the places in the file.
+  const operation = ofKey.find(({ line, column }) => line === error?.line && column === error.column);
+  if (operation === undefined) return null;
+  const value = operation.f === 'cas' && operation.applied ? casParts(operation)[0] : operation.output;
+  const writes = ofKey.filter((other) => other.f !== 'get' && other !== operation);
+  const isOverwritten = writes.some(
+    (write) => write.outcome === 'ok' && write.applied && write.return < operation.call,
+  );
+  if (value === null || isOverwritten) return null;
+  const mayBeDirty = writes.some((write) => write.call < operation.return && casParts(write)[1] === value);
+  return { operation, value, mayBeDirty };
 }

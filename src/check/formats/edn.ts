@@ -5,8 +5,8 @@ import { EventError } from '../history/event-error.ts';
 
 /** Strings that look like other EDN values are quoted, so that "1" differs from 1. */
 const LOOKS_LIKE_OTHER = /^(?:["\\:#([{+-]|\d)|^(?:nil|true|false)$/;
-/** A string, a regular expression, a character, or any other token but a bracket. */
-const TOKEN = /#?"[^"\\]*(?:\\.[^"\\]*)*"|(?:\\.|[^\s,"()[\]{}])[^\s,"()[\]{}]*/gs;
+/** A string, a regular expression, a character, a closing brace, or any other token but a bracket. */
+const TOKEN = /#?"[^"\\]*(?:\\.[^"\\]*)*"|\}|(?:\\.|[^\s,"()[\]{}])[^\s,"()[\]{}]*/gs;
 const INTEGER = /^[-+]?\d+$/;
 const FLOAT = /^[-+]?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?M?$/;
 /** A collection, perhaps with a tag, that a single `#_` discards. */
@@ -23,7 +23,7 @@ export function fieldsOf(text: string): Map<string, unknown> | null {
   if (DISCARDED.test(text)) return null;
   let parsed: unknown;
   try {
-    parsed = parseEDNString(text.replace(TOKEN, exactToken).replace(/\}$/, ` :${END}}`));
+    parsed = parseEDNString(text.replace(TOKEN, exactToken));
   } catch (error) {
     throw new EventError(`it is not EDN: ${error instanceof Error ? error.message : String(error)}`);
   }
@@ -43,6 +43,7 @@ export function fieldsOf(text: string): Map<string, unknown> | null {
 
 /** Rewrites the tokens that the parser would misread. */
 function exactToken(token: string): string {
+  if (token === '}') return ` :${END}}`;
   // It rounds large integers, and reads 1.0 as 1.
   if (INTEGER.test(token)) return Number.isSafeInteger(Number(token)) ? token : `${token}N`;
   if (FLOAT.test(token)) return `#${FLOAT_TAG} "${token}"`;
@@ -80,7 +81,7 @@ export function numberOf(value: unknown): number | null {
 /** The value of a field as EDN text. Strings are quoted only if they look like another value. Nil becomes null. */
 export function textOf(field: string, value: unknown): string | null {
   if (value === null) return null;
-  if (typeof value === 'string') return LOOKS_LIKE_OTHER.test(value) ? JSON.stringify(value) : value;
+  if (typeof value === 'string') return looksLikeOther(value) ? JSON.stringify(value) : value;
   if (typeof value === 'number' || typeof value === 'boolean' || typeof value === 'bigint')
     return String(value);
   const token = floatTokenOf(value);
@@ -88,6 +89,32 @@ export function textOf(field: string, value: unknown): string | null {
   const name = keywordOf(value);
   if (name !== null) return `:${name}`;
   throw new EventError(`${field}: expected nil, a number, a string, a keyword, true or false`);
+}
+
+export function looksLikeOther(text: string): boolean {
+  return LOOKS_LIKE_OTHER.test(text);
+}
+
+/** The string that `textOf` has converted to `text`, or null if the value had another type. */
+export function stringOf(text: string): string | null {
+  if (text.startsWith('"')) return String(JSON.parse(text));
+  return looksLikeOther(text) ? null : text;
+}
+
+/** Converts maps to objects and lists to arrays. A keyword becomes a string only as a map's key or a lock's mode. */
+export function asJson(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(asJson);
+  if (!isRecord(value)) return value;
+  if (Array.isArray(value['list'])) return value['list'].map(asJson);
+  if (!Array.isArray(value['map'])) return value;
+  const fields = new Map<string, unknown>();
+  for (const [key, part] of value['map'] as readonly (readonly [unknown, unknown])[]) {
+    const name = keywordOf(key) ?? (typeof key === 'string' ? key : nameOf(key));
+    if (keywordOf(part) === END) throw new EventError(`a field has no value: a map ends with :${name}`);
+    if (fields.has(name)) throw new EventError(`:${name}: this field appears twice`);
+    fields.set(name, name === 'mode' ? (keywordOf(part) ?? part) : asJson(part));
+  }
+  return Object.fromEntries(fields);
 }
 
 function doubleText(field: string, token: string): string {

@@ -1,7 +1,14 @@
-import { EVENT_TYPES, type OperationValue, type RegisterEvent } from '../history/history.ts';
+import {
+  EVENT_TYPES,
+  STORE_FUNCTIONS,
+  type HistoryEvent,
+  type OperationValue,
+  type RegisterEvent,
+} from '../history/history.ts';
 import { EventError } from '../history/event-error.ts';
-import { fieldsOf, keywordOf, numberOf, textOf } from './edn.ts';
-import { isOneOf } from './parse-event.ts';
+import { asJson, fieldsOf, keywordOf, numberOf, textOf } from './edn.ts';
+import { JsonEvents } from './json-event.ts';
+import { eventOf, isOneOf } from './parse-event.ts';
 import type { UnusedFields } from './unused-fields.ts';
 
 type Fields = ReadonlyMap<string, unknown>;
@@ -13,20 +20,26 @@ interface Call {
   readonly given: unknown;
 }
 
-/** The operations of Jepsen's registers. */
+/** The operations of a single register, under Jepsen's names and those of the JSON format. */
 const FUNCTIONS = new Map<string | null, RegisterEvent['f']>([
   ['read', 'get'],
   ['write', 'put'],
   ['cas', 'cas'],
+  ['get', 'get'],
+  ['put', 'put'],
+  ['append', 'append'],
 ]);
+const PORCUPINE_FUNCTIONS = ['get', 'put', 'append'];
 const FIELDS = new Set([':process', ':type', ':f', ':key', ':value', ':applied']);
 /** These fields are used if they are numbers. */
 const STAMPS = [':time', ':index'];
 /** The key of a history that has only one register. */
 const ONLY_KEY = 'register';
 
-/** Converts the operations of Jepsen and Knossos to events. Their times may decrease. */
+/** Converts the operations of Jepsen, Knossos and Porcupine to events. Their times may decrease. */
 export class JepsenEvents {
+  /** Whether all events so far fit Porcupine's key-value format, which has three operations and only string values. */
+  isPorcupine = true;
   /** Whether each value is a pair of a key and a value, as `jepsen.independent` has them. Null: not known yet. */
   #hasPairs: boolean | null = null;
   /** Whether the calls name their registers, in pairs or in `:key`. Null: not known yet. */
@@ -38,15 +51,49 @@ export class JepsenEvents {
   constructor(private readonly unused: UnusedFields) {}
 
   /** Returns null if the text is not a client's operation. Throws an `EventError`. */
-  parse(text: string): RegisterEvent | null {
+  parse(text: string): HistoryEvent | null {
     const fields = fieldsOf(text);
     if (fields === null || this.#isOfNemesis(fields)) return null;
     const process = processOf(fields);
+    this.#time = numberOf(fields.get(':time')) ?? this.#time;
+    this.#index = numberOf(fields.get(':index')) ?? this.#index;
+    const name = keywordOf(fields.get(':f'));
+    this.isPorcupine &&= isOneOf(PORCUPINE_FUNCTIONS, name);
+    return isOneOf(STORE_FUNCTIONS, name)
+      ? this.#storeEvent(fields, process, name)
+      : this.#registerEvent(fields, process);
+  }
+
+  /** Locks, transactions and ranges have the same fields as in JSON. */
+  #storeEvent(fields: Fields, process: string, f: string): HistoryEvent {
+    const type = typeOf(fields);
+    const given = fields.get(':value') ?? null;
+    const isError =
+      (type === 'fail' || type === 'info') && (typeof given === 'string' || keywordOf(given) !== null);
+    const json = {
+      key: type === 'invoke' ? undefined : this.#calls.get(process)?.key,
+      ...Object.fromEntries([...fields].map(([name, value]) => [name.replace(/^:/, ''), value])),
+      index: this.#index,
+      time: this.#time,
+      process,
+      type,
+      f,
+      ...(fields.has(':value') && { value: isError ? null : asJson(given) }),
+    };
+    const event = eventOf(json, this.#index);
+    new JsonEvents(this.unused).checkOtherFields(json, event);
+    if (type === 'invoke') this.#calls.set(process, { key: event.key, given });
+    else this.#calls.delete(process);
+    return event;
+  }
+
+  #registerEvent(fields: Fields, process: string): RegisterEvent {
     const kind = kindOf(fields);
     const { type, f } = kind;
     const isVital = (type === 'invoke' && f !== 'get') || (type === 'ok' && f === 'get');
     if (isVital && !fields.has(':value')) throw new EventError(':value: this field is required');
     const given = fields.get(':value') ?? null;
+    this.isPorcupine &&= !isVital || typeof given === 'string';
     this.#hasPairs ??= Array.isArray(given) && (f !== 'cas' || Array.isArray(given[1]));
     this.#addUnused(fields, kind);
 
@@ -57,8 +104,6 @@ export class JepsenEvents {
     if (type === 'invoke') this.#calls.set(process, { key, given });
     else this.#calls.delete(process);
 
-    this.#time = numberOf(fields.get(':time')) ?? this.#time;
-    this.#index = numberOf(fields.get(':index')) ?? this.#index;
     const applied = appliedOf(fields, kind);
     return { index: this.#index, time: this.#time, process, type, f, key, value: inValue.value, applied };
   }
@@ -110,18 +155,25 @@ function processOf(fields: Fields): string {
   return String(process);
 }
 
-function kindOf(fields: Fields): Kind {
+function typeOf(fields: Fields): Kind['type'] {
   const type = keywordOf(fields.get(':type'));
   if (!isOneOf(EVENT_TYPES, type))
     throw new EventError(`:type: expected one of ${EVENT_TYPES.map((one) => `:${one}`).join(', ')}`);
+  return type;
+}
+
+function kindOf(fields: Fields): Kind {
+  const type = typeOf(fields);
   const f = FUNCTIONS.get(keywordOf(fields.get(':f')));
-  if (f === undefined) throw new EventError(':f: expected one of :read, :write, :cas');
-  return { type, f };
+  if (f !== undefined) return { type, f };
+  throw new EventError(`:f: expected one of :${[...FUNCTIONS.keys(), ...STORE_FUNCTIONS].join(', :')}`);
 }
 
 function valueOf({ type, f }: Kind, value: unknown): OperationValue {
   // Only a successful read has a meaningful value. An invocation carries nil or an arbitrary hint.
   if (f === 'get' && type !== 'ok') return null;
+  if (f === 'append' && type === 'invoke' && typeof value !== 'string')
+    throw new EventError(':value: expected a string to append');
   if (f !== 'cas') return textOf(':value', value);
   if (!Array.isArray(value) || value.length !== 2) throw new EventError(':value: expected [expected new]');
   return [textOf(':value', value[0]), textOf(':value', value[1])];

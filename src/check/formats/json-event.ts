@@ -41,6 +41,12 @@ export class JsonEvents {
     // `eventOf` has checked the shape of the event and of its items.
     const fields = parsed as Fields;
     if (mostFieldsIn(text) > fieldsOf(fields)) rejectDuplicates(text, place);
+    this.checkOtherFields(fields, event);
+    return event;
+  }
+
+  /** Collects the fields that `eventOf` has not used. Throws an `EventError` if one could change the event's meaning. */
+  checkOtherFields(fields: Fields, event: HistoryEvent): void {
     for (const name of Object.keys(fields)) {
       if (EVENT_FIELDS.has(name)) continue;
       if (isMisplaced(name, fields, event))
@@ -50,7 +56,6 @@ export class JsonEvents {
     }
     if (event.f === 'entries' && event.type === 'ok')
       for (const item of fields['value'] as readonly Fields[]) this.#addUnusedOf(item);
-    return event;
   }
 
   #addUnusedOf(item: Fields): void {

@@ -1,14 +1,8 @@
 import { LineSplitter } from '../../text/lines.ts';
 import { TextError, type TextPlace } from '../../text/place.ts';
-import { withFirstValue } from './first-value.ts';
+import { needsStrings, withPlainStrings } from './edn-strings.ts';
 import { FormSplitter } from './forms.ts';
-import {
-  isOfRegister,
-  OperationsBuilder,
-  type HistoryOperation,
-  type ParsedHistory,
-  type ValidHistory,
-} from '../history/history.ts';
+import { OperationsBuilder, type ParsedHistory, type ValidHistory } from '../history/history.ts';
 import { JepsenEvents } from './jepsen.ts';
 import { EventError } from '../history/event-error.ts';
 import { JsonEvents } from './json-event.ts';
@@ -25,7 +19,7 @@ type FormatName = 'json-lines' | 'json-maps' | 'edn';
 /** Gets the text of one event, and where it begins. */
 type OnEvent = (text: string, place: TextPlace) => void;
 
-/** Parses a history: JSON lines, a JSON array, or the EDN of Jepsen and Knossos. The content tells which one it is. */
+/** Parses a history: JSON lines, a JSON array, or EDN. The content tells which one it is. */
 export function parseHistory(text: string): ParsedHistory {
   const reader = new HistoryReader();
   reader.add(text);
@@ -38,11 +32,17 @@ export class HistoryReader {
   readonly #unused = new UnusedFields();
   readonly #stamps = new Stamps();
   #format: Format | null = null;
-  #isEdn = false;
+  /** Null unless the format is EDN. */
+  #edn: JepsenEvents | null = null;
   #latestTime = 0;
   /** The text so far, while the format is not known. */
   #begin = '';
   #error: TextError | null = null;
+
+  /** Whether any event was valid. If none was, the text may be in an unsupported format. */
+  get hasEvents(): boolean {
+    return this.#builder.operations.length > 0;
+  }
 
   /** False: the history has an error, so the rest of it does not matter. */
   add(piece: string): boolean {
@@ -59,44 +59,50 @@ export class HistoryReader {
   }
 
   finish(): ParsedHistory {
-    this.#try(() => {
+    try {
+      if (this.#error !== null) throw this.#error;
       if (this.#format === null) this.#start('json-lines');
       this.#format?.finish();
-    });
-    if (this.#error !== null) return { ok: false, ...this.#error.place, reason: this.#error.reason };
-    const { operations } = this.#builder;
+      return this.#history();
+    } catch (error) {
+      if (!(error instanceof TextError)) throw error;
+      return { ok: false, ...error.place, reason: error.reason };
+    }
+  }
+
+  /** Throws a `TextError`. */
+  #history(): ValidHistory {
+    const edn = this.#edn;
+    const parsed = this.#builder.operations;
+    const notation = edn === null || edn.isPorcupine || parsed.some(needsStrings) ? 'strings' : 'edn';
+    const operations = edn !== null && notation === 'strings' ? withPlainStrings(parsed) : parsed;
     const ignored = this.#unused.names;
-    const history: ValidHistory = {
-      ok: true,
-      ...this.#initialized(operations),
-      ...(ignored.length > 0 && { ignored }),
-    };
     const reordered = this.#stamps.reorder(operations);
-    if (reordered === null) return history;
     return {
-      ...history,
-      reordered: { ...reordered, operations: this.#initialized(reordered.operations).operations },
+      ok: true,
+      operations,
+      convention: edn === null ? 'json' : edn.isPorcupine ? 'porcupine' : 'jepsen',
+      notation,
+      ...(ignored.length > 0 && { ignored }),
+      ...(reordered !== null && { reordered }),
     };
   }
 
   #start(name: FormatName): void {
-    this.#isEdn = name === 'edn';
-    const events = this.#isEdn ? new JepsenEvents(this.#unused) : new JsonEvents(this.#unused);
+    const isEdn = name === 'edn';
+    if (isEdn) this.#edn = new JepsenEvents(this.#unused);
+    const events = this.#edn ?? new JsonEvents(this.#unused);
     const onEvent: OnEvent = (text, place) => {
       const event = eventAt(place, () => events.parse(text, place));
       if (event === null) return;
       this.#stamps.add(event, place);
       // Only Jepsen's times may decrease. The picture of a history needs times in the order of the file.
       this.#latestTime = Math.max(this.#latestTime, event.time);
-      this.#builder.add(this.#isEdn ? { ...event, time: this.#latestTime } : event, place);
+      this.#builder.add(isEdn ? { ...event, time: this.#latestTime } : event, place);
     };
-    this.#format = name === 'json-lines' ? new JsonLines(onEvent) : new FormSplitter(this.#isEdn, onEvent);
+    this.#format = name === 'json-lines' ? new JsonLines(onEvent) : new FormSplitter(isEdn, onEvent);
     this.#format.add(this.#begin);
     this.#begin = '';
-  }
-
-  #initialized(operations: readonly HistoryOperation[]): Pick<ValidHistory, 'operations' | 'chosen'> {
-    return this.#isEdn ? withFirstValue(operations.filter(isOfRegister)) : { operations };
   }
 
   #try(read: () => void): void {

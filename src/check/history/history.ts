@@ -110,8 +110,10 @@ export interface Reordered {
 export interface ValidHistory {
   readonly ok: true;
   readonly operations: readonly HistoryOperation[];
-  /** Describes the assumptions made where models differ, such as a register's initial value. */
-  readonly chosen?: string;
+  /** The format whose initial value applies by default: a missing key, or "" for Porcupine. */
+  readonly convention: 'json' | 'jepsen' | 'porcupine';
+  /** How the operations spell their values: as plain strings, or as EDN text, in which "1" differs from 1. */
+  readonly notation: 'strings' | 'edn';
   /** The names of the fields that the checker does not use, if there are any. */
   readonly ignored?: readonly string[];
   readonly reordered?: Reordered;
@@ -129,7 +131,7 @@ export function operationsOf(events: readonly HistoryEvent[]): ParsedHistory {
     if (error instanceof TextError) return { ok: false, ...error.place, reason: error.reason };
     throw error;
   }
-  return { ok: true, operations: builder.operations };
+  return { ok: true, operations: builder.operations, convention: 'json', notation: 'strings' };
 }
 
 export function formatHistory(events: readonly HistoryEvent[]): string {

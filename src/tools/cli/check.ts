@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import type { HistoryProblem, ParsedHistory, ValidHistory } from '../../check/history/history.ts';
-import { checkFile, type CheckedFile } from '../../check/check-file.ts';
-import type { CheckResult } from '../../check/linearizability.ts';
+import { checkFile, type CheckedFile, type FileVerdict } from '../../check/check-file.ts';
 import { describeOperation } from '../../check/describe.ts';
 import { explanationOf } from '../../check/explain.ts';
 import { foreignOperation, isModelName, MODELS, type ModelName } from '../../check/history/models.ts';
+import { parseInitial } from '../../check/formats/initial-value.ts';
 import { HistoryReader } from '../../check/formats/read-history.ts';
 import { renderHtml } from '../../check/visualize.ts';
 import { messageOf } from '../../core/common/error-text.ts';
@@ -15,32 +15,41 @@ import { ProgressLine } from './output.ts';
 import { readChunks } from './read-text.ts';
 import { durationOf, exitStatusOf, UsageError, usageOf } from './usage.ts';
 
-const HELP = `${usageOf('check', '[--model kv|register|cas-register] [--time-limit 30s] [--html FILE] [--json]\nHISTORY...')}
+const HELP = `${usageOf('check', '[--model kv|register|cas-register] [--initial VALUE] [--time-limit 30s]\n[--html FILE] [--json] HISTORY...')}
 
 Checks whether client histories are linearizable. A history is a file of events: JSON lines, one
-JSON array, or the EDN of Jepsen and Knossos. "-" is standard input. See ${HOME.doc('testing/checker.md')}.
+JSON array, or the EDN of Jepsen, Knossos and Porcupine. "-" is standard input.
+See ${HOME.doc('testing/checker.md')}.
 
   --model NAME       kv (all operations), register (get, put) or cas-register (get, put, cas);
                      each key is a separate register (default: kv)
+  --initial VALUE    the value of every key before the first operation, such as nil, 0 or '""'
+                     (default: nil, a missing key; "" in Porcupine's key-value histories)
   --time-limit TIME  the limit per history, such as 500ms, 30s or 2m (default: 30s); if it is reached,
                      the verdict is unknown
   --html FILE        write a page that shows the histories and the verdicts
   --json             print one JSON object per file instead of text${HOME.aboutJson}
   --help             print this text
 
-Exit status: 0 all histories are linearizable; 1 one is not; 2 a file cannot be read or has no
-operations, or bad usage; 3 a verdict is unknown; 130 interrupted.`;
+Exit status: 0 all histories are linearizable; 1 one is not; 2 bad usage, or a file cannot be read,
+is ambiguous or has no successful operation; 3 a verdict is unknown; 130 interrupted.`;
+
+const SUPPORTED_FORMATS = `The supported formats are JSON Lines, a JSON array, and the EDN of Jepsen, Knossos and Porcupine.
+See ${HOME.doc('testing/checker.md')}.`;
 
 // SIGINT has no handler on purpose. A handler would have to wait for the search, which never yields. The system ends
 // the process at once, and shells report status 130.
 process.exitCode = await exitStatusOf('check', main);
 
-interface Judged {
+interface Options {
+  readonly model: ModelName;
+  readonly timeLimitMs: number;
+  readonly initial: string | undefined;
+}
+
+interface Judged extends FileVerdict {
   readonly file: string;
-  readonly result: CheckResult;
   readonly ms: number;
-  /** Describes the assumptions made where models differ, such as a register's initial value. */
-  readonly chosen: string | undefined;
   readonly ignored: readonly string[] | undefined;
 }
 
@@ -50,6 +59,7 @@ async function main(): Promise<number> {
     options: {
       model: { type: 'string', default: 'kv' },
       'time-limit': { type: 'string', default: '30s' },
+      initial: { type: 'string' },
       html: { type: 'string' },
       json: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
@@ -68,7 +78,7 @@ async function main(): Promise<number> {
   const judged: Judged[] = [];
   let isUnreadable = false;
   for (const file of positionals) {
-    const one = await judge(file, values.model, timeLimitMs);
+    const one = await judge(file, { model: values.model, timeLimitMs, initial: values.initial });
     if (one === null) isUnreadable = true;
     else {
       judged.push(one);
@@ -82,16 +92,19 @@ async function main(): Promise<number> {
   return verdicts.includes('unknown') ? 3 : 0;
 }
 
-async function judge(file: string, model: ModelName, timeLimitMs: number): Promise<Judged | null> {
+async function judge(file: string, options: Options): Promise<Judged | null> {
+  const { model } = options;
+  const reader = new HistoryReader();
   let history: ParsedHistory;
   try {
-    history = await read(file);
+    history = await read(file, reader);
   } catch (error) {
     console.error(`${file}: cannot be read: ${messageOf(error)}`);
     return null;
   }
   if (!history.ok) {
     report(file, history);
+    if (!reader.hasEvents) console.error(SUPPORTED_FORMATS);
     return null;
   }
   if (history.operations.length === 0) {
@@ -103,22 +116,26 @@ async function judge(file: string, model: ModelName, timeLimitMs: number): Promi
     console.error(`${file}:${foreign.line}: the model ${model} has no ${foreign.f}`);
     return null;
   }
+  if (!history.operations.some(({ outcome }) => outcome === 'ok')) {
+    console.error(
+      `${file}: no operation succeeded, so the history is trivially linearizable and tests nothing`,
+    );
+    return null;
+  }
   const began = performance.now();
-  const checked = check(file, history, timeLimitMs);
+  const checked = check(file, history, options);
   if (!checked.ok) {
     report(file, checked);
     return null;
   }
-  const { chosen, ignored } = history;
-  return { file, result: checked.result, ms: Math.round(performance.now() - began), chosen, ignored };
+  return { ...checked, file, ms: Math.round(performance.now() - began), ignored: history.ignored };
 }
 
 function report(file: string, { line, column, reason }: HistoryProblem): void {
   console.error(`${file}:${line}:${column}: ${reason}`);
 }
 
-async function read(file: string): Promise<ParsedHistory> {
-  const reader = new HistoryReader();
+async function read(file: string, reader: HistoryReader): Promise<ParsedHistory> {
   const progress = new ProgressLine();
   let characters = 0;
   try {
@@ -133,7 +150,15 @@ async function read(file: string): Promise<ParsedHistory> {
   }
 }
 
-function check(file: string, history: ValidHistory, timeLimitMs: number): CheckedFile {
+function initialOf(argument: string | undefined, { notation }: ValidHistory): string | null | undefined {
+  try {
+    return argument === undefined ? undefined : parseInitial(argument, notation);
+  } catch (error) {
+    throw new UsageError(messageOf(error));
+  }
+}
+
+function check(file: string, history: ValidHistory, { timeLimitMs, initial }: Options): CheckedFile {
   const progress = new ProgressLine();
   const began = performance.now();
   // The search never yields, so no timer can show its progress. It does read the clock often.
@@ -143,19 +168,20 @@ function check(file: string, history: ValidHistory, timeLimitMs: number): Checke
     progress.show(`${file}: checking ${plural(history.operations.length, 'operation')}, ${spent}`);
     return time;
   };
-  const result = checkFile(history, { timeLimitMs, now });
+  const result = checkFile(history, { timeLimitMs, now }, initialOf(initial, history));
   progress.clear();
   return result;
 }
 
-function asText({ file, result, ms, chosen, ignored }: Judged): string {
+function asText({ file, result, ms, chosen, hint, ignored }: Judged): string {
   const lines = [`${file}: ${result.verdict} (${plural(result.operations, 'operation')}, ${ms} ms)`];
   if (chosen !== undefined) lines.push(`  ${chosen}`);
+  if (hint !== undefined) lines.push(`  ${hint}`);
   if (ignored !== undefined) lines.push(`  ignored fields: ${ignored.join(', ')}`);
   return [...lines, ...explanationOf(result)].join('\n');
 }
 
-function asJson({ file, result, ms, chosen, ignored }: Judged): string {
+function asJson({ file, result, ms, chosen, hint, ignored }: Judged): string {
   const keys = result.keys.map(({ key, title, verdict, operations, linearization, failure }) => ({
     key,
     title,
@@ -180,6 +206,7 @@ function asJson({ file, result, ms, chosen, ignored }: Judged): string {
     operations: result.operations,
     ms,
     chosen,
+    hint,
     ignored,
     keys,
   });

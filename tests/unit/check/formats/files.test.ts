@@ -15,11 +15,6 @@ function verdictOf(text: string): Verdict {
   return checkOperations(operationsIn(text), limits).verdict;
 }
 
-function choiceIn(text: string): string | undefined {
-  const parsed = parseHistory(text);
-  return parsed.ok ? parsed.chosen : undefined;
-}
-
 /** Everything but where the events stand in the file. */
 function told(operations: readonly HistoryOperation[]): unknown[] {
   return operations.map((operation) => ({ ...operation, line: 0, column: 0 }));
@@ -102,26 +97,6 @@ describe('the EDN of Jepsen and Knossos', () => {
   it('judges a read of nil, which finds a register that is empty', () => {
     const lost = [...REGISTER.slice(0, 5), ...REGISTER.slice(0, 2)].join('\n');
     expect(verdictOf(lost)).toBe('not linearizable');
-    expect(choiceIn(lost)).toContain('is initially nil');
-  });
-
-  it('begins with 0 if 0 was read before it was written, and says so', () => {
-    const read = (value: string): string =>
-      `{:process 0 :type :invoke :f :read :value nil} {:process 0 :type :ok :f :read :value ${value}}`;
-    const text = `[${read('0')} ${REGISTER.slice(2, 5).join(' ')} ${read('3')} ${read('nil')}]`;
-    expect(choiceIn(text)).toContain('is initially 0');
-    expect(verdictOf(text)).toBe('linearizable');
-    expect(verdictOf(text.replace(read('3'), read('0')))).toBe('not linearizable');
-    expect(verdictOf(`[${read('1')}]`)).toBe('not linearizable');
-  });
-
-  it('begins with 0 in each register', () => {
-    const read = (process: number, key: number, value: number): string =>
-      `{:process ${process} :type :invoke :f :read :value [${key} nil]}
-       {:process ${process} :type :ok :f :read :value [${key} ${value}]}`;
-    const all = [7, 8, 9].map((key) => read(key, key, 0));
-    expect(verdictOf(all.join('\n'))).toBe('linearizable');
-    expect(verdictOf([...all, read(1, 8, 1)].join('\n'))).toBe('not linearizable');
   });
 
   it('has a register for each key of independent histories', () => {

@@ -155,6 +155,31 @@ describe('npm run check', () => {
     });
   });
 
+  it('a history without a successful operation gets status 2', LIMIT, async () => {
+    const text = `{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :fail :f :write}
+      {:process 0 :type :invoke :f :read} {:process 0 :type :info :f :read}`;
+    const { status, err } = await runCommand('check', ['-'], text);
+    expect(err).toContain('no operation succeeded');
+    expect(status).toBe(2);
+  });
+
+  it('an unsupported format gets a list of the supported ones', LIMIT, async () => {
+    const texts = ['process,type,f\n0,invoke,read', 'INFO  jepsen.util - 0 :invoke :read nil', '[main] read'];
+    const { status, err } = await check(...texts.map((text, at) => file(`other-${at}.txt`, text)));
+    expect(err.match(/JSON Lines, a JSON array, and the EDN/g)).toHaveLength(texts.length);
+    expect(status).toBe(2);
+  });
+
+  it('--initial decides a history that depends on its initial value', LIMIT, async () => {
+    const zero = file(
+      'zero.edn',
+      '{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :value 0}',
+    );
+    expect((await check(zero)).status).toBe(2);
+    expect((await check('--initial', '0', zero)).status).toBe(0);
+    expect((await check('--initial', '[0', zero)).err).toContain('--initial: expected one value');
+  });
+
   it('an operation that the model lacks is named by file and line, with status 2', LIMIT, async () => {
     expect(await check('--model', 'register', GOOD)).toMatchObject({
       status: 2,
