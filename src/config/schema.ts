@@ -62,12 +62,15 @@ const Keys = <Entries extends v.ObjectEntries>(entries: Entries) =>
       'expected an object',
     ),
     v.transform(withoutUndefined),
-    v.strictObject(entries, (issue) =>
-      issue.expected === 'never'
-        ? `unknown key, expected one of ${Object.keys(entries).join(', ')}`
-        : 'expected a value',
-    ),
+    v.lazy((input) => v.object(withUnknownKeys(entries, input as object), 'expected a value')),
   );
+
+/** Adds an entry that always fails for each unknown key. `v.strictObject` would report only the first one. */
+function withUnknownKeys<Entries extends v.ObjectEntries>(entries: Entries, input: object): Entries {
+  const rejected = v.never(`unknown key, expected one of ${Object.keys(entries).join(', ')}`);
+  const unknown = Object.keys(input).filter((key) => !Object.hasOwn(entries, key));
+  return { ...entries, ...Object.fromEntries(unknown.map((key) => [key, rejected])) };
+}
 
 /** The name of a configured server or of a member. */
 const Name = Text('a name (a letter, then up to 15 of A-Z a-z 0-9 _ -)', (text) =>

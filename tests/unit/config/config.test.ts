@@ -305,3 +305,16 @@ describe("the page's address", () => {
     expect(apply(search)).toEqual({ ok: false, problems: [problem] });
   });
 });
+
+test('a configuration lists all of its unknown keys, without their values', () => {
+  const text = '{"timing":{"tick":1,"tickMs":0,"beat":2},"secret":"hidden","constructor":1,"__proto__":{}}';
+  const checked = parseConfig(JSON.parse(text));
+  const problems = checked.ok ? [] : checked.problems;
+  expect(problems.map((problem) => problem.split(',')[0])).toEqual([
+    'timing.tickMs: expected an integer from 5 to 1000',
+    ...['timing.tick', 'timing.beat', 'secret', 'constructor', '__proto__'].map(
+      (key) => `${key}: unknown key`,
+    ),
+  ]);
+  expect(problems.join()).not.toContain('hidden');
+});
