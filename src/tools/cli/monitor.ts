@@ -18,8 +18,8 @@ and corrects the differences between the nodes' clocks. It reports missing and d
 Raft invariants that the trace violates. See ${HOME.doc('testing/traces.md')}.
 
   --log-dir DIR    the directory with each node's NAME.trace.jsonl and optional NAME.log
-                   (default: logs); ${HOME.command('client')} and ${HOME.command('sim', '--record DIR')} write such files,
-                   and so does "Export" as jsonl in the page's timeline, under another name
+                   (default: logs); ${HOME.command('client')} and ${HOME.command('sim', '--record DIR')} write such files;
+                   traces that the page has exported as jsonl are read too
   --output FILE    the file for the merged trace (default: standard output)
   --format NAME    text: one line per event, with the nodes' log messages in between (default);
                    jsonl: one JSON line per event; shiviz: for ShiViz, with its default expression;
@@ -86,10 +86,11 @@ async function monitor(options: Options, assets: ToolAssets): Promise<number> {
   const { directory, output, format, isReportOnly } = options;
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UsageError(`--log-dir: there is no directory ${directory}`);
-  const files = findTraceFiles(directory);
+  const files = findTraceFiles(directory, output);
+  for (const line of files.skipped) console.error(line);
   if (files.traces.length === 0)
     throw new UsageError(
-      `--log-dir: ${directory} has no NAME.trace.jsonl; create traces with ${HOME.command('client')}, or export them from the page`,
+      `--log-dir: ${directory} has no NAME.trace.jsonl or exported trace; create traces with ${HOME.command('client')}, or export them from the page as jsonl`,
     );
   const target = output === null ? null : openOutput(output);
   const write = (text: string): void => {

@@ -1,5 +1,5 @@
 import { readdirSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { TraceEvent } from '../../trace/events/event.ts';
 import { indexOfInvalid, INVALID_REASON } from '../../text/decode.ts';
@@ -11,18 +11,19 @@ const MESSAGE = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+Z) (\S+) (.*)$/;
 
 /** Whether a file starts like a node's text log. */
 export function isNodeLog(file: string): boolean {
-  const [, , , text = ''] = MESSAGE.exec(beginOf(file)) ?? [];
+  const [, , , text = ''] = MESSAGE.exec(firstLinesOf(file, 1)[0] ?? '') ?? [];
   return text.startsWith(`${basename(file, '.log')}: `) || text.startsWith('tabraft: ');
 }
 
-/** The first line of a file. Empty if the file cannot be read. */
-function beginOf(file: string): string {
+/** Empty if the file cannot be read. */
+function firstLinesOf(file: string, count: number): string[] {
+  const lines: string[] = [];
   try {
-    for (const { line } of readLines(file)) return line;
+    for (const { line } of readLines(file)) if (lines.push(line) === count) break;
   } catch {
     // It is a directory, or this user may not read it.
   }
-  return '';
+  return lines;
 }
 
 /** A line that cannot be parsed. `line` counts from 1. */
@@ -48,11 +49,47 @@ export interface TraceFiles {
   readonly logs: readonly string[];
 }
 
-export function findTraceFiles(directory: string): TraceFiles {
-  const files = readdirSync(directory).sort();
-  const withEnd = (end: string): string[] =>
-    files.filter((file) => file.endsWith(end)).map((file) => join(directory, file));
-  return { traces: withEnd('.trace.jsonl'), logs: withEnd('.log') };
+export interface FoundFiles extends TraceFiles {
+  /** A line for each file that looks like a trace but is not read, with the reason. */
+  readonly skipped: readonly string[];
+}
+
+/** The extensions under which the page, a browser or a user may save a trace as JSON Lines. */
+const MAY_BE_TRACE = /\.(jsonl|ndjson|json|txt)$/i;
+/** The lab names an export after the time at which it starts. */
+const EXPORT_NAME = /^trace-\d{4}-/;
+/** The page's other export formats describe the events in prose, which lacks the fields that the checks need. */
+const RENDERED_EXPORT = /^trace.*\.(text|shiviz)(\.txt)?$/i;
+/** A file is a trace if one of this many first lines is an event. */
+const SAMPLED_LINES = 10;
+
+/** Finds the nodes' traces by name, and exported ones by content. `output` is the file that the monitor will write. */
+export function findTraceFiles(directory: string, output: string | null): FoundFiles {
+  const files = readdirSync(directory)
+    .sort()
+    .map((name) => join(directory, name));
+  const isOfNode = (file: string): boolean => file.endsWith('.trace.jsonl');
+  const hasNodeTraces = files.some(isOfNode);
+  const traces: string[] = [];
+  const skipped: string[] = [];
+  for (const file of files) {
+    if (isOfNode(file)) traces.push(file);
+    else if (output !== null && resolve(file) === resolve(output)) continue;
+    else if (RENDERED_EXPORT.test(basename(file)))
+      skipped.push(`Skipped ${file}: this format cannot be checked. Export the trace as jsonl.`);
+    else if (!hasEvents(file)) continue;
+    // Merging the monitor's output from an earlier run with this run's traces could show false violations.
+    else if (hasNodeTraces && !EXPORT_NAME.test(basename(file)))
+      skipped.push(
+        `Skipped ${file}: it may be from an earlier merge. To include it, rename it to NAME.trace.jsonl.`,
+      );
+    else traces.push(file);
+  }
+  return { traces, logs: files.filter((file) => file.endsWith('.log')), skipped };
+}
+
+function hasEvents(file: string): boolean {
+  return MAY_BE_TRACE.test(file) && firstLinesOf(file, SAMPLED_LINES).some((line) => parseEvent(line).ok);
 }
 
 /** Reads the events of a file in order: those of all nodes, or of one. Only a part of the file is in memory. */
@@ -61,10 +98,10 @@ export function* readEvents(
   node: MemberId | null,
   onDamaged: OnDamaged = () => undefined,
 ): Generator<TraceEvent> {
-  // Lines that do not contain the node's id need no parsing.
+  // Lines of other nodes need no parsing, unless a tool has changed their spacing.
   const mark = node === null ? null : `"node":${JSON.stringify(node)}`;
   for (const { line, number } of readLines(file)) {
-    if (line === '' || (mark !== null && !line.includes(mark))) continue;
+    if (line.trim() === '' || (mark !== null && !line.includes(mark) && line.includes('"node":"'))) continue;
     const parsed = parseEvent(line);
     // JSON.parse would accept the `INVALID` marker inside a string.
     if (!parsed.ok || indexOfInvalid(line) !== -1)

@@ -205,6 +205,30 @@ describe('npm run monitor', () => {
     expect(status).toBe(1);
   });
 
+  it('exports are read under any name, even if they overlap or were reformatted', LIMIT, async () => {
+    writeFileSync(join(directory, 'trace-2027-01-01T101500.000Z (1).jsonl'), linesOf(events.slice(0, 120)));
+    writeFileSync(
+      join(directory, 'second half.txt'),
+      `\n${linesOf(events.slice(80)).replaceAll('":', '": ')}`,
+    );
+    writeFileSync(join(directory, 'history.jsonl'), '{"time":1,"process":1,"type":"invoke"}\n');
+    const { status, err } = await monitor();
+    expect(err).toContain('200 events from 3 nodes, 0 log messages, in 2 files');
+    expect(err).not.toMatch(/MISSING|DAMAGED|Skipped/);
+    expect(status).toBe(0);
+  });
+
+  it('an export joins the traces of nodes, and skipped files are named', LIMIT, async () => {
+    writeTraces(events.slice(0, 100));
+    writeFileSync(join(directory, 'trace-2027-01-01T101500.000Z.jsonl'), linesOf(events.slice(100, 150)));
+    writeFileSync(join(directory, 'trace-2027-01-01T101500.000Z.text'), 'A becomes the leader\n');
+    writeFileSync(join(directory, 'merged.jsonl'), linesOf(events));
+    const { err } = await monitor();
+    expect(err).toContain('150 events from 3 nodes, 0 log messages, in 4 files');
+    expect(err).toContain('merged.jsonl: it may be from an earlier merge');
+    expect(err).toContain('.text: this format cannot be checked. Export the trace as jsonl.');
+  });
+
   it('a directory without traces is rejected with status 2', LIMIT, async () => {
     const { status, out, err } = await monitor();
     expect([status, out]).toEqual([2, '']);
