@@ -4,7 +4,7 @@
  */
 
 // What a platform provides
-export { RELOAD } from './supervisor/platform.ts';
+export { RELOAD } from './supervisor/stop-advice.ts';
 export type {
   Catalog,
   CatalogEntry,

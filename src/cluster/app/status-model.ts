@@ -170,6 +170,7 @@ export class StatusModel<V> {
       isSettled,
       status: run?.status ?? null,
       stoppedReason: isPaused ? PAUSED : (run?.stoppedReason ?? null),
+      stopAdvice: run?.stopAdvice,
       isRestarting: isPaused || run?.isRestarting === true,
       signaling: run?.signaling ?? { state: 'connecting', detail: null },
       listed: run?.mesh?.listedMembers() ?? [],

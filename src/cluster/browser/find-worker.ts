@@ -2,7 +2,8 @@ import { messageOf } from '../../core/common/error-text.ts';
 import { isForeign, loaderOf } from './foreign-worker.ts';
 import { isLoadFailure, watchWorker } from './node-worker.ts';
 import { adviceFor, isUntrustedUrl } from './worker-advice.ts';
-import { RELOAD, type NodeWorker } from '../supervisor/platform.ts';
+import type { NodeWorker } from '../supervisor/platform.ts';
+import { RELOAD, type StopAdvice } from '../supervisor/stop-advice.ts';
 
 /** Where the node's worker is: the address of its file, or a function that starts it. */
 export type WorkerSource = string | URL | (() => Worker);
@@ -22,7 +23,8 @@ export function workerStarter(source: WorkerSource | null): () => NodeWorker {
   let usesCopy = false;
   let hasLoaded = false;
   let file: URL | null = null;
-  const advice = (error?: unknown): string => (hasLoaded ? RELOAD : adviceFor(file, error));
+  const advice = (error?: unknown): StopAdvice =>
+    hasLoaded ? RELOAD : { code: 'follow-message', text: adviceFor(file, error) };
   const locate = ([address, options]: ConstructorParameters<typeof Worker>): unknown[] => {
     file = new URL(address, document.baseURI);
     return [isForeign(file) ? loaderOf(file, options?.type) : address, options];
@@ -44,7 +46,7 @@ export function workerStarter(source: WorkerSource | null): () => NodeWorker {
     } catch (error) {
       usesCopy = false;
       const reason = messageOf(error).replace(/\.$/, '');
-      throw new Error(`The node’s worker has failed: ${reason}. ${advice(error)}`, { cause: error });
+      throw new Error(`The node’s worker has failed: ${reason}. ${advice(error).text}`, { cause: error });
     }
   };
 }

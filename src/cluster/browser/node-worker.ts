@@ -1,4 +1,5 @@
-import { RELOAD, type NodeWorker, type WorkerFailure } from '../supervisor/platform.ts';
+import type { NodeWorker, WorkerFailure } from '../supervisor/platform.ts';
+import { RELOAD } from '../supervisor/stop-advice.ts';
 
 /** The `error` event has no message if a worker's script is missing. A failed `importScripts` throws a NetworkError. */
 export function isLoadFailure(message: string | undefined): boolean {

@@ -2,7 +2,7 @@ import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { MemberTab } from '../member/member-tab.ts';
-import { RELOAD } from '../supervisor/platform.ts';
+import { RELOAD } from '../supervisor/stop-advice.ts';
 
 /**
  * Replaces a member that has abandoned its replica. The new member starts from another tab's replica

@@ -4,7 +4,6 @@ import type { Advice, Problem } from './advice.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
 import type { ForkKind } from '../supervisor/departure-messages.ts';
 import { describeArrival, type MemberPhase } from '../supervisor/phase.ts';
-import { RELOAD } from '../supervisor/platform.ts';
 import {
   awaitsSilentSibling,
   describeOutage,
@@ -79,10 +78,7 @@ export function problemOf(phase: MemberPhase, outage: Outage | null, sources: St
     case 'removed':
       return wait('This tab is rejoining the cluster as a new member.');
     case 'stopped':
-      return {
-        message: stoppedReason ?? '',
-        advice: stoppedReason?.endsWith(RELOAD) === true ? 'reload' : 'follow-message',
-      };
+      return { message: stoppedReason ?? '', advice: sources.stopAdvice ?? 'follow-message' };
     case 'alone':
     case 'ready':
       return whileReady(sources);

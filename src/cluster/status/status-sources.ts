@@ -1,5 +1,6 @@
 import type { NodeStatus } from '../../node/contract/contract.ts';
 import type { ForkKind, MessageOf } from '../supervisor/departure-messages.ts';
+import type { StopAdvice } from '../supervisor/stop-advice.ts';
 import type { Surroundings } from './outage.ts';
 import type { Remedy } from './remedy.ts';
 
@@ -25,6 +26,7 @@ export interface StatusSources extends Surroundings, ForkSources {
   readonly isSettled: boolean;
   readonly status: NodeStatus | null;
   readonly stoppedReason: string | null;
+  readonly stopAdvice?: StopAdvice['code'] | undefined;
   /** The node has stopped, and starts again by itself. */
   readonly isRestarting: boolean;
   /** The majority has been missing for longer than a reload takes. */

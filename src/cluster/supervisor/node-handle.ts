@@ -17,7 +17,8 @@ import type { TopicMessage } from '../mesh/messages/messages.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
 import { Connections, type PageMessages, type PageNetworkOptions } from './connections.ts';
-import { RELOAD, type NodeWorker, type PageMesh, type Platform } from './platform.ts';
+import { adviceOfError, adviceOfStop, RELOAD, type StopAdvice } from './stop-advice.ts';
+import type { NodeWorker, PageMesh, Platform } from './platform.ts';
 import { NodeGone, nullIfGone, OperationCalls } from './operation-calls.ts';
 
 /** The options that the supervisor gives to each run of a node. */
@@ -64,8 +65,7 @@ export interface NodeStop {
   readonly canRestart: boolean;
   /** The cause has been resolved, so the restart count is reset. */
   readonly isResolved?: true;
-  /** What the user can do if the node does not start again by itself. Empty: `reason` says it. */
-  readonly advice: string;
+  readonly advice: StopAdvice;
 }
 
 /** What the page shows about a node that has stopped. */
@@ -102,7 +102,7 @@ export class NodeHandle<
   readonly #worker: NodeWorker['worker'];
   #memberId: string | null = null;
   #started: StartResult | null = null;
-  #stop: StopView | null = null;
+  #stop: (StopView & { readonly advice?: StopAdvice['code'] }) | null = null;
   #stopCode: StopCode | null = null;
   #status: S | null = null;
   #reported: S | null = null;
@@ -177,6 +177,11 @@ export class NodeHandle<
     return this.#stopCode;
   }
 
+  /** The advice that goes with `stoppedReason`. */
+  get stopAdvice(): StopAdvice['code'] | undefined {
+    return this.#stop?.advice;
+  }
+
   /** The node has stopped, and another run begins by itself. */
   get isRestarting(): boolean {
     return this.#stop?.isRestarting ?? false;
@@ -199,7 +204,11 @@ export class NodeHandle<
     } catch (error) {
       if (error instanceof NodeGone) return null;
       // Expected failures come as values. This is a bug, and the user must be told.
-      this.stop({ reason: `The node could not start: ${messageOf(error)}`, canRestart: false, advice: '' });
+      this.stop({
+        reason: `The node could not start: ${messageOf(error)}`,
+        canRestart: false,
+        advice: adviceOfError(error),
+      });
       return null;
     }
   }
@@ -326,7 +335,7 @@ export class NodeHandle<
   /** Call this when the node cannot continue. It records the reason, and disconnects from the other tabs. */
   stop(stop: NodeStop): void {
     if (this.stoppedReason !== null) return;
-    this.#stop = this.options.onStopped(stop);
+    this.#stop = { ...this.options.onStopped(stop), advice: stop.advice.code };
     this.connections.close();
     this.onChange();
   }
@@ -338,7 +347,11 @@ export class NodeHandle<
 
   /** A deliberately paused node is not restarted, because that would resume it. */
   #onNodeStopped(reason: string, canRestart: boolean, isPaused = false): void {
-    this.stop({ reason, canRestart: canRestart && !isPaused, advice: canRestart ? RELOAD : '' });
+    this.stop({
+      reason,
+      canRestart: canRestart && !isPaused,
+      advice: adviceOfStop(this.#stopCode, canRestart),
+    });
   }
 
   /** A node that stopped on a full disk restarts once there is space. */

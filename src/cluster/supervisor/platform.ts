@@ -7,6 +7,7 @@ import type { LinkHost } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import type { Web } from '../net/web.ts';
 import type { PageLimits } from './page-limits.ts';
+import type { StopAdvice } from './stop-advice.ts';
 
 /** Everything that the page side needs from its environment. The browser is one platform, and the simulator another. */
 export interface Platform {
@@ -107,10 +108,8 @@ export interface NodeWorker {
 /** What happened to a worker, and what the user can do about it. */
 export interface WorkerFailure {
   readonly reason: string;
-  readonly advice: string;
+  readonly advice: StopAdvice;
 }
-
-export const RELOAD = 'Reload the page.';
 
 export interface CatalogEntry {
   readonly secret: string;

@@ -288,14 +288,17 @@ export class Supervisor<R extends Supervised> {
 
   #onStopped(run: R, { reason, canRestart, isResolved, advice }: NodeStop): StopView {
     if (!canRestart || !this.#hasRun || run !== this.run || this.isClosed)
-      return { reason: [reason, advice].join(' ').trim(), isRestarting: this.#canReturn && !this.#hasRun };
+      return {
+        reason: [reason, advice.text].join(' ').trim(),
+        isRestarting: this.#canReturn && !this.#hasRun,
+      };
     if (isResolved) this.#recovery.cancel();
     const ranForMs = this.deps.platform.clock.now() - this.startedAt;
     const isRestarting = this.#recovery.plan(ranForMs, () => this.#recover(run));
     if (!isRestarting) this.#givenUp = run;
     const outlook = isRestarting
       ? 'This tab’s node will restart automatically.'
-      : `This tab’s node was restarted ${ATTEMPTS} times, and stopped each time. ${advice}`;
+      : `This tab’s node was restarted ${ATTEMPTS} times, and stopped each time. ${advice.text}`;
     const text = `${reason} ${outlook}`;
     this.deps.onNotice({ level: isRestarting ? 'warning' : 'error', text });
     return { reason: text, isRestarting };

@@ -15,7 +15,7 @@ export async function loadOpfs(): Promise<typeof Opfs> {
     const advice =
       'tabraft’s worker-opfs.js must be next to worker.js. ' +
       "A Content-Security-Policy of worker.js must allow it, with script-src 'self'.";
-    throw new StorageError('io', `The code for OPFS did not load (${messageOf(error)}). ${advice}`, {
+    throw new StorageError('not-loaded', `The code for OPFS did not load (${messageOf(error)}). ${advice}`, {
       cause: error,
     });
   }

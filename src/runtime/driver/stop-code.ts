@@ -2,14 +2,22 @@ import { NewerVersionError } from '../../core/common/cluster-version.ts';
 import { StorageError } from '../../storage/common/storage.ts';
 
 /**
- * A reason to stop on which a page acts. `newer-version`: the node's cluster or storage is newer than its page, so a
- * reload may help.
+ * Identifies a stop reason, so that no caller depends on the wording of its message.
+ *
+ * - `newer-version`, `newer-storage`: the node's cluster, or its storage, is newer than its page.
+ * - `storage-failed`: an unexpected I/O error.
+ * - `no-space`: the disk is full.
  */
-export type StopCode = 'newer-version';
+export type StopCode = 'newer-version' | 'newer-storage' | 'storage-failed' | 'no-space';
+
+const STORAGE_CODES: Partial<Record<StorageError['kind'], StopCode>> = {
+  'newer-version': 'newer-storage',
+  io: 'storage-failed',
+  quota: 'no-space',
+};
 
 /** Null: the error has no code. */
 export function stopCodeOf(error: unknown): StopCode | null {
-  const isNewer =
-    error instanceof StorageError ? error.kind === 'newer-version' : error instanceof NewerVersionError;
-  return isNewer ? 'newer-version' : null;
+  if (error instanceof StorageError) return STORAGE_CODES[error.kind] ?? null;
+  return error instanceof NewerVersionError ? 'newer-version' : null;
 }

@@ -352,7 +352,9 @@ export class SimTab {
       crash: () => {
         if (!thread.isAlive) return;
         terminate();
-        page.after(this.portDelay(thread), () => onFailure({ reason: 'it has crashed.', advice: '' }));
+        page.after(this.portDelay(thread), () =>
+          onFailure({ reason: 'it has crashed.', advice: { code: 'follow-message', text: '' } }),
+        );
       },
     };
     this.#workers.add(worker);

@@ -5,7 +5,7 @@ import type { RegisterOptions } from '../../core/abd/interface.ts';
 import type { RegisterTransferResponse } from '../../core/abd/message.ts';
 import { compareTags, type Tag } from '../../core/abd/register.ts';
 import { isRaftMessage, MESSAGE_TYPES, type Message } from '../../core/message.ts';
-import { NewerVersionError, ORDER_VERSION } from '../../core/common/cluster-version.ts';
+import { ORDER_VERSION } from '../../core/common/cluster-version.ts';
 import { findMember, voters as votersOf } from '../../core/raft/configuration.ts';
 import type { RaftOptions } from '../../core/raft/interface.ts';
 import type { Configuration, Member } from '../../core/raft/log-entry.ts';
@@ -561,8 +561,9 @@ export class World {
   /** A failed disk stops its node, which is correct. Any other stop is a bug. */
   #onStop(node: SimNode, reason: string): void {
     this.narrate(`${nameOf(node.id)} stops: ${reason}`);
-    if (reason.includes('no space')) this.#count(this.coverage, 'stopped by its disk');
-    else if (reason === new NewerVersionError().message && node.level < this.#newestLevel) {
+    const { stopCode } = node.driver;
+    if (stopCode === 'no-space') this.#count(this.coverage, 'stopped by its disk');
+    else if (stopCode === 'newer-version' && node.level < this.#newestLevel) {
       this.#count(this.coverage, 'told to reload');
       this.#reloadIn(node, REJOIN_MS);
     } else this.invariants.violate('no node stops by itself', `${nameOf(node.id)} stopped: ${reason}`);

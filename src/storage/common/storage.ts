@@ -132,6 +132,7 @@ export type FreeSpace = () => Promise<void>;
  * - `blocked`: another tab holds the storage.
  * - `corrupt`: the stored data cannot be decoded, or entries are missing.
  * - `contract`: the caller broke the rules of this interface.
+ * - `not-loaded`: the back end's script could not be loaded.
  * - `io`: anything else.
  */
 export type StorageErrorKind =
@@ -143,6 +144,7 @@ export type StorageErrorKind =
   | 'blocked'
   | 'corrupt'
   | 'contract'
+  | 'not-loaded'
   | 'io';
 
 /** `message` tells the user what happened and what to do. */

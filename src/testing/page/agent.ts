@@ -103,7 +103,7 @@ export class PageAgent implements AgentCalls {
           reason: 'The test has ended the worker.',
           canRestart: true,
           isResolved: true,
-          advice: '',
+          advice: { code: 'follow-message', text: '' },
         });
     }
   }

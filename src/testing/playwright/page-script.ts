@@ -54,10 +54,10 @@ function startWorker(): NodeWorker {
     if ('report' in message) uplink.report(message.report);
     else void uplink.register(message.member).then((registration) => test.onRegistered(registration));
   });
-  return watchWorker(
-    worker,
-    `tabraft/playwright serves it as ${WORKER_PATH}. A Content-Security-Policy must allow that.`,
-  );
+  return watchWorker(worker, {
+    code: 'follow-message',
+    text: `tabraft/playwright serves it as ${WORKER_PATH}. A Content-Security-Policy must allow that.`,
+  });
 }
 
 const hook: TestHook = {

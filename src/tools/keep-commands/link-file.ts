@@ -43,11 +43,15 @@ export class LinkFile {
   }
 
   /** The comment that a restore or a release of the room has left. */
-  async noteOf(id: string): Promise<{ readonly text: string; readonly link: RoomLink | null } | null> {
-    const pattern = new RegExp(`^# (Room ${id} was [\\w ]+)(?:: (\\S+))?`, 'm');
-    const [, text, url = ''] = pattern.exec(await this.#textIfAny()) ?? [];
+  async noteOf(
+    id: string,
+  ): Promise<{ readonly text: string; readonly isRestored: boolean; readonly link: RoomLink | null } | null> {
+    const pattern = new RegExp(`^# (Room ${id} was (restored)?[\\w ]+)(?:: (\\S+))?`, 'm');
+    const [, text, restored, url = ''] = pattern.exec(await this.#textIfAny()) ?? [];
     const link = parseLink(url, 0);
-    return text === undefined ? null : { text, link: 'id' in link ? link : null };
+    return text === undefined
+      ? null
+      : { text, isRestored: restored !== undefined, link: 'id' in link ? link : null };
   }
 
   /** The rooms that were restored as this one, directly or not, and are not listed again. The oldest comes first. */

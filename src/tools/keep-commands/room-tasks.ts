@@ -207,7 +207,7 @@ async function restoreRoom(
 
 async function expectNotRestored(keeper: Keeper, id: string): Promise<void> {
   const note = await keeper.deps.file.noteOf(id);
-  if (note?.text.includes('restored') === true)
+  if (note?.isRestored === true)
     throw await noSuchRoom(keeper, id, ' To replace a later room with this backup, specify it with --room.');
 }
 

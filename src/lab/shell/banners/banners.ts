@@ -96,7 +96,8 @@ function joining({ phaseDetail, isRefused, isSupplied, joinLink }: PageView): Ba
 
 function stopped({ status, phaseDetail, stopCode }: PageView): Banner {
   const reason = status.stoppedReason ?? phaseDetail ?? text.unknownReason;
-  if (stopCode === 'newer-version') return warning('outdated', text.outdated(reason), RELOAD);
+  if (stopCode === 'newer-version' || stopCode === 'newer-storage')
+    return warning('outdated', text.outdated(reason), RELOAD);
   // Wiping is safe only if a majority of the voters has the data, not counting this member.
   const voters = status.members.filter(({ kind }) => kind === 'voter');
   const { length: left } = voters.filter(({ id, reachable }) => reachable && id !== status.memberId);

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { RELOAD } from '../../../../src/cluster/supervisor/stop-advice.ts';
 import { workerStarter } from '../../../../src/cluster/browser/find-worker.ts';
 import { findMissingNeed } from '../../../../src/cluster/net/needs.ts';
 
@@ -108,7 +109,7 @@ describe('a worker', () => {
       new MessageEvent('message', { data: { script: new Blob(['']) } }),
     );
     await fail('a bug');
-    expect(await fail()).toEqual({ reason: 'it could not be loaded.', advice: 'Reload the page.' });
+    expect(await fail()).toEqual({ reason: 'it could not be loaded.', advice: RELOAD });
     start();
     await fail('a file that it imports is gone');
     start();
@@ -130,10 +131,13 @@ describe('a worker', () => {
   });
 
   it.each([
-    ['a bug', { reason: 'a bug.', advice: 'Reload the page.' }],
+    ['a bug', { reason: 'a bug.', advice: RELOAD }],
     [
       undefined,
-      { reason: 'it could not be loaded.', advice: expect.stringContaining('worker.js') as unknown },
+      {
+        reason: 'it could not be loaded.',
+        advice: { code: 'follow-message', text: expect.stringContaining('worker.js') as unknown },
+      },
     ],
   ])('whose error has the message %s fails with a fitting advice', async (message, expected) => {
     stubWorkers();

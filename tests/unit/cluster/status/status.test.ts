@@ -227,6 +227,8 @@ describe('the status of a cluster', () => {
     expect(told(node({}), { stoppedReason })).toEqual(expected);
     expect(told(null, { stoppedReason, signaling: LOST })).toEqual(expected);
     expect(clusterStatus(sources(node({}), { stoppedReason })).role).toBe('stopped');
+    for (const stopAdvice of ['reload', 'follow-message'] as const)
+      expect(clusterStatus(sources(node({}), { stoppedReason, stopAdvice })).advice).toBe(stopAdvice);
   });
 
   it('is `starting` while a node that has stopped starts again by itself, and says why', () => {

@@ -1,9 +1,11 @@
 import { expose } from 'comlink';
+import { NewerVersionError } from '../../../../src/core/common/cluster-version.ts';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { MeshHandlers } from '../../../../src/cluster/mesh/mesh.ts';
 import type { LinkHost } from '../../../../src/cluster/mesh/remote/remote-context.ts';
 import type { SignalingState } from '../../../../src/cluster/net/signaling-client.ts';
 import type { WorkerFailure } from '../../../../src/cluster/supervisor/platform.ts';
+import { RELOAD } from '../../../../src/cluster/supervisor/stop-advice.ts';
 import {
   NodeHandle,
   type HandleOptions,
@@ -13,6 +15,8 @@ import { APP_DEFAULTS, type NodeConfig } from '../../../../src/config/node-confi
 import type { LinkCommand, NodeNotice, NodeStatus } from '../../../../src/node/contract/contract.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { nodeStatus } from '../../../support/node-status.ts';
+
+const FOLLOW = { code: 'follow-message', text: '' } as const;
 
 let reports = 0;
 
@@ -144,10 +148,20 @@ describe('the start of a run', () => {
   });
 
   it.each([
-    [{ outcome: 'stopped', reason: 'why', canRestart: true }, true, 'Reload the page.'],
-    [{ outcome: 'stopped', reason: 'why', canRestart: false }, false, ''],
-    [{ outcome: 'stopped', reason: 'why', canRestart: false, code: 'newer-version' }, false, ''],
-    [{ outcome: 'bad-backup', reason: 'why' }, false, ''],
+    [{ outcome: 'stopped', reason: 'why', canRestart: true }, true, RELOAD],
+    [{ outcome: 'stopped', reason: 'why', canRestart: false }, false, FOLLOW],
+    [
+      { outcome: 'stopped', reason: 'why', canRestart: false, code: 'newer-version' },
+      false,
+      { code: 'reload', text: '' },
+    ],
+    [
+      { outcome: 'stopped', reason: 'why', canRestart: false, code: 'storage-failed' },
+      false,
+      { code: 'reload', text: '' },
+    ],
+    [{ outcome: 'stopped', reason: 'why', canRestart: false, code: 'newer-storage' }, false, FOLLOW],
+    [{ outcome: 'bad-backup', reason: 'why' }, false, FOLLOW],
   ])('that ends with %j stops the run', async (result, canRestart, advice) => {
     const { handle, worker, stops, events } = new Rig();
     worker.start.mockReturnValue(result);
@@ -156,6 +170,15 @@ describe('the start of a run', () => {
     expect([handle.stoppedReason, handle.isRestarting, handle.mesh]).toEqual(['1: why', canRestart, null]);
     expect(handle.hasBadBackup).toBe(result.outcome === 'bad-backup');
     expect(handle.stopCode).toBe('code' in result ? result.code : null);
+    expect(handle.stopAdvice).toBe(advice.code);
+  });
+
+  it('that throws because the cluster is newer advises a reload', async () => {
+    const { handle, worker } = new Rig();
+    worker.claim.mockReturnValue(null);
+    worker.start.mockRejectedValue(Object.assign(new Error('why'), { name: new NewerVersionError().name }));
+    await handle.start();
+    expect(handle.stopAdvice).toBe('reload');
   });
 
   it('that throws stops the run for good', async () => {
@@ -163,17 +186,21 @@ describe('the start of a run', () => {
     worker.claim.mockReturnValue(null);
     worker.start.mockRejectedValue(new Error('a bug'));
     expect(await handle.start()).toBeNull();
-    expect(stops).toEqual([{ reason: 'The node could not start: a bug', canRestart: false, advice: '' }]);
+    expect(stops).toEqual([{ reason: 'The node could not start: a bug', canRestart: false, advice: FOLLOW }]);
   });
 
   it('ends if the worker fails, and the run may restart', async () => {
     const rig = new Rig();
     rig.worker.start.mockImplementation(NEVER);
     const starting = rig.handle.start();
-    rig.fail({ reason: 'why', advice: 'what to do' });
+    rig.fail({ reason: 'why', advice: { ...FOLLOW, text: 'what to do' } });
     expect([await starting, rig.handle.hasNode, rig.events]).toEqual([null, false, ['terminate']]);
     expect(rig.stops).toEqual([
-      { reason: 'The node’s worker has failed: why', canRestart: true, advice: 'what to do' },
+      {
+        reason: 'The node’s worker has failed: why',
+        canRestart: true,
+        advice: { ...FOLLOW, text: 'what to do' },
+      },
     ]);
   });
 });
@@ -212,7 +239,7 @@ describe('the reports of a node', () => {
     async (paused) => {
       const rig = await started();
       for (const stoppedReason of ['why', 'again']) rig.report({ stoppedReason, canRestart: true, paused });
-      expect(rig.stops).toEqual([{ reason: 'why', canRestart: !paused, advice: 'Reload the page.' }]);
+      expect(rig.stops).toEqual([{ reason: 'why', canRestart: !paused, advice: RELOAD }]);
       expect([rig.handle.isRunning, await rig.handle.refresh()]).toEqual([false, false]);
     },
   );

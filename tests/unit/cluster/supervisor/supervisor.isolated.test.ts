@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { STORAGE_KEYS } from '../../../../src/base/storage-keys.ts';
 import type { ClusterCatalog } from '../../../../src/cluster/browser/catalog.ts';
 import { Supervisor, type Supervised } from '../../../../src/cluster/supervisor/supervisor.ts';
+import { RELOAD } from '../../../../src/cluster/supervisor/stop-advice.ts';
 import { deriveKeys, createSecret } from '../../../../src/cluster/net/secret.ts';
 import type { BootstrapState } from '../../../../src/node/replica/bootstrap-state.ts';
 import type { RunOptions } from '../../../../src/cluster/supervisor/node-handle.ts';
@@ -335,7 +336,11 @@ describe('a tab that starts anew from its data', () => {
     const supervisor = await startMember();
     const founded = supervisor.startAnew();
     await vi.waitFor(() => expect(happened()).toContain('found with null from its data'));
-    const stop = { reason: 'It has crashed.', canRestart: true, advice: '' };
+    const stop = {
+      reason: 'It has crashed.',
+      canRestart: true,
+      advice: { code: 'follow-message', text: '' } as const,
+    };
     expect(runOf(supervisor).options.onStopped(stop).isRestarting).toBe(true);
     running.open();
     await expect(founded).rejects.toThrow('could not be created');
@@ -367,7 +372,7 @@ it('a run that has been replaced can neither wipe the next member nor have its c
 });
 
 describe('a node that has stopped', () => {
-  const LOST = { reason: 'The storage was closed.', canRestart: true, advice: 'Reload the page.' };
+  const LOST = { reason: 'The storage was closed.', canRestart: true, advice: RELOAD };
   const AGAIN = 'The storage was closed. This tab’s node will restart automatically.';
   const RESTARTED = ['end new 1', 'start new 1', 'info: This tab’s node is running again.'];
 
@@ -396,7 +401,11 @@ describe('a node that has stopped', () => {
 
   it('stays stopped if the reason cannot pass', async () => {
     const supervisor = await startMember();
-    const full = { reason: 'The disk is full.', canRestart: false, advice: '' };
+    const full = {
+      reason: 'The disk is full.',
+      canRestart: false,
+      advice: { code: 'follow-message', text: '' } as const,
+    };
     expect(runOf(supervisor).options.onStopped(full)).toEqual({ reason: full.reason, isRestarting: false });
     expect(await after(60_000, supervisor)).toEqual([]);
   });

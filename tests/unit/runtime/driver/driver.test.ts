@@ -253,19 +253,20 @@ describe('pause and stop', () => {
   });
 
   it.each([
-    ['lost', true],
-    ['io', false],
-    ['corrupt', false],
-    ['quota', true],
-    ['newer-version', false],
-  ] as const)('a node whose storage failed with `%s` can restart: %s', async (kind, canRestart) => {
+    ['lost', true, null],
+    ['io', false, 'storage-failed'],
+    ['not-loaded', false, null],
+    ['corrupt', false, null],
+    ['quota', true, 'no-space'],
+    ['newer-version', false, 'newer-storage'],
+  ] as const)('a node whose storage failed with `%s` can restart: %s', async (kind, canRestart, code) => {
     const { driver, clock, storage } = rig();
     driver.receive(append(2));
     clock.advance(0);
     expect(driver.canRestart).toBe(false);
     await storage.fail(new StorageError(kind, 'The write failed.'));
     expect(driver.canRestart).toBe(canRestart);
-    expect(driver.stopCode).toBe(kind === 'newer-version' ? kind : null);
+    expect(driver.stopCode).toBe(code);
   });
 
   it('an entry of a later cluster version stops the node with a code', () => {
