@@ -29,7 +29,8 @@ describe('the performance page', () => {
   });
 
   it('gives a cause for each benchmark that misses a target', async () => {
-    const [, causes = ''] = page.split('## Known costs');
+    const [, headlineCauses = ''] = page.split('## Known costs');
+    const causes = headlineCauses + readFileSync(join(root, 'docs/internals/benchmarks.md'), 'utf8');
     const missed = (await readSaved(root))
       .filter(({ met }) => met === false)
       .map(({ benchmark }) => benchmark);
