@@ -13,7 +13,7 @@ delete process.env['NO_COLOR'];
 
 export default defineConfig({
   testDir: 'tests/e2e',
-  globalSetup: './scripts/testing/build-page.mjs',
+  globalSetup: './tests/e2e/support/global-setup.ts',
   workers: Object.values(E2E_GROUPS).reduce((sum, { workers }) => sum + workers, 0),
   projects: Object.entries(E2E_GROUPS).map(([name, { workers }]) => {
     const { include, exclude } = patternsOf(name, 'e2e');
@@ -25,6 +25,8 @@ export default defineConfig({
   expect: { timeout: 30_000 },
   // Without a limit of its own, a click on what never comes takes the whole test's time and says nothing.
   use: {
+    // The global setup sets this variable before the workers start.
+    baseURL: process.env['TABRAFT_LAB_URL'],
     launchOptions: LEAN_LAUNCH ?? LAUNCH,
     actionTimeout: 60_000,
     // A service worker would answer the requests that tests intercept, and store the whole page in the new browser of

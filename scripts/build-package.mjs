@@ -90,8 +90,11 @@ async function buildModules() {
     ...(await write(MODULES, [packageHome(), requireInCommonJs()], COMPACT)),
     ...(await writeTimeline(outDir)),
   ];
-  const types = dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
-  await write(TYPED, [builtLibrary(), typesOfMembers(), types]);
+  const types = () => dts({ cwd: ROOT, tsconfig: join(ROOT, 'tsconfig.json'), emitDtsOnly: true });
+  await write(TYPED, [builtLibrary(), typesOfMembers(), types()]);
+  // Built separately, so that the library's types do not move into a shared chunk. This entry has no code.
+  await write({ lab: 'src/lab/model/api.ts' }, [builtLibrary(), types()]);
+  await writeFile(join(outDir, 'lab.js'), 'export {};\n');
   await buildKits(outDir, external, COMPACT);
   const library = join(outDir, 'index.d.ts');
   await writeFile(library, DISPOSABLE + (await readFile(library, 'utf8')));

@@ -36,6 +36,8 @@ set the browsers. Tests in Firefox are skipped if there is none. TEST_TIER=gate 
 
 const projects = (names) => names.map((name) => `--project=${name}`);
 const MAIN = projects(groupsIn('main'));
+/** Playwright matches this against each test's file name, title and tags. */
+const MAIN_E2E = String.raw`@main|\.spec\.ts`;
 /** The tests of the server, the commands, the test kits and the Vite plugin. All other code runs in browsers. */
 const OF_NODE_CODE = [
   'bindings',
@@ -57,8 +59,8 @@ const quick = (args) => [
 
 /** The arguments of each suite, for each way to run tests. */
 const RUNS = {
-  main: () => ({ unit: MAIN, e2e: ['--grep=@main'] }),
-  '--rest': () => ({ unit: projects([...groupsIn('rest'), 'browser']), e2e: ['--grep-invert=@main'] }),
+  main: () => ({ unit: MAIN, e2e: [`--grep=${MAIN_E2E}`] }),
+  '--rest': () => ({ unit: projects([...groupsIn('rest'), 'browser']), e2e: [`--grep-invert=${MAIN_E2E}`] }),
   '--sweeps': () => ({ unit: projects(groupsIn('sweeps')) }),
   '--node': () => ({ unit: [...MAIN, ...OF_NODE_CODE], e2e: ['package.e2e'] }),
   '--all': () => ({ unit: [], e2e: [] }),

@@ -1,4 +1,3 @@
-import type { Tabraft } from '../../src/lab/model/api.ts';
 import { animateBare } from './animation.ts';
 import { commitGap, drawnTimeout } from './failover.ts';
 import { frameTimes } from './frames.ts';
@@ -10,7 +9,6 @@ const api = { putLoad, commitGap, drawnTimeout, frameTimes, animateBare, storedB
 
 declare global {
   interface Window {
-    tabraft: Tabraft;
     bench: typeof api;
   }
 }

@@ -1,5 +1,6 @@
 // A test file's name states its group and its tier: `NAME[.GROUP][.full].test.ts` for Vitest, and
 // `NAME[.GROUP][.full].e2e.ts` for Playwright. The runners' projects, the test commands and mutation testing all follow it.
+// Playwright also takes its usual `NAME.spec.ts`, and `npm test` runs those files.
 
 /**
  * The groups that run in Node.
@@ -47,6 +48,7 @@ const RUNNERS = {
 
 /** The group and the tier that a file states. `file` is its path in the checkout. Null: no runner takes it. */
 export function placeOf(file) {
+  if (/^tests[/\\]e2e[/\\].*\.spec\.ts$/.test(file)) return { group: RUNNERS.e2e.usual, tier: 'gate' };
   const [, suffixes, ending] = /(?:^|[/\\])(?:[\w-]|\.\d)+((?:\.[a-z]+)*)\.(test|e2e)\.ts$/.exec(file) ?? [];
   if (ending === undefined) return null;
   const { groups, usual, folder } = RUNNERS[ending];
@@ -62,8 +64,9 @@ export function placeOf(file) {
 export function patternsOf(group, ending) {
   const { groups, usual } = RUNNERS[ending];
   const statedBy = (name) => [`**/*.${name}.${ending}.ts`, `**/*.${name}.full.${ending}.ts`];
+  const all = ending === 'e2e' ? ['**/*.e2e.ts', '**/*.spec.ts'] : ['**/*.test.ts'];
   return {
-    include: group === usual ? [`**/*.${ending}.ts`] : statedBy(group),
+    include: group === usual ? all : statedBy(group),
     exclude: [
       ...groups.filter((other) => other !== group).flatMap(statedBy),
       ...(isOnlyGate() ? [`**/*.full.${ending}.ts`] : []),

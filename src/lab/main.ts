@@ -10,16 +10,9 @@ import { OfflineCopy } from './site/offline-copy.ts';
 import { fatalOf, StartError } from './site/start-error.ts';
 import './shell/app.ts';
 import type { LabApp } from './shell/app.ts';
-import type { Tabraft } from './model/api.ts';
 import type { SimulateWish } from './model/simulation.ts';
 import { closeDialogs } from './shell/close-dialogs.ts';
 import { destinationOf, viewName } from './shell/sections/view-name.ts';
-
-declare global {
-  interface Window {
-    tabraft: Tabraft;
-  }
-}
 
 const NEEDS: Readonly<Record<MissingNeed['kind'], readonly [title: string, advice: string]>> = {
   page: ['This page requires a browser', 'Open it in a browser.'],

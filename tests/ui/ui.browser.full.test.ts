@@ -765,9 +765,9 @@ describe('the tests', () => {
 
   test('a cell of the table runs its test with its algorithm', async () => {
     await expect
-      .element(tests().getByRole('row', { name: /Concurrent transactions/ }))
+      .element(tests().getByRole('row', { name: /Fibonacci state machine/ }))
       .toHaveTextContent('Raft only');
-    await button('Run Concurrent transactions with Raft').click();
+    await button('Run Fibonacci state machine with Raft').click();
     expect(lastCall()).toEqual({ name: 'tests.run', args: ['state-machine', { algorithm: 'raft' }] });
     await openOptions();
     await field('Seed').fill('12');
@@ -789,7 +789,7 @@ describe('the tests', () => {
   test('the table keeps earlier results, and says which tests need more tabs', async () => {
     const earlier = [testReport({ name: 'read-after-write', checked: 36 }), testReport()];
     controller.change({ test: { ...failedTest(), earlier }, nodes: [{ name: 'A', state: 'running' }] });
-    await expect.element(button('Run Read after write with Raft: passed with 36 operations')).toBeEnabled();
+    await expect.element(button('Run Read-after-write with Raft: passed with 36 operations')).toBeEnabled();
     await expect.element(button('Run Random faults with Raft: failed')).toBeDisabled();
     await expect.element(tests()).toHaveTextContent('Requires 3 open tabs.');
   });

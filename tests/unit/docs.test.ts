@@ -19,6 +19,8 @@ const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 /** The reader creates these. */
 const EXAMPLES = [
   'bind-field.ts',
+  'lab.spec.ts',
+  'tests/e2e/mine.spec.ts',
   'src/lab/texts-de',
   'src/lab/inspect/terms.ts',
   'src/lab/inspect/texts/terms.ts',

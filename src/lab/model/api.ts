@@ -1,4 +1,4 @@
-/** The public types of `window.tabraft` (docs/lab-api.md). */
+/** The public types of `window.tabraft` (docs/lab-api.md). The package exports them as `tabraft/lab`. */
 
 import type { LinkChannel, PathKind } from '../../cluster/lab.ts';
 import type { Shared } from '../../cluster/index.ts';
@@ -16,6 +16,13 @@ export type { Consistency, Failure, ReadResult, SessionResult, WriteResult } fro
 export type { Span } from '../../trace/merging/export.ts';
 export type { TracePage } from '../../trace/log/log.ts';
 export type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
+
+declare global {
+  interface Window {
+    /** Appears once the lab's page has found its cluster. */
+    tabraft: Tabraft;
+  }
+}
 
 export type Algorithm = 'raft' | 'abd';
 

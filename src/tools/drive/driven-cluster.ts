@@ -8,7 +8,6 @@ import type {
   LinkCounters,
   NodeAction,
   Status,
-  Tabraft,
   TracePage,
   WriteResult,
 } from '../../lab/model/api.ts';
@@ -17,12 +16,6 @@ import { timeoutOf, unanswered, unreached, type Method } from '../../lab/model/e
 import { TraceMonitor } from '../../lab/consistency/common/trace-monitor.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { RealBrowser, statusOf, untilLoaded, untilReady } from './browser.ts';
-
-declare global {
-  interface Window {
-    tabraft: Tabraft;
-  }
-}
 
 export const DRIVEN_ACTIONS: readonly MemberAction[] = [
   ...(['pause', 'resume', 'crash', 'restart', 'campaign', 'wipe'] as const),

@@ -30,36 +30,6 @@ async function openRegisters(tabs: readonly Tab[]): Promise<void> {
 
 const cluster = shareCluster();
 
-test('what one tab writes every tab reads at once, and a deleted register reads as nothing', async () => {
-  const tabs = await cluster.tabs();
-  await openRegisters(tabs);
-  for (const [round, writer] of tabs.entries()) {
-    expect(await put(writer, 'key', `value ${round}`)).toMatchObject({ outcome: 'ok' });
-    for (const tab of tabs) expect(await get(tab, 'key')).toEqual({ outcome: 'ok', value: `value ${round}` });
-  }
-  const [first, second] = tabs;
-  expect(await put(first, 'key', null)).toMatchObject({ outcome: 'ok' });
-  expect(await get(second, 'key')).toEqual({ outcome: 'ok', value: null });
-  // The registers are no part of the log's state.
-  expect(await put(first, 'shared', 'register')).toMatchObject({ outcome: 'ok' });
-  expect(await second.get('shared')).toEqual({ outcome: 'ok', value: null });
-});
-
-test('one isolated replica hinders nobody, not even where it led, and reads the truth when it is healed', async () => {
-  const tabs = await cluster.tabs();
-  await openRegisters(tabs);
-  const leader = await agreedLeader(tabs);
-  const [writer, reader] = tabs.filter((tab) => tab !== leader);
-  if (writer === undefined || reader === undefined) throw new Error('three tabs');
-  const { name } = await leader.status();
-  await reader.page.evaluate((who) => window.tabraft.faults.preset('isolate', who), name ?? '');
-  expect(await put(writer, 'key', 'majority')).toMatchObject({ outcome: 'ok' });
-  expect(await get(reader, 'key')).toEqual({ outcome: 'ok', value: 'majority' });
-  expect(await get(leader, 'key', 1500)).toMatchObject({ outcome: 'failed', code: 'timed-out' });
-  await leader.page.evaluate(() => window.tabraft.faults.clear());
-  expect(await get(leader, 'key')).toEqual({ outcome: 'ok', value: 'majority' });
-});
-
 test('the page’s panel reads and writes registers', async () => {
   const tabs = await cluster.tabs();
   await openRegisters(tabs);

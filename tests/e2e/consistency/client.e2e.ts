@@ -3,13 +3,12 @@ import { join } from 'node:path';
 import { operationsOf, type HistoryEvent } from '../../../src/check/history/history.ts';
 import { runClient } from '../support/client-command.ts';
 import { expectConsistency } from '../support/consistency-tests.ts';
-import { expect, MAIN, test } from '../support/fixtures.ts';
+import { expect, test } from '../support/fixtures.ts';
 
 test.describe.configure({ mode: 'parallel' });
 
-test('the consistency tests pass on 3 tabs', MAIN, ({ profile, realBrowser }) =>
-  expectConsistency(3, realBrowser, profile),
-);
+test('the consistency tests pass on 3 tabs', ({ profile, realBrowser }) =>
+  expectConsistency(3, realBrowser, profile));
 
 test('npm run client leaves the history, and each node’s log, trace and recording, and says what became of the tests', async ({
   server,

@@ -14,12 +14,12 @@ test('the page runs a test from the keyboard alone, and shows the verdict with i
   const { page } = tab;
   await tab.show();
   await goTo(page, 'Inspect', 'Tests');
-  await page.getByRole('button', { name: 'Run Member failure with Raft' }).focus();
+  await page.getByRole('button', { name: 'Run Fault-tolerant linearizability with Raft' }).focus();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('progressbar')).toBeVisible();
   const result = page.getByRole('status', { name: 'Result' });
   await expect(result).toHaveText(
-    /Consistent\s+Member failure, with Raft. The history of 18 operations is linearizable/,
+    /Consistent\s+Fault-tolerant linearizability, with Raft. The history of 18 operations is linearizable/,
     { timeout: 60_000 },
   );
   await expect(page.getByRole('button', { name: 'with Raft: passed with 18 operations' })).toBeFocused();
@@ -45,7 +45,7 @@ test('a test names the user’s fault that is in its way, and passes after the o
   const obstacles = [{ kind: 'crash', member: 'C' }];
   expect(await run(b, 'read-after-write', {})).toMatchObject({ inconclusive: true, obstacles });
   const result = b.page.getByRole('status', { name: 'Result' });
-  await expect(result).toHaveText(/Inconclusive\s+Read after write.*because C had crashed/);
+  await expect(result).toHaveText(/Inconclusive\s+Read-after-write.*because C had crashed/);
   await b.page.getByRole('button', { name: 'Heal all and run the test' }).click();
   await expect(result).toContainText('Consistent');
 });

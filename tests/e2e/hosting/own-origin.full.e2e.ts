@@ -46,7 +46,7 @@ test('nothing is asked of any other origin, and the page’s policy forbids noth
   await button('Dismiss').click();
   await goTo(page, 'Inspect', 'Tests');
   await button('Run test').click();
-  await expect(page.getByRole('status', { name: 'Result' })).toHaveText(/Consistent\s+Read after write/);
+  await expect(page.getByRole('status', { name: 'Result' })).toHaveText(/Consistent\s+Read-after-write/);
 
   const { host } = new URL(server.url);
   const foreign = [...urls].filter((url) => new URL(url).host !== host && !/^(data|blob):/.test(url));

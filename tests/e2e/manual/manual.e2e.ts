@@ -4,7 +4,7 @@ import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { installPackage, type InstalledPackage } from '../../../scripts/testing/install-package.mjs';
 import { brokenLinks } from '../../support/links.ts';
 import { placeExample } from '../support/example-builds.ts';
-import { expect, ROOT, test } from '../support/fixtures.ts';
+import { expect, test } from '../support/fixtures.ts';
 import { PLAIN, STRICT, typeErrorsOf } from '../support/type-errors.ts';
 
 // The manual, as the package ships it.
@@ -80,14 +80,8 @@ test('the code blocks in plain JavaScript call the package correctly', async () 
 });
 
 test('the code blocks for the lab fit window.tabraft', async () => {
-  const api = JSON.stringify(join(ROOT, 'src/lab/model/api.ts'));
-  const sources = await readdir(join(ROOT, 'src'), { recursive: true });
-  const references = sources
-    .filter((path) => path.endsWith('.d.ts'))
-    .map((path) => `/// <reference path=${JSON.stringify(join(ROOT, 'src', path))} />`);
-  const given = [...references, `declare const tabraft: import(${api}).Tabraft;`].join('\n');
-  const options = { ...STRICT, allowImportingTsExtensions: true, lib: ['esnext', 'dom'] };
-  expect(await errorsInBlocks([LAB_PAGE], 'ts', given, options)).toBe('');
+  const given = `declare const tabraft: import('tabraft/lab').Tabraft;`;
+  expect(await errorsInBlocks([LAB_PAGE], 'ts', given, STRICT)).toBe('');
 });
 
 test('the package exports each of its types', async () => {

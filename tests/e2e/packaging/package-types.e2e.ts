@@ -48,6 +48,10 @@ const error: ClusterError = new GuestError('forbidden', 'failed', entry?.key ?? 
 const count: number = await withActions(visitor, { version: 1, actions: { count: () => error.code.length } }).run('count');
 // @ts-expect-error A guest cannot write.
 await visitor.put('count', count);
+import type { WriteResult } from 'tabraft/lab';
+const written: WriteResult = await window.tabraft.abd.put('a', 'b');
+// @ts-expect-error There is no such fault.
+await window.tabraft.faults.set({ id: written.outcome, kind: 'lose' });
 `,
   );
   await writeFile(

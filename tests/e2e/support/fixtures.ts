@@ -8,12 +8,6 @@ import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import type { Status, Tabraft } from '../../../src/lab/model/api.ts';
 import { RealBrowser, untilLoaded } from '../../../src/tools/drive/browser.ts';
 
-declare global {
-  interface Window {
-    tabraft: Tabraft;
-  }
-}
-
 /** Marks the tests of `npm test`: a cluster forms, survives faults and reloads, is consistent, and works offline. */
 export const MAIN = { tag: '@main' };
 

@@ -14,6 +14,7 @@ test.each([
   ['e2e/release-0.0.1.e2e.ts', { group: 'busy', tier: 'gate' }],
   ['e2e/nat.full.e2e.ts', { group: 'busy', tier: 'full' }],
   ['e2e/lead.waiting.full.e2e.ts', { group: 'waiting', tier: 'full' }],
+  ['e2e/mine.spec.ts', { group: 'busy', tier: 'gate' }],
   ['clock.ful.test.ts', null],
   ['clock.full.long.test.ts', null],
   ['clock.waiting.test.ts', null],

@@ -19,7 +19,7 @@ async function filesRunWith(tier: string): Promise<string[]> {
     ({ file, projectName }) => `${relative(ROOT, file).replaceAll('\\', '/')} ${projectName.split(' ')[0]}`,
   );
   const inPlaywright = Array.from(
-    playwright.matchAll(/^ +\[(\w+)\] › (\S+\.e2e\.ts)/gm),
+    playwright.matchAll(/^ +\[(\w+)\] › (\S+\.(?:e2e|spec)\.ts)/gm),
     ([, project, file]) => `tests/e2e/${file} ${project}`,
   );
   return [...inVitest, ...new Set(inPlaywright)].sort();

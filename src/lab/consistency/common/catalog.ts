@@ -53,7 +53,7 @@ export const SCENARIOS = [
   },
 ] as const;
 
-/** Listed in the recommended order. Their code is in `runs.ts`, so that the page need not load it. */
+/** In the order that `tabraft client` runs them. Their code is in `runs.ts`, so that the page need not load it. */
 export const TESTS = [
   {
     name: 'read-after-write',

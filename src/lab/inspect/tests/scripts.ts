@@ -19,17 +19,16 @@ export function commandOf(test: TestView | null, tabs: number): string {
 /** A Playwright test for the lab at `url`. docs/testing/consistency-tests.md has the same text. */
 export function playwrightTestOf(url: string): string {
   return `import { expect, test } from '@playwright/test';
-
-declare const tabraft: any; // the lab's window.tabraft
+import type {} from 'tabraft/lab'; // declares window.tabraft
 
 test('three tabs stay consistent while one is cut off', async ({ context, page }) => {
   test.setTimeout(120_000);
   for (const tab of [page, await context.newPage(), await context.newPage()]) {
     await tab.goto('${url.replaceAll("'", '%27')}');
     await tab.waitForFunction(() => 'tabraft' in window);
-    await tab.evaluate(() => tabraft.ready());
+    await tab.evaluate(() => window.tabraft.ready());
   }
-  const report = await page.evaluate(() => tabraft.tests.run('fault-tolerant-linearizability'));
+  const report = await page.evaluate(() => window.tabraft.tests.run('fault-tolerant-linearizability'));
   expect(report, report.error).toMatchObject({ passed: true, verdict: 'linearizable' });
 });
 `;

@@ -3,7 +3,7 @@ import type { Algorithm } from '../../model/api.ts';
 import { icon } from '../../common/look/icons.ts';
 import { formatCount } from '../../model/texts/format.ts';
 import { countOf, endOf, reportsOf } from '../../consistency/report.ts';
-import { TESTS, type TestDescription } from '../../consistency/common/catalog.ts';
+import { TESTS, type TestDescription, type TestName } from '../../consistency/common/catalog.ts';
 import type { TestView } from '../../model/view.ts';
 import * as text from '../texts/test-table.ts';
 import { algorithmName, titleOf } from './words.ts';
@@ -20,6 +20,16 @@ export interface TestTable {
 }
 
 const ALGORITHMS = ['raft', 'abd'] as const;
+const BASIC_TESTS: readonly TestName[] = [
+  'read-after-write',
+  'fault-tolerant-linearizability',
+  'eventual-consistency',
+  'state-machine',
+];
+const ROWS = [
+  ...TESTS.filter(({ name }) => BASIC_TESTS.includes(name)),
+  ...TESTS.filter(({ name }) => !BASIC_TESTS.includes(name)),
+];
 export const TONES: Readonly<Record<string, string>> = {
   passed: 'good',
   failed: 'bad',
@@ -58,7 +68,7 @@ export const testTableStyles = css`
 
 /** A table of tests by algorithm. Each cell shows the last result and starts a new run. */
 export function testTable(table: TestTable): unknown {
-  const all = TESTS.filter(({ voters }) => voters <= table.openTabs).flatMap(({ name, algorithms }) =>
+  const all = ROWS.filter(({ voters }) => voters <= table.openTabs).flatMap(({ name, algorithms }) =>
     algorithms.map((algorithm) => ({ name, algorithm })),
   );
   return html`<div>
@@ -80,7 +90,7 @@ export function testTable(table: TestTable): unknown {
         </tr>
       </thead>
       <tbody>
-        ${TESTS.map(
+        ${ROWS.map(
           (test) =>
             html`<tr class=${test.name === table.test?.name ? 'current' : ''}>
               <th scope="row">

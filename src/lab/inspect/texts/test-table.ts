@@ -8,7 +8,7 @@ export const running = 'running';
 export const raftOnly = 'Raft only';
 
 export const titles: Readonly<Record<string, string>> = {
-  'read-after-write': 'Read after write',
+  'read-after-write': 'Read-after-write',
   'competing-candidates': 'Competing candidates',
   'stale-candidate': 'A candidate with a stale log',
   'conflicting-tails': 'Conflicting logs',
@@ -16,9 +16,9 @@ export const titles: Readonly<Record<string, string>> = {
   'deposed-leader': 'Read at a deposed leader',
   'new-leader': 'Read at a new leader',
   'duplicated-replies': 'Late and duplicated replies',
-  'fault-tolerant-linearizability': 'Member failure',
+  'fault-tolerant-linearizability': 'Fault-tolerant linearizability',
   'eventual-consistency': 'Eventual consistency',
-  'state-machine': 'Concurrent transactions',
+  'state-machine': 'Fibonacci state machine',
   performance: 'Performance',
   nemesis: 'Random faults',
 };
@@ -32,7 +32,7 @@ export const claims = {
   'deposed-leader': 'It does not return an overwritten value (§8).',
   'new-leader': 'It waits until it knows what is committed (§8).',
   'duplicated-replies': 'Stale messages have no effect (Figure 2).',
-  'fault-tolerant-linearizability': 'The remaining members stay linearizable.',
+  'fault-tolerant-linearizability': 'No read is stale when a member is cut off.',
   'eventual-consistency': 'A member that was cut off catches up.',
   'state-machine': 'No transaction is lost or applied twice.',
   performance: 'Measures read and write latency.',
