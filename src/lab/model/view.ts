@@ -198,6 +198,19 @@ export interface LiveNode {
   readonly members?: readonly Omit<Status['members'][number], 'reachable'>[] | undefined;
   /** The report is from before the tab's reload, or its node's restart. */
   readonly isRemembered?: true;
+  /** The page stopped polling after this report, so the node's state may have changed. */
+  readonly isStale?: true;
+}
+
+/** A period in which the page missed a node's events, and the node's state at the end of it. */
+export interface EventGap extends TimelineSpan {
+  readonly memberId: string;
+  /** The number of the node's newest event that the state reflects. */
+  readonly seq: number;
+  readonly role: LiveRole;
+  readonly isPaused: boolean;
+  /** The ids of the fault rules that affect the node. */
+  readonly rules: readonly string[];
 }
 
 /** What remains of a node's last report once the node has stopped: its persistent state. */
@@ -255,6 +268,8 @@ export interface LiveNodesView {
   readonly isObserved?: true;
   /** The most recent events, sorted by time. */
   readonly events: readonly TraceEvent[];
+  /** Where `events` is incomplete, oldest first. A node's first report adds a gap of zero length. */
+  readonly gaps?: readonly EventGap[];
   /** How many events the page did not get, because there were too many. */
   readonly skipped: number;
   /** The results of checking Raft's invariants against these events. */

@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../trace/events/event.ts';
 import { firstAt } from '../../base/first-at.ts';
+import { isAway, stateOf } from '../model/view.ts';
 import type { Moment, Moments } from './moments.ts';
 import { stateAfter } from './state-after.ts';
 
@@ -13,8 +14,9 @@ export function momentAt(
   events: readonly TraceEvent[],
   reportedBy = at,
 ): Moment | null {
-  const moment = moments.before(reportedBy);
-  if (moment === null) return null;
+  const recorded = moments.before(reportedBy);
+  if (recorded === null) return null;
+  const moment = withoutStaleReports(recorded, reportedBy);
   const nodes = new Map(moment.nodes.map((node) => [node.memberId, node]));
   const nameOf = (memberId: string): string | null =>
     moment.members.find(({ id }) => id === memberId)?.name ?? null;
@@ -29,4 +31,16 @@ export function momentAt(
     if (next !== null) nodes.set(event.node, next);
   }
   return { ...moment, nodes: [...nodes.values()] };
+}
+
+/** A hidden page keeps its old reports, and a frozen page records no moments. Neither shows the state at `at`. */
+function withoutStaleReports(moment: Moment, at: number): Moment {
+  const { members, nodes, states, isObserved } = moment;
+  if (isObserved !== true) return moment;
+  const wasPolling = at - moment.at <= MAX_AGE_MS && nodes.some(({ isStale }) => isStale !== true);
+  const unobserved = members.flatMap(({ id, name }) => {
+    const isStale = !wasPolling || nodes.find(({ memberId }) => memberId === id)?.isStale === true;
+    return isStale && !isAway(stateOf(states, name)) ? id : [];
+  });
+  return { ...moment, unobserved, nodes: nodes.filter(({ memberId }) => !unobserved.includes(memberId)) };
 }

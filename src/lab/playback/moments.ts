@@ -11,6 +11,10 @@ export interface Moment {
   readonly states: PageView['nodes'];
   readonly nodes: readonly LiveNode[];
   readonly leader: string | null;
+  /** The reports come from polling real tabs. */
+  readonly isObserved?: boolean;
+  /** The ids of the members that the page was not polling at this past moment. They have no report. */
+  readonly unobserved?: readonly string[];
 }
 
 /** Moments that are closer together are merged. */
@@ -19,7 +23,15 @@ const LEAST_MS = 100;
 const MAX_MOMENTS = 4000;
 
 export function momentOf({ status, rules, nodes, live }: Picture, at: number): Moment {
-  return { at, members: status.members, rules, states: nodes, nodes: live.nodes, leader: status.leader };
+  return {
+    at,
+    members: status.members,
+    rules,
+    states: nodes,
+    nodes: live.nodes,
+    leader: status.leader,
+    isObserved: live.isObserved === true,
+  };
 }
 
 /** The history of displayed states, for rewinding. The newest moment is the current state. */

@@ -61,6 +61,7 @@ export class LabController implements PageController {
   readonly #calls = new LabCallLog(() => this.#changed());
   #showsHeartbeats = false;
   #isStartingOver = false;
+  #openClasses = 0;
   readonly #listeners = new Set<() => void>();
   /** Called on every change. `#listeners` are called only for each new view, once a second in a hidden page. */
   readonly #awaiting = new Set<() => void>();
@@ -141,7 +142,14 @@ export class LabController implements PageController {
 
   async openClass(onChange: () => void): Promise<Classroom> {
     const loaded = await import('./viewers/teacher.ts');
-    return loaded.Teacher.open({ config: this.config, signalingUrl: this.signalingUrl }, onChange);
+    const network = { config: this.config, signalingUrl: this.signalingUrl };
+    const teacher = await loaded.Teacher.open(network, onChange, () => {
+      this.#openClasses -= 1;
+      this.#look();
+    });
+    this.#openClasses += 1;
+    this.#look();
+    return teacher;
   }
 
   async newCluster(): Promise<void> {
@@ -312,12 +320,15 @@ export class LabController implements PageController {
 
   // ── Shared state and notifications ────────────────────────────────────────────────────────────
 
-  /** A hidden page watches the nodes only while a lesson is running. */
+  /** A hidden page watches the nodes only for a running lesson, or for a class that follows it. */
   get #isWatching(): boolean {
-    return document.visibilityState === 'visible' || this.#lessons.running !== null;
+    return document.visibilityState === 'visible' || this.#lessons.running !== null || this.#openClasses > 0;
   }
 
-  readonly #look = (): void => this.#member?.setWatching(this.#isWatching);
+  readonly #look = (): void => {
+    this.#member?.setWatching(this.#isWatching);
+    this.#changed();
+  };
 
   #notify(notice: NodeNotice): void {
     this.#notices.add(notice);

@@ -19,10 +19,12 @@ export interface Figure extends Pick<MemberStatus, 'id' | 'name' | 'kind'> {
   readonly live: LiveNode | null;
   /** Whether the member is involved in an invariant violation. */
   readonly isMarked: boolean;
+  /** The page was not polling the member at this past moment, so its role is unknown. */
+  readonly isUnobserved?: boolean;
 }
 
 export function figuresOf(
-  { members, states, nodes, leader }: Moment,
+  { members, states, nodes, leader, unobserved = [] }: Moment,
   places: readonly Place[],
   marks?: Marks,
 ): readonly Figure[] {
@@ -31,12 +33,13 @@ export function figuresOf(
     const place = places[at];
     const report = nodes.find(({ memberId }) => memberId === id) ?? null;
     const live = report !== null && isAway(state) ? stopped(report) : report;
-    const assumed = name === leader ? 'leader' : kind === 'voter' ? 'follower' : 'learner';
+    const isUnobserved = unobserved.includes(id);
+    const assumed = name === leader && !isUnobserved ? 'leader' : kind === 'voter' ? 'follower' : 'learner';
     // A member that has just returned may not have reported its new role yet.
     const reported = live === null || live.role === 'stopped' ? assumed : live.role;
     const role = isAway(state) ? 'stopped' : reported;
     const isMarked = marks?.members.includes(name) === true;
-    return place === undefined ? [] : { id, name, kind, place, state, role, live, isMarked };
+    return place === undefined ? [] : { id, name, kind, place, state, role, live, isMarked, isUnobserved };
   });
 }
 

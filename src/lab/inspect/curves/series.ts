@@ -5,11 +5,14 @@ import type { Latency } from '../common/findings.ts';
 /** The time that the curves show, in seconds. */
 const SHOWN_S = 120;
 
+/** A visible page updates the curves more often than this. */
+const MAX_PAUSE_MS = 3000;
+
 /** What happened in one second. */
 interface Second {
   readonly second: number;
   latencies: number[];
-  /** Null if this second ended before collection started. */
+  /** Null if this second was not observed. */
   committed: number | null;
   lag: number | null;
 }
@@ -32,19 +35,27 @@ export class CurveCollector {
   readonly #taken = new Map<string, number>();
   /** The appends that await a commit at each node, oldest first. */
   readonly #appended = new Map<string, { readonly last: number; readonly time: number }[]>();
-  #committed: number | null = null;
+  #committed = 0;
+  /** The members whose reports were current at `#takenAt`. */
+  #current: readonly string[] = [];
+  #takenAt = Number.NEGATIVE_INFINITY;
   #seen: readonly TraceEvent[] = [];
 
   /** `now`: milliseconds since the epoch. */
-  take({ nodes, events }: LiveNodesView, now: number): void {
+  take({ nodes: reports, events, isObserved }: LiveNodesView, now: number): void {
     if (this.#seconds.length === 0) this.#addPast(events[0]?.time ?? now, now);
-    const second = this.#at(now);
+    const nodes = reports.filter(({ isStale }) => isStale !== true);
+    // After an interruption, a commit index includes entries that were committed at unknown times.
+    if (isObserved === true && now - this.#takenAt > MAX_PAUSE_MS) this.#current = [];
+    const followed = nodes.filter(({ memberId }) => this.#current.includes(memberId));
+    this.#current = nodes.map(({ memberId }) => memberId);
+    this.#takenAt = now;
+    const second = this.#at(now, followed.length > 0 ? 0 : null);
     const leader = leaderOf(nodes);
     this.#takeEvents(events, leader);
-    const committed = Math.max(0, ...nodes.map(({ detail }) => detail.log.commitIndex));
-    if (this.#committed !== null && committed > this.#committed)
-      second.committed = (second.committed ?? 0) + committed - this.#committed;
-    if (nodes.length > 0) this.#committed = Math.max(this.#committed ?? 0, committed);
+    if (followed.length > 0)
+      second.committed = (second.committed ?? 0) + Math.max(0, commitIndexOf(followed) - this.#committed);
+    this.#committed = Math.max(this.#committed, commitIndexOf(nodes));
     const lag = leader === null ? null : lagOf(leader, nodes);
     if (lag !== null) second.lag = Math.max(second.lag ?? 0, lag);
   }
@@ -79,15 +90,15 @@ export class CurveCollector {
   }
 
   /** Returns the bucket for `now`, and adds buckets for any skipped seconds so that pauses show in the charts. */
-  #at(now: number): Second {
+  #at(now: number, committed: 0 | null): Second {
     const wanted = Math.floor(now / 1000);
     const newest = this.#seconds.at(-1);
     if (newest !== undefined && wanted <= newest.second) return newest;
     const from = Math.max(newest === undefined ? wanted : newest.second + 1, wanted - SHOWN_S);
     for (let second = from; second <= wanted; second += 1)
-      this.#seconds.push({ second, latencies: [], committed: 0, lag: null });
+      this.#seconds.push({ second, latencies: [], committed, lag: null });
     while (this.#seconds.length > SHOWN_S + 1) this.#seconds.shift();
-    return this.#seconds.at(-1) ?? { second: wanted, latencies: [], committed: 0, lag: null };
+    return this.#seconds.at(-1) ?? { second: wanted, latencies: [], committed, lag: null };
   }
 
   #takeEvents(events: readonly TraceEvent[], leader: LiveNode | null): void {
@@ -116,7 +127,9 @@ export class CurveCollector {
     const second = this.#seconds.find((one) => one.second === Math.floor(event.time / 1000));
     while ((waiting[0]?.last ?? Number.POSITIVE_INFINITY) <= event.to) {
       const appended = waiting.shift();
-      if (appended !== undefined) second?.latencies.push(event.time - appended.time);
+      // The page missed the commit of an append that precedes this range.
+      if (appended === undefined || appended.last <= event.from) continue;
+      second?.latencies.push(event.time - appended.time);
     }
   }
 }
@@ -126,6 +139,10 @@ export function placesAlone(values: ArrayLike<number | null | undefined>): numbe
   const isGap = (at: number): boolean => (values[at] ?? null) === null;
   const places = Array.from({ length: values.length }, (_, at) => at);
   return places.filter((at) => !isGap(at) && isGap(at - 1) && isGap(at + 1));
+}
+
+function commitIndexOf(nodes: readonly LiveNode[]): number {
+  return Math.max(0, ...nodes.map(({ detail }) => detail.log.commitIndex));
 }
 
 /** The leader of the highest term, if there are several. */

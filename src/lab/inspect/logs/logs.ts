@@ -92,10 +92,12 @@ export class Logs extends LitElement {
     if (view === null) return null;
     const rows = logRows(view.status.members, view.live.nodes);
     const silent = rows.flatMap(({ name, role }) => (role === null || role === 'stopped' ? name : []));
+    const comparison = compareLogs(rows);
+    const answer =
+      comparison.kind === 'unknown' && this.at !== null ? text.unobserved : text.comparison(comparison);
     return html`
       <section aria-labelledby="heading">
-        ${panelHeading(views.logs)}
-        ${panelAnswer(text.comparison(compareLogs(rows)), silent.length === 0 ? '' : text.notHeard(silent))}
+        ${panelHeading(views.logs)} ${panelAnswer(answer, silent.length === 0 ? '' : text.notHeard(silent))}
         ${rows.length === 0 ? html`<p class="soft">${text.noMembers}</p>` : this.#grid(rows, view)}
         <ul class="legend small soft" aria-label=${text.legend}>
           ${text.cells.map(([kind, word]) => html`<li><i class=${kind} aria-hidden="true">1</i>${word}</li>`)}

@@ -2,23 +2,10 @@ import type { TraceEvent } from '../../../trace/events/event.ts';
 import { wasBlocked } from '../../../faults/rule.ts';
 import { groupOf, type Group } from './groups.ts';
 import type { Span } from '../../model/api.ts';
-import * as text from '../texts/timeline/model.ts';
+import type { EventGap } from '../../model/view.ts';
+import { LaneSpans, type FaultSpan, type LaneRole, type RoleSpan } from './lane-spans.ts';
 
 type Node = TraceEvent['node'];
-type RoleChange = Extract<TraceEvent, { readonly kind: 'role' }>;
-
-export type LaneRole = RoleChange['role'] | 'learner' | 'stopped' | 'unknown';
-
-/** A period during which a node kept the same role. */
-export interface RoleSpan extends Span {
-  readonly role: LaneRole;
-}
-
-/** A period during which a fault affected a node or its messages. */
-export interface FaultSpan extends Span {
-  readonly kind: 'rules' | 'paused' | 'asleep';
-  readonly label: string;
-}
 
 /** One node's row in the timeline. */
 export interface Lane {
@@ -62,6 +49,7 @@ export function timelineModel(
   until = Number.NEGATIVE_INFINITY,
   members: TimelineMembers = new Map(),
   away: ReadonlySet<string> = new Set(),
+  gaps: readonly EventGap[] = [],
 ): TimelineModel {
   const from = events[0]?.time ?? (Number.isFinite(until) ? until - 1000 : 0);
   const whole = { from, to: Math.max(until, events.at(-1)?.time ?? 0, from + 1) };
@@ -74,85 +62,35 @@ export function timelineModel(
     if (event.name !== null) names.set(event.node, event.name);
   }
   const lanes = [...byNode]
-    .map(([node, own]) =>
-      laneOf(node, names.get(node) ?? node.slice(0, 6), own, firstRoles, whole, away.has(node)),
-    )
+    .map(([node, own]): Lane => {
+      const spans = new LaneSpans(firstRoles.get(node) ?? 'unknown', whole.from);
+      const ownGaps = gaps.filter(({ memberId }) => memberId === node);
+      addInOrder(spans, own, ownGaps);
+      if (away.has(node)) spans.fallSilent();
+      // A node without events has no known role.
+      if (own.length > 0) spans.end(whole.to);
+      const { roles, faults } = spans;
+      return { node, name: names.get(node) ?? node.slice(0, 6), events: own, roles, faults };
+    })
     .sort((a, b) => a.name.localeCompare(b.name));
   const at = new Map(lanes.map(({ node }, index) => [node, index]));
   const arrows = events.flatMap((event) => arrowOf(event, at) ?? []);
   return { lanes, arrows, whole };
 }
 
-function laneOf(
-  node: Node,
-  name: string,
-  events: readonly TraceEvent[],
-  firstRoles: FirstRoles,
-  whole: Span,
-  isAway: boolean,
-): Lane {
-  const roles: RoleSpan[] = [];
-  const faults: FaultSpan[] = [];
-  let since = whole.from;
-  let role: LaneRole = firstRoles.get(node) ?? 'unknown';
-  const become = (next: LaneRole, at: number): void => {
-    if (next === role) return;
-    if (at > since) roles.push({ from: since, to: at, role });
-    since = at;
-    role = next;
-  };
-  let heardAt = whole.from;
-  // A crash leaves no event, so the role is known only until the last event before it.
-  const fallSilent = (): void => {
-    if (role !== 'stopped') become('unknown', heardAt);
-  };
-  const open = new Map<FaultSpan['kind'], { readonly from: number; readonly label: string }>();
-  const close = (kind: FaultSpan['kind'], to: number): void => {
-    const begun = open.get(kind);
-    open.delete(kind);
-    if (begun !== undefined) faults.push({ kind, ...begun, to });
-  };
+/** Skips the events within a gap, because they are incomplete and the gap's final state reflects them. */
+function addInOrder(spans: LaneSpans, events: readonly TraceEvent[], gaps: readonly EventGap[]): void {
+  let next = 0;
   for (const event of events) {
-    const { time } = event;
-    if (event.kind === 'role') become(event.role, time);
-    if (event.kind === 'start') {
-      fallSilent();
-      become('follower', time);
+    let gap = gaps[next];
+    while (gap !== undefined && gap.seq < event.seq) {
+      spans.addGap(gap);
+      next += 1;
+      gap = gaps[next];
     }
-    heardAt = time;
-    if (event.kind === 'stop' || event.kind === 'removed') become('stopped', time);
-    if (event.kind === 'paused') open.set('paused', { from: time, label: text.paused });
-    if (event.kind === 'resumed') close('paused', time);
-    if (event.kind === 'gap')
-      faults.push({ kind: 'asleep', from: time - event.ms, to: time, label: text.asleep });
-    if (event.kind === 'faults') {
-      close('rules', time);
-      if (event.own.length > 0) open.set('rules', { from: time, label: rulesText(event.own) });
-    }
+    if (gap === undefined || event.time <= gap.from) spans.addEvent(event);
   }
-  if (isAway) fallSilent();
-  for (const kind of [...open.keys()]) close(kind, whole.to);
-  // A node without events has no known role.
-  if (events.length > 0) roles.push({ from: since, to: whole.to, role });
-  return { node, name, events, roles, faults };
-}
-
-/** A preset's rules for both directions count as one. */
-function rulesText(ids: readonly string[]): string {
-  return [...new Set(ids.map(faultName))].join(', ');
-}
-
-const FAULT_NAMES = new Map(Object.entries(text.faultNames));
-
-/**
- * Derives a label from a rule id, which is all that a trace records. Tests prefix preset ids with `test:`. A user's own
- * rule is labelled with its id.
- */
-function faultName(id: string): string {
-  const [source = '', detail] = id.split(':');
-  if (detail === undefined) return text.rule(id);
-  const preset = source === 'test' ? FAULT_NAMES.get(detail) : undefined;
-  return preset ?? FAULT_NAMES.get(source) ?? text.rule(id);
+  for (const gap of gaps.slice(next)) spans.addGap(gap);
 }
 
 function arrowOf(event: TraceEvent, lanes: ReadonlyMap<Node, number>): Arrow | null {

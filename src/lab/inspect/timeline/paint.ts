@@ -3,7 +3,8 @@ import type { TraceEvent } from '../../../trace/events/event.ts';
 import { firstAt } from '../../../base/first-at.ts';
 import type { ColourOf } from '../../common/look/palette.ts';
 import { groupOf, relationTo, type Group } from './groups.ts';
-import type { Arrow, Lane, LaneRole, TimelineModel } from './model.ts';
+import type { FaultSpan, LaneRole } from './lane-spans.ts';
+import type { Arrow, Lane, TimelineModel } from './model.ts';
 import { ticks } from './scale.ts';
 
 export const AXIS_HEIGHT = 26;
@@ -168,6 +169,13 @@ const ROLE_STROKES: Readonly<Record<LaneRole, { token: string; width: number; da
   unknown: { token: '--line', width: 2, dash: [] },
 };
 
+const BAND_TOKENS: Readonly<Record<FaultSpan['kind'], string>> = {
+  rules: '--bad',
+  paused: '--doubt',
+  asleep: '--doubt',
+  unobserved: '--ink-soft',
+};
+
 function paintLane(
   context: CanvasRenderingContext2D,
   layout: Layout,
@@ -181,7 +189,7 @@ function paintLane(
     if (to < shown.from || from > shown.to) continue;
     const left = layout.left(from);
     const right = layout.right(to);
-    context.fillStyle = colour(kind === 'rules' ? '--bad' : '--doubt');
+    context.fillStyle = colour(BAND_TOKENS[kind]);
     context.globalAlpha = 0.13;
     context.fillRect(left, y - LANE_HEIGHT / 2 + 3, Math.max(2, right - left), LANE_HEIGHT - 6);
     context.globalAlpha = 1;
@@ -217,7 +225,7 @@ function paintFaultLabels(
     if (to < shown.from || from > shown.to || right - left < 48) continue;
     const text = fitting(context, label, right - left - 8);
     context.strokeText(text, left + 4, y);
-    context.fillStyle = colour(kind === 'rules' ? '--bad' : '--doubt');
+    context.fillStyle = colour(BAND_TOKENS[kind]);
     context.fillText(text, left + 4, y);
   }
 }

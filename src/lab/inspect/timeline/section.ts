@@ -74,7 +74,8 @@ export class TimelineSection extends LitElement {
         ${panelHeading(views.timeline)}
         <tabraft-timeline
           .events=${view.live.events}
-          .firstRoles=${firstRolesOf(view.live.events, moments)}
+          .firstRoles=${firstRolesOf(view.live.events, moments, view.live.gaps)}
+          .gaps=${view.live.gaps ?? []}
           .members=${new Map(view.status.members.map(({ id, name }) => [id, name]))}
           .away=${awayIn(view)}
           .cursor=${playback.at}

@@ -2,6 +2,7 @@ import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { timeLabel } from '../../common/time-labels.ts';
 import type { Span } from '../../model/api.ts';
+import type { EventGap } from '../../model/view.ts';
 import { Names } from '../../../trace/events/describe.ts';
 import type { TraceEvent } from '../../../trace/events/event.ts';
 import { TRACE_FORMATS, type TraceFormatName } from '../../../trace/merging/formats.ts';
@@ -61,6 +62,7 @@ export class SeekEvent extends CustomEvent<number> {
 export class Timeline extends LitElement {
   /** Sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
+  @property({ attribute: false }) gaps: readonly EventGap[] = [];
   @property({ attribute: false }) firstRoles: FirstRoles = new Map();
   @property({ attribute: false }) members: TimelineMembers = new Map();
   /** The members that have no running node now. */
@@ -158,6 +160,7 @@ export class Timeline extends LitElement {
       this.cursor ?? undefined,
       this.members,
       this.away,
+      this.gaps,
     );
   }
 
@@ -171,9 +174,8 @@ export class Timeline extends LitElement {
 
   override render(): unknown {
     const { lanes } = this.#model;
-    const summary = summaryOf(this.events, this.#shown, this.#filter);
     return html`
-      ${panelAnswer(this.events.length === 0 ? text.nothingYet : text.summary(summary, spanText(spanOf(this.#shown))))}
+      ${this.#answer()}
       <slot></slot>
       <div class="row tools" role="toolbar" aria-label=${text.timeline}>
         <wa-button appearance="plain" size="s" @click=${() => this.#zoomBy(1 / ZOOM_STEP)}
@@ -236,6 +238,16 @@ export class Timeline extends LitElement {
         <p class="small soft number counts">${this.#countsText()}</p>
       </details>
     `;
+  }
+
+  /** A summary of incomplete events could deny an election that took place, so a range with a gap gets none. */
+  #answer(): unknown {
+    if (this.events.length === 0) return panelAnswer(text.nothingYet);
+    const shown = this.#shown;
+    const isShown = ({ memberId, from, to }: EventGap): boolean =>
+      !this.leftOut.has(memberId) && Math.max(from, shown.from) < Math.min(to, shown.to);
+    if (this.gaps.some(isShown)) return panelAnswer(text.incomplete, text.whyIncomplete);
+    return panelAnswer(text.summary(summaryOf(this.events, shown, this.#filter), spanText(spanOf(shown))));
   }
 
   /** Returns one string. With several text nodes, a longer number would cause a layout shift. */

@@ -19,6 +19,8 @@ import { describeDevice } from './device.ts';
 import type { TabSight } from './visibility.ts';
 import { FaultGossip } from './fault-gossip.ts';
 import { LastSeen } from './last-seen.ts';
+import { concerns } from '../../../faults/rules.ts';
+import type { NodeFaults } from './event-gap.ts';
 import { LiveFeed } from './live.ts';
 import { SavedFaults } from './saved-faults.ts';
 import { observedMembers } from './observed.ts';
@@ -439,11 +441,18 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       watch: (after, limit, known) =>
         this.within(WATCH_TIMEOUT_MS, this.node.watchEvents(after, limit, known).catch(nullIfGone)),
       others: () => this.#drawn(),
+      faultsOf: (memberId) => this.#faultsOf(memberId),
       needsQuickPace: () => this.#needsQuickPace(),
       send: (page, message) => this.mesh?.send(page, message) ?? false,
       onChange: () => this.options.onChange(),
       onRejected: (reason) => this.connections.onRejected('trace', reason),
     });
+  }
+
+  #faultsOf(memberId: string): NodeFaults {
+    const name = this.members.find(({ id }) => id === memberId)?.name ?? null;
+    const rules = this.rules().flatMap((rule) => (concerns(rule, name) ? rule.id : []));
+    return { isPaused: this.stateOf(memberId) === 'paused', rules };
   }
 
   /** The members whose tabs are other tabs of this browser. */

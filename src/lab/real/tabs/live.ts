@@ -1,3 +1,4 @@
+import { gapBefore, type NodeFaults } from './event-gap.ts';
 import { AT_ONCE, WatchTurns } from './in-turn.ts';
 import type { KnownEntries } from './known-entries.ts';
 import type { LastSeen } from './last-seen.ts';
@@ -13,7 +14,7 @@ import type { Seen } from '../../../trace/merging/export.ts';
 import type { parseTrace } from '../../../trace/events/lines.ts';
 import { isFrequent } from '../../../trace/events/sample.ts';
 import { deviceTime, pageTime } from '../../model/page-time.ts';
-import { stopped, type LiveNode, type LiveNodesView } from '../../model/view.ts';
+import { stopped, type EventGap, type LiveNode, type LiveNodesView } from '../../model/view.ts';
 import type { KnownContent, LabStatus, WatchedByPages } from '../../node/contract.ts';
 import { activityOf, isIdleEvent, missesHeartbeats } from '../../node/idle.ts';
 
@@ -28,6 +29,8 @@ const MAX_EVENTS_OF_ONE = 80;
 const MAX_KEPT = 20_000;
 /** Events are evicted in batches of this size, because eviction scans the whole list. */
 const SPARE = 1000;
+/** How many gaps are retained. Events are evicted with their gaps, or they would appear complete. */
+const MAX_GAPS = 2000;
 /** The maximum total length of the events in one message, in characters. */
 const MAX_LINES_LENGTH = 60_000;
 
@@ -46,6 +49,7 @@ export interface LiveDeps {
   watch(after: number, limit: number, known: KnownContent | null): Promise<WatchedByPages | null>;
   /** The other members that can be asked, and the pages that run them. */
   others(): readonly { readonly page: string; readonly memberId: string }[];
+  faultsOf(memberId: string): NodeFaults;
   send(page: string, message: LabMessage): boolean;
   /** The page needs every event on time, or its own node may not notice what the others do. */
   needsQuickPace(): boolean;
@@ -69,6 +73,7 @@ export class LiveFeed {
    * and merging one costs as much as merging many.
    */
   #newEvents: TraceEvent[] = [];
+  #gaps: readonly EventGap[] = [];
   #skipped = 0;
   /** Loaded on demand, because a hidden page does not need it. */
   #parse: typeof parseTrace | null = null;
@@ -96,6 +101,7 @@ export class LiveFeed {
       nodes: this.reports,
       isObserved: true,
       events: this.#allEvents(),
+      gaps: this.#gaps,
       skipped: this.#skipped,
       verdicts: this.#invariants?.verdicts() ?? [],
       entries: this.#entries?.list ?? [],
@@ -145,6 +151,7 @@ export class LiveFeed {
     } else {
       this.#pace.stop();
       this.remember();
+      for (const [id, node] of this.#nodes) this.#nodes.set(id, { ...node, isStale: true });
     }
   }
 
@@ -316,7 +323,9 @@ export class LiveFeed {
     if (after < taken || this.#times === null) return;
     const events = this.#times.take(id, watched.events, { askedAt, heardAt: node.at, now });
     const isQuiet = isIdle(this.#nodes.get(id), node, watched);
-    this.#nodes.set(id, { ...node, seq: last });
+    const report = { ...node, seq: last };
+    if (taken !== after) this.#addGap(report, events);
+    this.#nodes.set(id, report);
     if (content !== null) this.#entries?.take(id, node.detail.log, content);
     this.#skipped += skipped;
     this.#taken.set(id, last);
@@ -328,6 +337,15 @@ export class LiveFeed {
     if (this.isResting && this.#asked.size > 0)
       this.#gathering ??= setTimeout(() => this.#changed(), GATHER_MS);
     else this.#changed();
+  }
+
+  #addGap(report: LiveNode, events: readonly TraceEvent[]): void {
+    const { memberId } = report;
+    const gap = gapBefore(report, events, this.#nodes.get(memberId), this.deps.faultsOf(memberId));
+    if (gap === null) return;
+    const evicted = this.#gaps.at(-MAX_GAPS);
+    if (evicted !== undefined) this.#events = this.#allEvents().filter(({ time }) => time > evicted.to);
+    this.#gaps = [...this.#gaps, gap].slice(-MAX_GAPS);
   }
 
   #changed(): void {

@@ -23,10 +23,11 @@ export class Teacher implements Classroom {
   private constructor(
     private readonly key: TeacherKey,
     private readonly onChange: () => void,
+    private readonly onClose: () => void,
   ) {}
 
-  static async open(network: ClassNetwork, onChange: () => void): Promise<Teacher> {
-    const teacher = new Teacher(await TeacherKey.create(), onChange);
+  static async open(network: ClassNetwork, onChange: () => void, onClose: () => void): Promise<Teacher> {
+    const teacher = new Teacher(await TeacherKey.create(), onChange, onClose);
     teacher.#mesh = await enterRoom(teacher.key.secret, 'teacher', network, {
       onChange,
       onConnected: (page) => {
@@ -90,6 +91,7 @@ export class Teacher implements Classroom {
   close(): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#mesh?.close();
+    this.onClose();
   }
 
   #onMessage(page: string, message: object): boolean {

@@ -70,7 +70,8 @@ function iconFor({ role, state, live }: Figure, isAbd: boolean): IconName | null
   return isInPreVote(live) ? 'unknown' : role;
 }
 
-export function wordFor({ role, state, live }: Figure, isAbd: boolean): string {
+export function wordFor({ role, state, live, isUnobserved }: Figure, isAbd: boolean): string {
+  if (isUnobserved === true) return text.unobserved;
   if (state === 'gone') return text.notHeard;
   if (state === 'asleep') return text.asleep;
   if (state === 'paused') return isAbd || isInPreVote(live) ? text.isPaused : text.paused(role);

@@ -26,6 +26,8 @@ function sentenceOf(sight: Sight): Sentence {
   if (host.headline !== null && !sight.isSlowed) return { head: host.headline, tail: '' };
   if (figures.length === 0)
     return sight.isPast ? { head: nobody, tail: '' } : { head: text.starting, tail: text.looksForCluster };
+  if (figures.some(({ kind, isUnobserved }) => kind === 'voter' && isUnobserved === true))
+    return { head: text.unobserved, tail: text.whyUnobserved };
   const summary = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
   const { head, tail } = sentenceFor(summary, figures, host.self);
   if (picture.live.marks !== undefined) return { head, tail: belowText.marked(picture.live.marks) };

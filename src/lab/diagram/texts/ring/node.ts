@@ -3,6 +3,7 @@ import { roles } from '../../../common/texts/roles.ts';
 
 export const notHeard = 'Offline';
 export const asleep = 'Asleep';
+export const unobserved = 'Unknown';
 export const crashed = 'Crashed';
 
 export function paused(role: Role): string {

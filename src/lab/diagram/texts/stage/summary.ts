@@ -3,6 +3,8 @@ import type { Damage, Lead, Outlook, SilentMajority } from '../../findings/summa
 export const starting = 'Starting…';
 export const looksForCluster = 'Looking for the cluster.';
 export const writing = 'A write is in progress.';
+export const unobserved = 'This tab did not observe that moment.';
+export const whyUnobserved = 'It was hidden or suspended.';
 export const healAll = 'Heal all';
 export const reloadAll = 'Reload all tabs';
 export const allAreBack = 'All members recovered their data.';

@@ -5,6 +5,8 @@ export { noMembers } from '../../../diagram/texts/members.ts';
 
 export const everyEntry = 'All entries and indexes';
 
+export const unobserved = 'The logs at that moment are unknown.';
+
 export const legend = 'Legend';
 export const cells: readonly (readonly [kind: CellKind, word: string])[] = [
   ['applied', 'applied'],

@@ -1,5 +1,6 @@
 export const paused = 'paused';
 export const asleep = 'asleep';
+export const unobserved = 'not observed';
 
 /** Labels for fault bands, keyed by rule id prefix. */
 export const faultNames: Readonly<Record<string, string>> = {

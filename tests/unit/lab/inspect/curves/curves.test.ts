@@ -77,3 +77,35 @@ it('commits from before the curves opened count, unless the leader was a followe
   expect(collector.latency).toEqual({ commits: 3, medianMs: 4, worstMs: 9 });
   expect(collector.curves.throughput).toEqual([null, null, null, null]);
 });
+
+it.each(['hidden', 'frozen'])(
+  'the time in which a page was %s has no throughput, and no spike follows',
+  (how) => {
+    const collector = new CurveCollector();
+    const take = (second: number, commitIndex: number, change: Partial<LiveNode> = {}): void => {
+      const { detail } = liveNode('A');
+      const nodes = [
+        liveNode('A', { ...change, detail: { ...detail, log: { ...detail.log, commitIndex } } }),
+      ];
+      collector.take({ nodes, events: [], skipped: 0, verdicts: [], isObserved: true }, 1000 * second);
+    };
+    take(1, 10);
+    take(2, 12);
+    if (how === 'hidden') take(4, 12, { isStale: true });
+    take(6, 500);
+    take(7, 501);
+    take(8, 501);
+    expect(collector.curves.throughput).toEqual([null, 2, null, null, null, null, 1]);
+  },
+);
+
+it('an append whose commit the page missed has no latency', () => {
+  const events = [
+    { ...eventOf({ kind: 'append', first: 1, terms: [2] }, 1), node: A, time: 1000 },
+    { ...eventOf({ kind: 'commit', from: 8, to: 9 }, 90), node: A, time: 9000 },
+  ];
+  const nodes = [liveNode('A', { memberId: A, role: 'leader', term: 2 })];
+  const collector = new CurveCollector();
+  collector.take({ nodes, events, skipped: 0, verdicts: [] }, 11_000);
+  expect(collector.latency).toBeNull();
+});

@@ -23,6 +23,7 @@ it.each([
       },
       others: () => [],
       send: () => true,
+      faultsOf: () => ({ isPaused: false, rules: [] }),
       needsQuickPace: () => false,
       onChange: () => undefined,
       onRejected: (reason) => {
@@ -52,6 +53,7 @@ it.each([
       watch: () => Promise.resolve(null),
       others: () => others,
       send: (page) => (asked.at(-1)?.push(page) ?? 0) > 0,
+      faultsOf: () => ({ isPaused: false, rules: [] }),
       needsQuickPace: () => false,
       onChange: () => undefined,
       onRejected: () => undefined,
@@ -101,6 +103,7 @@ it('the last report of a member whose tab has gone stays as its disk, until the 
     watch: () => Promise.resolve(null),
     others: () => [],
     send: () => true,
+    faultsOf: () => ({ isPaused: false, rules: [] }),
     needsQuickPace: () => false,
     onChange: () => undefined,
     onRejected: expect.unreachable,

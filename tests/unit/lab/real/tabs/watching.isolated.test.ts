@@ -112,6 +112,7 @@ const UNUSED: LiveDeps = {
   watch: () => Promise.resolve(null),
   others: () => [],
   send: () => false,
+  faultsOf: () => ({ isPaused: false, rules: [] }),
   needsQuickPace: () => false,
   onChange: () => undefined,
   onRejected: expect.unreachable,
