@@ -12,6 +12,7 @@ import './shell/app.ts';
 import type { LabApp } from './shell/app.ts';
 import type { SimulateWish } from './model/simulation.ts';
 import { closeDialogs } from './shell/close-dialogs.ts';
+import { guardDoubleClicks } from './shell/double-click.ts';
 import { destinationOf, viewName } from './shell/sections/view-name.ts';
 
 const NEEDS: Readonly<Record<MissingNeed['kind'], readonly [title: string, advice: string]>> = {
@@ -98,6 +99,7 @@ function onConnected(controller: LabController, act: () => void): void {
 addEventListener('pageshow', (event) => {
   if (event.persisted) location.reload();
 });
+guardDoubleClicks(document.body);
 followHistory(() => {
   closeDialogs(document);
   // A class follower's page has no views.

@@ -8,6 +8,7 @@ import type { Playback } from '../playback/playback.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import type { PageView, Said } from '../model/view.ts';
 import './stage/stage.ts';
+import { canHeal } from './stage/top/can-heal.ts';
 import * as text from './texts/cluster.ts';
 
 const DETAILS_KEY = STORAGE_KEYS.labDetails.key();
@@ -110,7 +111,8 @@ export class ClusterPanel extends LitElement {
     `;
   }
 
-  #timeBar({ simulated, live }: PageView): unknown {
+  #timeBar(view: PageView): unknown {
+    const { simulated, live, canReloadAll } = view;
     if (simulated)
       return html`<tabraft-time-bar
         .view=${simulated}
@@ -120,6 +122,7 @@ export class ClusterPanel extends LitElement {
     return html`<tabraft-playback-bar
       .playback=${this.playback}
       .events=${live.events}
+      .canReloadAll=${canReloadAll === true && !canHeal(view, false)}
       .first=${this.moments?.first ?? null}
       .showsDetails=${this.showsDetails}
     ></tabraft-playback-bar>`;

@@ -4,6 +4,8 @@ import type { TraceEvent } from '../../trace/events/event.ts';
 import { firstAt } from '../../base/first-at.ts';
 import { timeLabel } from '../common/time-labels.ts';
 import * as text from './texts/playback/bar.ts';
+import { reloadAll } from './texts/stage/summary.ts';
+import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { label } from '../common/look/label.ts';
 import type { TimelineSpan } from '../model/view.ts';
@@ -15,7 +17,7 @@ import { SPEEDS, type Playback } from '../playback/playback.ts';
 const PERIOD_MS = 100;
 const EVER: TimelineSpan = { from: Number.NEGATIVE_INFINITY, to: Number.POSITIVE_INFINITY };
 
-/** Pauses and slows the view, and steps through what was recorded. */
+/** Pauses and slows the view, and steps through what was recorded. It also has the button that reloads all tabs. */
 @customElement('tabraft-playback-bar')
 export class PlaybackBar extends LitElement {
   @property({ attribute: false }) playback: Playback | null = null;
@@ -25,6 +27,7 @@ export class PlaybackBar extends LitElement {
   @property({ attribute: false }) first: number | null = null;
   /** Whether to show the step and speed controls. */
   @property({ attribute: false }) showsDetails = false;
+  @property({ attribute: false }) canReloadAll = false;
 
   #election: TimelineSpan | null = null;
   #unsubscribe: (() => void) | null = null;
@@ -34,6 +37,28 @@ export class PlaybackBar extends LitElement {
     controls,
     barStyles,
     css`
+      .reload {
+        flex: none;
+        block-size: var(--control);
+        padding: 0 var(--gap-2);
+        border: 1px solid var(--line-strong);
+        border-radius: var(--radius-small);
+        background: var(--surface);
+        color: inherit;
+        font: 0.875rem/1 var(--font);
+        cursor: pointer;
+      }
+      .reload:disabled {
+        cursor: not-allowed;
+        opacity: 0.5;
+      }
+      @media (width < 30rem) {
+        .reload {
+          inline-size: 3.75rem;
+          padding: 0 var(--gap-1);
+          font-size: 0.75rem;
+        }
+      }
       .event {
         flex: 1 1 8rem;
         min-block-size: 1lh;
@@ -94,6 +119,9 @@ export class PlaybackBar extends LitElement {
           />
           <output class="number small soft" aria-live="off">${isLive ? text.now : timeLabel(at, 1)}</output>
           ${isLive ? nothing : html`<wa-button variant="brand" size="s" @click=${this.#goLive}>${text.live}</wa-button>`}
+          <button class="reload" ?disabled=${!this.canReloadAll} @click=${this.#reloadAll}>
+            ${reloadAll}
+          </button>
         </div>
         ${this.showsDetails ? this.#steps(playback) : nothing}
       </div>
@@ -134,6 +162,10 @@ export class PlaybackBar extends LitElement {
   readonly #goLive = (): void => {
     this.renderRoot.querySelector('input')?.focus();
     this.playback?.live();
+  };
+
+  readonly #reloadAll = (): void => {
+    this.dispatchEvent(new ActionEvent({ kind: 'reload-all' }));
   };
 
   #replay(): void {

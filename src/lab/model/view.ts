@@ -353,10 +353,7 @@ export interface PageView {
 }
 
 /** The data for the cluster diagram. */
-export type Picture = Pick<
-  PageView,
-  'rules' | 'nodes' | 'live' | 'simulated' | 'observers' | 'canReloadAll'
-> & {
+export type Picture = Pick<PageView, 'rules' | 'nodes' | 'live' | 'simulated' | 'observers'> & {
   readonly status: Pick<Status, 'members' | 'leader'>;
 };
 

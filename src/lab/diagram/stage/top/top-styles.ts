@@ -10,9 +10,6 @@ export const topStyles = css`
   .top .tool {
     justify-self: end;
   }
-  .top:has(.reload) {
-    grid-template-columns: minmax(0, 1fr) 9.6em;
-  }
   .say strong {
     display: block;
     font-size: 1.45em;
@@ -32,15 +29,6 @@ export const topStyles = css`
     .top {
       grid-template-columns: minmax(0, 1fr) 5.6em;
       gap: 0.2em;
-    }
-  }
-  @container (width < 28rem) {
-    .top .reload {
-      padding: 0.25em 0.4em;
-      white-space: normal;
-    }
-    .top:has(.reload) {
-      grid-template-columns: minmax(0, 1fr) 5.6em;
     }
   }
   .tool,

@@ -9,7 +9,7 @@ import * as belowText from '../../texts/ring/below.ts';
 import { nobody } from '../../texts/ring/ring.ts';
 import * as text from '../../texts/stage/summary.ts';
 
-/** The summary sentence and one button, which returns to the present, heals all faults or reloads all tabs. */
+/** The summary sentence and one button, which returns to the present or heals all faults. */
 export function top(sight: Sight): unknown {
   const { head, tail } = sentenceOf(sight);
   const isViolated = sight.picture.live.marks !== undefined;
@@ -40,18 +40,11 @@ function buttonOf({ host, choice, isHeld }: Sight): unknown {
   if (host.isFixed || host.view === null) return nothing;
   if (isHeld)
     return html`<button class="tool" @click=${() => choice.showPresent()}>${belowText.showPresent}</button>`;
-  if (!canHeal(host.view, host.sentence !== '')) return reloadButton(host);
+  if (!canHeal(host.view, host.sentence !== '')) return nothing;
   const heal = (): void => {
     // The button disappears after healing, so move focus away first.
     host.renderRoot.querySelector<HTMLElement>('.card')?.focus({ preventScroll: true });
     host.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }));
   };
   return html`<button class="tool" @click=${heal}>${text.healAll}</button>`;
-}
-
-function reloadButton(host: Sight['host']): unknown {
-  // Only the page's main stage offers it.
-  if (host.view?.canReloadAll !== true || host.self === null) return nothing;
-  const reload = (): boolean => host.dispatchEvent(new ActionEvent({ kind: 'reload-all' }));
-  return html`<button class="tool reload" @click=${reload}>${text.reloadAll}</button>`;
 }

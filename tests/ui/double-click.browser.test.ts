@@ -1,0 +1,39 @@
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { userEvent } from 'vitest/browser';
+import { guardDoubleClicks } from '../../src/lab/shell/double-click.ts';
+import { isolationOf } from './cluster-of.ts';
+import { button, openPageForEachTest, resize, show } from './stage-page.ts';
+
+openPageForEachTest();
+beforeAll(() => guardDoubleClicks(document.body));
+
+test.each([1280, 390])('Reload all tabs never takes the position of Heal all at %i px', async (width) => {
+  await resize(width, 800);
+  await show({ canReloadAll: true, rules: isolationOf('B') });
+  await expect.element(button('Reload all tabs')).toBeDisabled();
+  const heal = button('Heal all').element().getBoundingClientRect();
+  await show({ canReloadAll: true });
+  await expect.element(button('Reload all tabs')).toBeEnabled();
+  expect(button('Reload all tabs').element().getBoundingClientRect().top).toBeGreaterThan(heal.bottom);
+});
+
+test.each(['button', 'wa-button'])(
+  'a double click does not press the %s that replaces the first',
+  async (tag) => {
+    const control = document.createElement(tag);
+    control.textContent = 'First';
+    const pressed: string[] = [];
+    control.addEventListener('click', () => {
+      pressed.push(control.textContent);
+      control.textContent = 'Second';
+    });
+    document.body.prepend(control);
+    onTestFinished(() => control.remove());
+    await button('First').dblClick();
+    expect(pressed.splice(0)).toEqual(['First']);
+    await userEvent.keyboard('{Enter}');
+    expect(pressed.splice(0)).toEqual(['Second']);
+    await button('Second').dblClick();
+    expect(pressed).toEqual(['Second', 'Second']);
+  },
+);
