@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
-import { clusterOf, withLog, withReport, written } from './cluster-of.ts';
+import { clusterOf, withLog, withReport, withStates, written } from './cluster-of.ts';
 import { all, button, openPageForEachTest, resize, show, textsOf } from './stage-page.ts';
 
 openPageForEachTest();
@@ -49,4 +49,15 @@ test('the remark about a commit offer fits on a phone, and does not apply to ABD
   expect(all('.remark')[0]?.offsetHeight).toBe(all('.footnotes')[0]?.offsetHeight);
   await button('ABD').click();
   await expect.poll(() => textsOf('.remark')).toEqual([]);
+});
+
+test('closed learners leave the stage, but closed voters and crashed learners stay', async () => {
+  const shown = (): string[] => textsOf('.say, .face, .note');
+  const ofThree = shown();
+  const closed = withStates(clusterOf(7, 3), { D: 'gone', E: 'gone', F: 'gone', G: 'asleep' });
+  await show(closed);
+  expect(shown()).toEqual(ofThree);
+  await show(withStates(closed, { C: 'gone', E: 'stopped' }));
+  expect(textsOf('.card .badge')).toEqual(['A', 'B', 'C', 'E']);
+  expect(textsOf('.say strong')).toEqual(['E has crashed. C is offline. A is the leader.']);
 });

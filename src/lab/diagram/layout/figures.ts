@@ -23,6 +23,15 @@ export interface Figure extends Pick<MemberStatus, 'id' | 'name' | 'kind'> {
   readonly isUnobserved?: boolean;
 }
 
+/** Omits the learners whose tabs are closed or asleep. They stay members for a long time, but affect no quorum. */
+export function withoutAbsentLearners(moment: Moment): Moment {
+  const members = moment.members.filter(({ name, kind }) => {
+    const state = stateOf(moment.states, name);
+    return kind === 'voter' || (state !== 'gone' && state !== 'asleep');
+  });
+  return { ...moment, members };
+}
+
 export function figuresOf(
   { members, states, nodes, leader, unobserved = [] }: Moment,
   places: readonly Place[],

@@ -3,6 +3,7 @@ import { momentAt } from '../../playback/moment-at.ts';
 import { momentOf } from '../../playback/moments.ts';
 import { isCalm } from '../../common/look/reduced-motion.ts';
 import { timeOf, type Picture } from '../../model/view.ts';
+import { withoutAbsentLearners } from '../layout/figures.ts';
 import { algorithmSwitch } from './client/algorithm-switch.ts';
 import { below } from './below/below.ts';
 import { factsOf } from './rows/card-facts.ts';
@@ -42,7 +43,7 @@ export class Parts {
     const held = isLive ? choice.heldPicture() : null;
     const picture = held ?? view;
     const past = isLive || moments === null ? null : momentAt(moments, playback.at, view.live.events);
-    const moment = past ?? momentOf(picture, timeOf(view));
+    const moment = withoutAbsentLearners(past ?? momentOf(picture, timeOf(view)));
     const calls = callsUntil(picture.live.calls ?? [], isLive ? Infinity : playback.at);
     // Slow motion is only for real tabs: a simulation is already slow, and a lesson replays its own steps.
     const isTooFast = playback?.present === null && isLive && host.sentence === '' && !isCalm();

@@ -5,14 +5,14 @@ import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import { icon } from '../../common/look/icons.ts';
-import { momentOf, type Moments } from '../../playback/moments.ts';
+import { momentOf, type Moment, type Moments } from '../../playback/moments.ts';
 import type { Playback } from '../../playback/playback.ts';
 import { whenVisible } from '../../common/when-visible.ts';
 import { timeOf, type Picture, type StageDetails } from '../../model/view.ts';
 import type { Flight } from '../../playback/flights.ts';
 import { cardStyles } from './common/card-styles.ts';
 import { boxOf, cardOf } from './common/card.ts';
-import { figuresOf, type Figure } from '../layout/figures.ts';
+import { figuresOf, withoutAbsentLearners, type Figure } from '../layout/figures.ts';
 import { drawnLinks, type DrawnLink } from '../layout/links.ts';
 import type { Parts } from './parts.ts';
 import type { Sight } from './common/sight.ts';
@@ -86,9 +86,10 @@ export class Stage extends LitElement {
   override render(): unknown {
     const { view, parts, room } = this;
     const sight = view === null ? undefined : parts?.look(view);
-    const { places, figures, links } = sight ?? this.#bareSight();
+    const now = view && withoutAbsentLearners(momentOf(view, timeOf(view)));
     // Reserve space for the current members even if a past moment has fewer, so that the slider does not move.
-    const present = placesOf(view?.status.members ?? [], this.seats, room);
+    const present = placesOf(now?.members ?? [], this.seats, room);
+    const { places, figures, links } = sight ?? bareSight(now, present);
     const rows = Math.max(...[places, present].map((all) => all.filter(({ card }) => card !== 'dot').length));
     const isCrowded = present.some(({ card }) => card === 'dot');
     return html`<div
@@ -113,16 +114,6 @@ export class Stage extends LitElement {
       <div class="logs">${sight && parts?.rows(sight)}${sight && parts?.footnotes(sight)}</div>
       ${sight && parts?.below(sight)}
     </div>`;
-  }
-
-  /** The current members and their links, which are all that the first paint shows. */
-  #bareSight(): Pick<Sight, 'places' | 'figures' | 'links'> {
-    const { view } = this;
-    const places = placesOf(view?.status.members ?? [], this.seats, this.room);
-    if (view === null) return { places, figures: [], links: [] };
-    const moment = momentOf(view, timeOf(view));
-    const figures = figuresOf(moment, places);
-    return { places, figures, links: drawnLinks(moment, figures) };
   }
 
   #card(figure: Figure, sight: Sight | undefined): unknown {
@@ -157,6 +148,16 @@ export class Stage extends LitElement {
     adoptStyles(this.renderRoot as ShadowRoot, [...Stage.elementStyles, ...loaded.styles]);
     this.parts = new loaded.Parts(this);
   }
+}
+
+/** The current members and their links, which are all that the first paint shows. */
+function bareSight(
+  moment: Moment | null,
+  places: readonly Place[],
+): Pick<Sight, 'places' | 'figures' | 'links'> {
+  if (moment === null) return { places, figures: [], links: [] };
+  const figures = figuresOf(moment, places);
+  return { places, figures, links: drawnLinks(moment, figures) };
 }
 
 type Line = Pick<DrawnLink, 'a' | 'b' | 'state'>;
