@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { page } from 'vitest/browser';
 import { clusterOf, withLog, withReport, withStates, written } from './cluster-of.ts';
-import { all, button, openPageForEachTest, resize, show, textsOf } from './stage-page.ts';
+import { all, button, goTo, openPageForEachTest, resize, show, textsOf } from './stage-page.ts';
 
 openPageForEachTest();
 
@@ -60,4 +60,11 @@ test('closed learners leave the stage, but closed voters and crashed learners st
   await show(withStates(closed, { C: 'gone', E: 'stopped' }));
   expect(textsOf('.card .badge')).toEqual(['A', 'B', 'C', 'E']);
   expect(textsOf('.say strong')).toEqual(['E has crashed. C is offline. A is the leader.']);
+});
+
+test('the signaling URL and the loss counters appear only under Inspect', async () => {
+  const diagnostics = page.getByText(/ws:\/\/localhost|Nothing rejected or lost/);
+  expect(diagnostics.elements()).toEqual([]);
+  await goTo('events');
+  await expect.poll(() => diagnostics.elements()).toHaveLength(2);
 });

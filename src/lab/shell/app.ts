@@ -205,7 +205,10 @@ export class LabApp extends LitElement {
           <div class="panel">
             <div class="scroller">
               <div class="place">${this.#nav()} ${this.#renderSections(current)}</div>
-              <tabraft-footer .view=${this.isSimulated ? null : current}></tabraft-footer>
+              <tabraft-footer
+                .view=${this.isSimulated ? null : current}
+                .showsDiagnostics=${this.#shownView?.id === 'inspect'}
+              ></tabraft-footer>
             </div>
             <tabraft-report-bar
               .report=${this.#actions.report}

@@ -16,6 +16,8 @@ const OFFLINE: Readonly<Record<OfflineView['state'], string>> = {
 @customElement('tabraft-footer')
 export class Footer extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
+  /** Whether to show the signaling URL and the loss counters. */
+  @property({ attribute: false }) showsDiagnostics = false;
 
   static override readonly styles = [
     controls,
@@ -46,27 +48,27 @@ export class Footer extends LitElement {
   }
 
   #renderState({ signaling, offline, status }: PageView): unknown {
-    const counters = Object.entries(status.counters).filter(([, count]) => count > 0);
+    const { showsDiagnostics } = this;
     return html`
       <span class="server">
-        ${text.signaling} ${signaling.state} · ${signaling.url}
+        ${text.signaling} ${signaling.state} ${showsDiagnostics ? `· ${signaling.url}` : null}
         ${signaling.state === 'connected' ? null : signaling.detail}
       </span>
       <span>${text.offlineUse} ${OFFLINE[offline.state]} ${offline.detail}</span>
-      <span>
-        ${
-          counters.length === 0
-            ? text.nothingLost
-            : counters.map(
-                ([what, count]) =>
-                  html`<span class="counter"
-                    >${what.replaceAll('-', ' ')} <span class="number">${formatCount(count)}</span></span
-                  > `,
-              )
-        }
-      </span>
+      ${showsDiagnostics ? html`<span>${lossCounters(status)}</span>` : null}
     `;
   }
+}
+
+function lossCounters(status: PageView['status']): unknown {
+  const counters = Object.entries(status.counters).filter(([, count]) => count > 0);
+  if (counters.length === 0) return text.nothingLost;
+  return counters.map(
+    ([what, count]) =>
+      html`<span class="counter"
+        >${what.replaceAll('-', ' ')} <span class="number">${formatCount(count)}</span></span
+      > `,
+  );
 }
 
 declare global {
