@@ -119,8 +119,7 @@ describe('the menu of a link', () => {
   test('sets each fault in both directions, and heals it', async () => {
     const faults: Record<string, Omit<FaultRule, 'id'>> = {
       Cut: { kind: 'drop' },
-      Slow: { kind: 'delay', delayMs: [300, 600] },
-      Lossy: { kind: 'drop', probability: 0.3 },
+      Slow: { kind: 'delay', delayMs: [200, 600] },
       Hold: { kind: 'hold' },
       Duplicate: { kind: 'duplicate' },
       Reorder: { kind: 'reorder' },
@@ -131,6 +130,26 @@ describe('the menu of a link', () => {
       await show({ rules });
       expect(await actionsOf(link('B', 'C'), 'Heal')).toEqual(clearing(rules));
     }
+  });
+
+  test('Lossy has the effects of the preset, and the next fault replaces them all', async () => {
+    const actions = await actionsOf(link('B', 'C'), 'Lossy');
+    const rules = actions.flatMap((action) => (action.kind === 'set-rule' ? action.rule : []));
+    expect(rules.map(({ from, kind, probability }) => [from, kind, probability])).toEqual(
+      ['B', 'C'].flatMap((from) => [
+        [from, 'drop', 0.2],
+        [from, 'duplicate', 0.1],
+        [from, 'reorder', 0.2],
+      ]),
+    );
+    await show({ rules });
+    expect(textsOf('.disturbed .words')).toEqual(['20% loss']);
+    expect(new Set(await actionsOf(link('B', 'C'), 'Hold'))).toEqual(
+      new Set([
+        ...setting(onLink('B', 'C', { kind: 'hold' })),
+        ...clearing(rules.filter(({ kind }) => kind !== 'drop')),
+      ]),
+    );
   });
 
   test('is reached by keyboard in a large ring, whose handles follow the chosen member', async () => {

@@ -3,6 +3,7 @@ import { customElement, property, state } from 'lit/decorators.js';
 import type { FaultRule, LinkCounters } from '../../model/api.ts';
 import { linkState, type LinkFaultState } from '../../../faults/rules.ts';
 import { ActionEvent } from '../../common/action.ts';
+import { linkRuleId, setLinkFault } from '../../common/link-rules.ts';
 import { controls } from '../../common/look/controls.ts';
 import { icon, type IconName } from '../../common/look/icons.ts';
 import type { PageView } from '../../model/view.ts';
@@ -25,11 +26,6 @@ const STEPS: Readonly<Record<string, Place>> = {
   ArrowLeft: [0, -1],
   ArrowRight: [0, 1],
 };
-
-/** The rule that a click on a link sets or clears. */
-function linkRule(from: string, to: string): FaultRule {
-  return { id: `link:${from}>${to}`, kind: 'drop', from, to };
-}
 
 /** All directed links. Each is a button that shows the effect of the rules, and cuts or heals the link. */
 @customElement('tabraft-link-matrix')
@@ -143,8 +139,11 @@ export class LinkMatrix extends LitElement {
   #renderLink(from: string, to: string, place: Place): unknown {
     if (from === to) return html`<td class="self">·</td>`;
     const { state: link, rules } = linkState(this.rules, from, to);
-    const own = linkRule(from, to);
-    const isCut = rules.some(({ id }) => id === own.id);
+    const isCut = rules.some(({ id }) => id === linkRuleId(from, to));
+    const toggle = (): void => {
+      for (const action of setLinkFault(this.rules, from, to, isCut ? [] : [{ kind: 'drop' }]))
+        this.dispatchEvent(new ActionEvent(action));
+    };
     return html`<td>
       <button
         class=${link}
@@ -160,10 +159,7 @@ export class LinkMatrix extends LitElement {
         )}
         @focus=${() => (this.chosen = place)}
         @mouseenter=${() => (this.chosen = place)}
-        @click=${() =>
-          this.dispatchEvent(
-            new ActionEvent(isCut ? { kind: 'clear-rule', id: own.id } : { kind: 'set-rule', rule: own }),
-          )}
+        @click=${toggle}
       >
         ${icon(ICONS[link])}<span aria-hidden="true">${link}</span>
       </button>

@@ -17,7 +17,7 @@ export function networkFaults(all: readonly FaultRule[]): NetworkFault[] {
 }
 
 function faultIdOf({ id }: FaultRule): string {
-  const link = /^link:(.+)>(.+)$/.exec(id);
+  const link = /^link:(.+)>([^:]+)/.exec(id);
   if (link !== null) return `link:${link.slice(1).sort().join('+')}`;
   return id
     .replace(new RegExp(`:(?:in|out|there|back)(?=${TRANSIENT}$|$)`), '')

@@ -4,6 +4,7 @@ import { repeat } from 'lit/directives/repeat.js';
 import type { FaultRule } from '../../../model/api.ts';
 import { linkState } from '../../../../faults/rules.ts';
 import { isolationRules } from '../../../common/action.ts';
+import { effectsOfPreset, setLinkFault, type LinkEffects } from '../../../common/link-rules.ts';
 import * as actions from '../../../model/texts/actions.ts';
 import { isHeldByLesson, isOfLesson } from '../../../model/rule-prefix.ts';
 import type { Picture } from '../../../model/view.ts';
@@ -29,15 +30,15 @@ const MAX_WORDS = 10;
 /** If there are more links than this, a footnote replaces their "WebRTC" captions. */
 const MAX_DIRECT_CAPTIONS = 3;
 
-/** The faults in a link's menu, applied in both directions. The Faults section uses the same rule ids for `drop`. */
+/** The faults in a link's menu, applied in both directions. */
 const FAULTS = {
-  cut: { kind: 'drop' },
-  slow: { kind: 'delay', delayMs: [300, 600] },
-  lossy: { kind: 'drop', probability: 0.3 },
-  hold: { kind: 'hold' },
-  duplicate: { kind: 'duplicate' },
-  reorder: { kind: 'reorder' },
-} satisfies Record<string, Omit<FaultRule, 'id'>>;
+  cut: [{ kind: 'drop' }],
+  slow: effectsOfPreset('slow'),
+  lossy: effectsOfPreset('flaky'),
+  hold: [{ kind: 'hold' }],
+  duplicate: [{ kind: 'duplicate' }],
+  reorder: [{ kind: 'reorder' }],
+} satisfies Record<string, LinkEffects>;
 
 type Ends = DrawnLink['ends'];
 
@@ -158,13 +159,10 @@ function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Ar
 
 function linkMenu(sight: Sight, ends: Ends, at: Area, heal: Offer | null): unknown {
   const [one, other] = ends;
-  const offer = (label: string, fault: Omit<FaultRule, 'id'>): Offer => ({
+  const active = sight.host.view?.rules ?? [];
+  const offer = (label: string, effects: LinkEffects): Offer => ({
     label,
-    // The ids depend only on the link, so a new rule replaces the previous one.
-    actions: [
-      { kind: 'set-rule', rule: { id: `link:${one}>${other}`, from: one, to: other, ...fault } },
-      { kind: 'set-rule', rule: { id: `link:${other}>${one}`, from: other, to: one, ...fault } },
-    ],
+    actions: [...setLinkFault(active, one, other, effects), ...setLinkFault(active, other, one, effects)],
   });
   return menuOf(sight, {
     about: { kind: 'link', ends },
