@@ -357,7 +357,9 @@ describe('the client', () => {
     expect(all('.member .box').map(textOf)).toEqual(['1 tag 2·B', '']);
     expect(textsOf('.card .term')).toEqual(['', 'tag 2·B', '']);
     expect(textsOf('.stage').join()).not.toMatch(/term|index/i);
-    expect(row('B', '.phases').map(textOf)).toEqual(['1 query (write x): B C 2 store 2·B: B']);
+    expect(row('B', '.phases').map(textOf)).toEqual([
+      'Got tags from B C to write x Stored the value as 2·B on B',
+    ]);
     expect(textsOf('.card .value')).toEqual(['', 'x = 1', 'No value for x']);
     expect(textsOf('.card .role')).toEqual(['Replica', 'Replica', 'Replica']);
     expect(all('.leads, .role .icon')).toEqual([]);

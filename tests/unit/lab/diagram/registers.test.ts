@@ -16,16 +16,18 @@ test('the picture of ABD follows a write, a read, and a read that writes back', 
   await faults.preset('isolate', 'C');
   const held = 'x is 1, with tag 1·A';
   expect(await run(abd.put('x', '1'))).toEqual([
-    `${held}. 1 query (write x): A B. 2 store 1·A: A B → ok`,
+    `${held}. Got tags from A B to write x. Stored the value as 1·A on A B → ok`,
     held,
     '',
   ]);
-  expect((await run(abd.get('x')))[0]).toBe(`${held}. 1 query (read x): A B. 2 store: not needed → ok`);
+  expect((await run(abd.get('x')))[0]).toBe(
+    `${held}. Got tags from A B to read x. No write-back needed → ok`,
+  );
 
   await faults.clear();
   await faults.preset('isolate', 'B');
   expect(await run(abd.get('x'))).toEqual([
-    `${held}. 1 query (read x): A C. 2 store 1·A: A C → ok`,
+    `${held}. Got tags from A C to read x. Stored the value as 1·A on A C → ok`,
     held,
     held,
   ]);

@@ -25,7 +25,7 @@ export function footnotes(sight: Sight): unknown {
     html`<p class="footnotes">
       ${remark === null ? nothing : remarkView(remark)}
       ${hasLessonKey ? note(LESSON_MARK, text.lessonKey) : nothing}
-      ${algorithm === 'abd' ? note(abd, text.aboutAbd) : [note(FOLDED, text.folded), note(text.term, text.aboutTerm)]}
+      ${algorithm === 'abd' ? [note(abd, text.aboutAbd), note(text.phases, text.aboutPhases)] : [note(FOLDED, text.folded), note(text.term, text.aboutTerm)]}
       ${transport?.kind === 'webrtc' ? note(text.links, text.overWebRtc) : nothing}
     </p>`,
   );

@@ -20,15 +20,16 @@ export function register(held: Tagged & { readonly key: string }): string {
 
 /** `isLong`: there is room for the operation's kind and key. */
 export function firstPhase({ kind, key, queried }: Phases, isLong: boolean): string {
-  return `1 query${isLong ? ` (${kind} ${key})` : ''}: ${answers(queried)}`;
+  const step = queried.length === 0 ? 'Asking for tags' : `Got tags from ${queried.join(' ')}`;
+  return isLong ? `${step} to ${kind} ${key}` : step;
 }
 
 export function secondPhase({ storing, stored, outcome }: Phases, isLong: boolean): string {
   const end = outcome === null || !isLong ? '' : ` → ${outcome}`;
-  if (storing !== null) return `2 store ${tag(storing)}: ${answers(stored)}${end}`;
-  return `2 store: ${outcome === null ? 'pending' : outcome === 'ok' ? 'not needed' : 'not started'}${end}`;
-}
-
-function answers(replicas: readonly string[]): string {
-  return replicas.length === 0 ? 'waiting' : replicas.join(' ');
+  if (storing === null) {
+    if (outcome === null) return 'Waiting for a majority';
+    return `${outcome === 'ok' ? 'No write-back needed' : 'Stored nothing'}${end}`;
+  }
+  const what = isLong ? `the value as ${tag(storing)}` : tag(storing);
+  return stored.length === 0 ? `Sent ${what}${end}` : `Stored ${what} on ${stored.join(' ')}${end}`;
 }

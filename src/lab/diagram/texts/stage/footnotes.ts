@@ -4,6 +4,8 @@ export const folded = 'collapsed entries';
 export const term = 'Term:';
 export const aboutTerm = 'a period with at most one leader';
 export const aboutAbd = 'has no log. Its keys are separate from Raft’s.';
+export const phases = 'Two phases:';
+export const aboutPhases = 'ask a majority for its tags, then store the value on a majority';
 
 /** The first sentence of each remark must fit on a phone. The second is shown only if there is space. */
 type Remark = readonly [fact: string, reason: string];
