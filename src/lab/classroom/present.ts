@@ -10,7 +10,8 @@ import * as text from './texts/present.ts';
 import type { PageView } from '../model/view.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
-import type { Moments } from '../playback/moments.ts';
+import { withoutAbsentLearners } from '../diagram/layout/figures.ts';
+import { momentOf, type Moments } from '../playback/moments.ts';
 import type { Playback } from '../playback/playback.ts';
 import { drawQrCode, pictureOf, type QrCode } from '../invite/qr-code.ts';
 import '../diagram/stage/stage.ts';
@@ -18,6 +19,10 @@ import '../diagram/stage/stage.ts';
 const KEY = 'presented';
 /** How long a write's result stays in the headline. */
 const ANSWER_MS = 8000;
+/** The heights, in the stage's em, of the fixed parts, of each member's row, and of a lesson's longer headline. */
+const HEIGHT = { fixed: 31, row: 2, lesson: 4 };
+/** Smaller clusters keep the scale of three members, and larger ones have rows only for their voters. */
+const ROWS = { least: 3, most: 9 };
 
 interface Deed {
   readonly key: string;
@@ -72,7 +77,7 @@ export class PresentView extends LitElement {
         text-wrap: balance;
       }
       tabraft-stage {
-        --stage-em: clamp(11px, min(2.6cqi, 2.7dvh), 60px);
+        --stage-em: clamp(11px, min(2.6cqi, 100dvh / var(--height-em)), 60px);
         --stage-small: 0.97em;
         --stage-ring: 12;
         --stage-row: 2;
@@ -144,6 +149,7 @@ export class PresentView extends LitElement {
       ${
         !this.isCodeShown || code === null
           ? html`<tabraft-stage
+              style="--height-em: ${heightOf(view, screen !== null)}"
               .headline=${told}
               .sentence=${screen?.text ?? ''}
               .shows=${screen?.shows}
@@ -215,6 +221,13 @@ export class PresentView extends LitElement {
   #ask(action: Action): void {
     this.dispatchEvent(new ActionEvent(action));
   }
+}
+
+/** The height that the presentation needs, in the stage's em. The stage is scaled so that this fits the window. */
+function heightOf(view: PageView, hasLesson: boolean): number {
+  const { members } = withoutAbsentLearners(momentOf(view, pageTime()));
+  const rows = Math.min(ROWS.most, Math.max(ROWS.least, members.length));
+  return HEIGHT.fixed + HEIGHT.row * rows + (hasLesson ? HEIGHT.lesson : 0);
 }
 
 /** Null: no lesson runs. */

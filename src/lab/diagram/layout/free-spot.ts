@@ -5,7 +5,7 @@ export type Area = Point & Size;
 /** Candidate positions for a tag along its link, from 0 to 1, in order of preference. */
 const SHARES = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.12, 0.88];
 /** Offsets from the link's midpoint for a tag that does not fit on the link, in em, nearest first. */
-const SHIFTS = [0, -2.2, 2.2, -4.4, 4.4, -6.6, 6.6]
+const SHIFTS = [0, -1.1, 1.1, -2.2, 2.2, -3.3, 3.3, -4.4, 4.4, -6.6, 6.6]
   .flatMap((x, _, all) => all.map((y) => ({ x, y })))
   .sort((one, other) => Math.hypot(one.x, one.y) - Math.hypot(other.x, other.y));
 /** The gap between a card and its recovery button, in em. */

@@ -38,7 +38,7 @@ const LINK_ROOM = { width: 3.6, height: 2 };
 /** The ring's maximum ratio of width to height, unless its cards need more space. */
 const MAX_STRETCH = 2.15;
 /** The minimum width of a flat ring, in card widths. In a narrower ring, links are too short for their tags. */
-const MIN_CARDS_ACROSS = 3.4;
+const MIN_CARDS_ACROSS = 4;
 /** The maximum number of members in a single ring. */
 const MAX_ON_CIRCLE = 9;
 /** In a large cluster, the gap between the voters and the non-voters along the edge. */

@@ -111,6 +111,10 @@ export const cardStyles = css`
   .compact .role {
     font-size: 0.85em;
   }
+  /* "Candidate" leaves no space for an icon. */
+  .compact:not(.leads, .paused) .icon {
+    display: none;
+  }
   :is(.letter, .dot) .face {
     justify-content: center;
     padding: 0;

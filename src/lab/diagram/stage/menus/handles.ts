@@ -25,6 +25,8 @@ const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><p
 
 /** A tag's dimensions in em. `character`, `padding` and `heal` (the Heal button) are widths. */
 const TAG = { height: 2.1, line: 1.1, character: 0.5, padding: 1.4, heal: 3.1 };
+/** The height of the caption below a tag, and its horizontal padding, in em. */
+const CAPTION = { height: 1.2, padding: 0.8 };
 /** If more links than this are broken, only the hub's links are labelled. */
 const MAX_WORDS = 10;
 /** If there are more links than this, a footnote replaces their "WebRTC" captions. */
@@ -56,12 +58,14 @@ export function handles(sight: Sight): unknown {
   const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(sight).values()];
   const wall = partition === null || host.showsDetails ? null : wallOf(sight, partition, taken);
   if (wall !== null) taken.push(wall.area);
+  // A short link has the fewest positions for its label, so it chooses first.
+  broken.sort((one, other) => lengthOf(one) - lengthOf(other));
   // Text labels need more space than scissors icons, so place them first.
   const tags = [...(broken.length > MAX_WORDS ? broken.filter(isAtHub) : broken), ...working].map((link) => {
     // A partition has too many links to give each a Heal button. Their menus still offer it.
     const tag = isParted(link) ? { ...tagOf(sight, link), isMendable: false } : tagOf(sight, link);
-    const area = freeSpot(alongLink(link.a, link.b), sizeOf(tag), taken, host.room);
-    taken.push(area);
+    const { area, withCaption } = placeTag(sight, tag, taken);
+    taken.push(withCaption);
     return { ...tag, area };
   });
   // Keep the tab order stable.
@@ -72,6 +76,28 @@ export function handles(sight: Sight): unknown {
     (tag) => handleOf(sight, tag, tag.area),
   );
   return [wall?.drawn, drawn];
+}
+
+function lengthOf({ a, b }: DrawnLink): number {
+  return Math.round(Math.hypot(a.x - b.x, a.y - b.y));
+}
+
+/** Finds a position where both the tag and the caption below it fit. */
+function placeTag(sight: Sight, tag: Tag, taken: readonly Area[]): { area: Area; withCaption: Area } {
+  const { link } = tag;
+  // A read-only tag is not a touch target, so it is only as high as its text.
+  const size = sizeOf(tag, sight.host.isFixed ? 0 : TAG.height);
+  const caption = captionOf(sight, link);
+  const below = caption === '' ? 0 : CAPTION.height;
+  const width = Math.max(size.width, CAPTION.padding + TAG.character * caption.length);
+  const points = alongLink(link.a, link.b).map(({ x, y }) => ({ x, y: y + below / 2 }));
+  const withCaption = freeSpot(points, { width, height: size.height + below }, taken, sight.host.room);
+  return { area: { ...size, x: withCaption.x, y: withCaption.y - below / 2 }, withCaption };
+}
+
+/** The link's network path. Empty if it is not shown. */
+function captionOf({ links }: Sight, { path }: DrawnLink): string {
+  return path === null || (path === 'direct' && links.length > MAX_DIRECT_CAPTIONS) ? '' : paths[path];
 }
 
 /** Draws a partition as one dividing line with one tag, instead of tagging each link. */
@@ -118,12 +144,12 @@ function tagOf({ host, moment, isPast }: Sight, link: DrawnLink): Tag {
   return { link, words, heal, isMendable: heal !== null && !isPast && !isOfIsolation(rules, ends) };
 }
 
-function sizeOf({ words, isMendable }: Pick<Tag, 'words' | 'isMendable'>): Size {
+function sizeOf({ words, isMendable }: Pick<Tag, 'words' | 'isMendable'>, leastHeight = TAG.height): Size {
   const lines = words.split('\n');
   const characters = Math.max(...lines.map(({ length }) => length));
   return {
     width: Math.max(TAG.height, TAG.padding + TAG.character * characters + (isMendable ? TAG.heal : 0)),
-    height: Math.max(TAG.height, TAG.line * lines.length + 0.4),
+    height: Math.max(leastHeight, TAG.line * lines.length + 0.4),
   };
 }
 
@@ -135,7 +161,7 @@ function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Ar
   const there = linkState(moment.rules, one, other).state;
   const back = linkState(moment.rules, other, one).state;
   const said = linkText(moment.rules, one, other, there, back);
-  const hasCaption = path !== null && (path !== 'direct' || sight.links.length <= MAX_DIRECT_CAPTIONS);
+  const caption = captionOf(sight, link);
   const name = path === null || path === 'direct' ? said : withPath(said, path);
   const isChosen = choice.isChosen(about);
   const remedy = isMendable && heal !== null ? { ...heal, spoken: text.healLink(heal.label, ...ends) } : null;
@@ -152,7 +178,7 @@ function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Ar
         ${keyed(words, html`<span class="words" aria-hidden="true">${words === '' ? SCISSORS : words}</span>`)}
       </button>
       ${remedy === null ? nothing : buttonOf(sight, about, remedy)}
-      ${hasCaption ? html`<span class="path" aria-hidden="true">${paths[path]}</span>` : nothing}
+      ${caption !== '' ? html`<span class="path" aria-hidden="true">${caption}</span>` : nothing}
     </div>
     ${isChosen ? linkMenu(sight, ends, area, heal) : nothing}`;
 }

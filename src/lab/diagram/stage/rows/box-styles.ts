@@ -20,6 +20,8 @@ export const boxStyles = css`
     padding-inline: 0.2em;
   }
   .box bdi {
+    /* A column allows this width per character, even if the font is enlarged. */
+    letter-spacing: min(0px, 0.54 * var(--em) - 1ch);
     min-inline-size: 0;
     overflow: clip visible;
     text-overflow: ellipsis;

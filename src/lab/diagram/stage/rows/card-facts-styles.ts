@@ -23,6 +23,14 @@ export const cardFactsStyles = css`
     overflow: clip visible;
     text-overflow: ellipsis;
   }
+  .snug {
+    --stage-small: 0.82em;
+  }
+  /* The longest line of a card also uses its padding. */
+  .snug .tally {
+    max-inline-size: calc(100% + 0.6em);
+    font-size: 0.76em;
+  }
   .snug .value {
     font-size: 1em;
   }

@@ -66,7 +66,7 @@ export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNod
   const usual = shows.votes ? vote(term, detail.votedFor) : text.term(term);
   const said = detail.campaign ? text.tally(term, detail.campaign.granted.length, voters) : usual;
   const isNamed = named.terms.includes(term) && (named.members.length === 0 || named.members.includes(name));
-  return html`<span class="term ${isNamed ? 'named' : ''}">${said}</span>`;
+  return html`<span class="term ${detail.campaign ? 'tally' : ''} ${isNamed ? 'named' : ''}">${said}</span>`;
 }
 
 function valueOf(sight: Sight, { live, place }: Figure, { copy, knowledge }: CopyClaim): unknown {
