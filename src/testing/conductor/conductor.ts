@@ -5,7 +5,6 @@ import type { FaultKind, FaultRule } from '../../faults/rule.ts';
 import type { OpeningStatus } from '../contract/contract.ts';
 import type { BookedFault } from './fault-book.ts';
 import { whyNoFork, type TabOpenings } from './fork-problem.ts';
-import { hasSucceeded } from '../history/call-log.ts';
 import { problemOf } from '../history/verdict.ts';
 import { faultKindsOf, TabNemesis } from './nemesis.ts';
 import type { TestSession, SessionTab } from './session.ts';
@@ -216,9 +215,11 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     const problems = this.#faults
       .filter((fault) => !session.book.hasHit(fault))
       .map(({ what }) => `The fault ${what} hit no message, so it has tested nothing.`);
-    if ([...session.log.byCluster().values()].flat().some(hasSucceeded)) await session.readBack();
+    const { hasAppCall } = session.log;
+    if (hasAppCall) await session.observeFinalState();
     const histories = session.histories();
-    if (histories.length === 0) problems.push(session.traces.size === 0 ? NO_CLUSTER : EMPTY_HISTORY);
+    if (!hasAppCall || histories.length === 0)
+      problems.push(session.traces.size === 0 ? NO_CLUSTER : EMPTY_HISTORY);
     problems.unshift(...histories.flatMap((history) => problemOf(history) ?? []));
     if (problems.length > 0) throw new Error(problems.join('\n'));
     return { operations: histories.reduce((sum, { result }) => sum + (result?.operations ?? 0), 0) };
@@ -330,7 +331,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
 }
 
 const EMPTY_HISTORY =
-  'The history is empty: no write, linearizable read or lock request has succeeded, so there is nothing to check.';
+  'The history is empty: no write, action, linearizable read or lock request has succeeded, so there is nothing to check.';
 const NO_CLUSTER =
   'The history is empty: no tab has opened a cluster. The app must use the same release of tabraft as the test.';
 

@@ -137,12 +137,16 @@ export class TestSession {
     else await tab.actions[action]?.();
   }
 
-  /** Every tab reads the keys that were written last, so that a lost write shows in the history. */
-  async readBack(): Promise<void> {
+  /**
+   * Every tab reports the locks that it holds, and reads the keys that were written last. A second holder or a lost
+   * write then shows in the history.
+   */
+  async observeFinalState(): Promise<void> {
+    const running = (): SessionTab[] => this.tabs.filter((tab) => tab.isSuspended?.() !== true);
+    await this.#tellAll((agent) => agent.reportHeldLocks(), running());
     for (const [cluster, calls] of this.log.byCluster()) {
       const keys = new KnownKeys(calls, []).written.slice(-MAX_READ_BACK);
-      const tabs = this.tabs.filter((tab) => tab.isSuspended?.() !== true);
-      await this.#tellAll((agent) => agent.readBack(cluster, keys), tabs);
+      await this.#tellAll((agent) => agent.readBack(cluster, keys), running());
     }
     await this.flush();
   }

@@ -51,12 +51,17 @@ export type Answer =
   | { readonly outcome: 'failed' | 'unknown' }
   | { readonly outcome: 'written'; readonly applied: boolean; readonly revision: number }
   | { readonly outcome: 'read'; readonly items: readonly ItemView[] }
-  | { readonly outcome: 'granted'; readonly token: number };
+  /** `mayStealAgain`: the page may have sent this steal more than once, so an earlier copy may still arrive. */
+  | { readonly outcome: 'granted'; readonly token: number; readonly mayStealAgain?: boolean };
 
-/** `id` numbers the calls of one page. `released`: the callback of a lock has ended while it still held the lock. */
+/**
+ * `id` numbers the calls of one page. `held`: a lock's callback is running and still holds the lock. `released`: the
+ * callback has ended while it still held the lock.
+ */
 export type CallReport = { readonly id: number; readonly cluster: string; readonly atMs: number } & (
   | { readonly type: 'call'; readonly call: Call }
   | { readonly type: 'answer'; readonly answer: Answer }
+  | { readonly type: 'held' }
   | { readonly type: 'released' }
 );
 
@@ -130,6 +135,8 @@ export interface AgentCalls {
   statuses(): Promise<OpeningStatus[]>;
   /** Reads the keys, if the page has this cluster open and reaches a quorum. */
   readBack(cluster: string, keys: readonly string[]): Promise<void>;
+  /** Reports each lock that the page still holds. */
+  reportHeldLocks(): Promise<void>;
   /** Creates a successor without notifying other pages. The page's node must be isolated first. */
   startApart(): Promise<void>;
   /** Resolves once all reports so far are sent. */

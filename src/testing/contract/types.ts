@@ -103,7 +103,7 @@ export interface Faults<T> {
    * defaults to all open tabs except revoked guests.
    */
   ready(tabs?: readonly T[]): Promise<void>;
-  /** Rejects unless each fault has hit a message, a call has succeeded, and the history is linearizable. */
+  /** Rejects unless each fault has hit a message, one of the app's calls has succeeded, and the history is linearizable. */
   verify(): Promise<Verified>;
   /** The events of all nodes as text, in causal order. */
   trace(): Promise<string>;

@@ -1,4 +1,5 @@
 import { EXECUTOR_KEY } from '../../cluster/addon.ts';
+import { ANCESTORS_KEY, RESERVED } from '../../core/kv/reserved.ts';
 import { DIGEST, type Answer, type Call, type CallReport, type InitialItem } from '../contract/contract.ts';
 
 /** The time of a page's report. `order` counts all reports, and keeps those of one page in order. */
@@ -6,6 +7,10 @@ export interface CallMoment {
   readonly atMs: number;
   readonly order: number;
   readonly page: number;
+}
+
+export function compareMoments(one: CallMoment, other: CallMoment): number {
+  return one.atMs - other.atMs || one.order - other.order;
 }
 
 export interface RecordedCall {
@@ -16,6 +21,8 @@ export interface RecordedCall {
   clusters: readonly string[];
   /** Null: there is no response yet. */
   ending: { readonly answer: Answer; readonly at: CallMoment } | null;
+  /** When a lock's running callback last confirmed that it held the lock. */
+  heldAt?: CallMoment;
   releasedAt: CallMoment | null;
 }
 
@@ -49,6 +56,10 @@ export class CallLog {
     }
     const recorded = this.#calls.get(name);
     if (recorded === undefined) throw new Error(`${tab} has reported the end of a call, but not its start.`);
+    if (report.type === 'held') {
+      recorded.heldAt = at;
+      return recorded;
+    }
     if (report.type === 'released') {
       recorded.releasedAt = at;
       return recorded;
@@ -58,6 +69,25 @@ export class CallLog {
     recorded.clusters =
       answer.outcome === 'unknown' ? [...new Set([...recorded.clusters, cluster])] : [cluster];
     return recorded;
+  }
+
+  /**
+   * Whether the app has made a call that can be checked. A commit of actions counts unless it has failed, because its
+   * callers can succeed even if the executor never learns the outcome.
+   */
+  get hasAppCall(): boolean {
+    return [...this.#calls.values()].some(
+      (recorded) =>
+        !isBookkeeping(recorded.call) &&
+        (hasSucceeded(recorded) || (isOfExecutor(recorded) && recorded.ending?.answer.outcome !== 'failed')),
+    );
+  }
+
+  /** The unanswered calls that began in other clusters. Their pages may have sent them to this one after a recovery. */
+  pendingOutside(cluster: string): RecordedCall[] {
+    return [...this.#calls.values()].filter(
+      ({ ending, clusters }) => ending === null && !clusters.includes(cluster),
+    );
   }
 
   /** The calls of each cluster that has any, in the order in which they were reported. */
@@ -80,4 +110,13 @@ export function hasSucceeded({ ending }: RecordedCall): boolean {
 /** Whether the call commits actions, or elects their executor. */
 export function isOfExecutor({ call }: RecordedCall): boolean {
   return call.f === 'write' && call.instructions.some(({ key }) => key === EXECUTOR_KEY);
+}
+
+/** Whether the library makes this call by itself, even if the app does nothing. */
+function isBookkeeping(call: Call): boolean {
+  if (call.f === 'read') return !('limit' in call.of) && call.of.every((key) => key.startsWith(RESERVED));
+  if (call.f === 'acquire') return false;
+  return call.instructions.some(
+    ({ op, key }) => op === 'SET' && (key === EXECUTOR_KEY || key === ANCESTORS_KEY),
+  );
 }

@@ -1,5 +1,5 @@
 import type { HistoryEvent } from '../../check/history/history.ts';
-import type { CallMoment } from './call-log.ts';
+import { compareMoments, type CallMoment } from './call-log.ts';
 import type { TimedOperation } from './operations.ts';
 
 interface Step {
@@ -46,7 +46,7 @@ function stepsOf(operations: readonly TimedOperation[]): Step[] {
 }
 
 function byTime({ at: one }: Step, { at: other }: Step): number {
-  return one.atMs - other.atMs || one.order - other.order;
+  return compareMoments(one, other);
 }
 
 /** Shifts only steps that are close to another page's step. The rest keep their exact order within their page. */

@@ -9,7 +9,7 @@ import { boundsOfPrefix, isWithin, type KeyRange } from '../../core/kv/range.ts'
 import { isHidden } from '../../core/kv/reserved.ts';
 import type { ItemView } from '../../node/contract/item-view.ts';
 import type { Call, InitialItem } from '../contract/contract.ts';
-import type { CallMoment, RecordedCall } from './call-log.ts';
+import { compareMoments, type CallMoment, type RecordedCall } from './call-log.ts';
 import type { KnownKeys } from './keys.ts';
 
 /** An operation in the checker's terms. */
@@ -29,13 +29,20 @@ const BEGINNING: CallMoment = { atMs: 0, order: 0, page: 0 };
 
 type CallOf<F> = Extract<Call, { readonly f: F }>;
 
-/** Translates the calls of one cluster. Where a page cannot know what happened, the operation has an unknown outcome. */
-export function operationsOfCalls(calls: readonly RecordedCall[], keys: KnownKeys): TimedOperation[] {
-  const stolen = new Set(calls.flatMap(({ call }) => (call.f === 'acquire' && call.steal ? call.name : [])));
+/**
+ * Translates the calls of one cluster. Where a page cannot know what happened, the operation has an unknown outcome.
+ * `outside` has the calls of other clusters that may have reached this one.
+ */
+export function operationsOfCalls(
+  calls: readonly RecordedCall[],
+  outside: readonly RecordedCall[],
+  keys: KnownKeys,
+): TimedOperation[] {
+  const steals = [...calls, ...outside].filter(({ call }) => call.f === 'acquire' && call.steal);
   return calls.flatMap((recorded) => {
     const { call } = recorded;
     if (call.f === 'write') return ofWrite(recorded, call, keys);
-    return call.f === 'read' ? ofRead(recorded, call, keys) : ofLock(recorded, call, stolen.has(call.name));
+    return call.f === 'read' ? ofRead(recorded, call, keys) : ofLock(recorded, call, steals);
   });
 }
 
@@ -99,7 +106,7 @@ function expiry(
   return { client: `${client}, expiry`, asked, calledAt, ending: null };
 }
 
-function transactionOf(instructions: readonly Instruction[], keys: KnownKeys): StoreTransaction {
+export function transactionOf(instructions: readonly Instruction[], keys: KnownKeys): StoreTransaction {
   const conditions: StoreCondition[] = [];
   const then: RequestedChange[] = [];
   const otherwise: RequestedChange[] = [];
@@ -187,8 +194,15 @@ function coveredBy(range: KeyRange, items: readonly ItemView[], { all }: KnownKe
   return all.filter((key) => isWithin(range, key) && isReached(key));
 }
 
-/** With `mayBeStolen`, the holder may have lost the lock before it was notified. */
-function ofLock(recorded: RecordedCall, call: CallOf<'acquire'>, mayBeStolen: boolean): TimedOperation[] {
+/**
+ * A lock counts as held until the last moment at which its holder confirmed it. A holder learns of a steal late, so a
+ * confirmation counts only up to the call of the first steal that may have hit it.
+ */
+function ofLock(
+  recorded: RecordedCall,
+  call: CallOf<'acquire'>,
+  steals: readonly RecordedCall[],
+): TimedOperation[] {
   const { tab: client, calledAt, ending } = recorded;
   const { name: key, mode, steal } = call;
   const value = { mode: mode === 'shared' ? mode : 'exclusive', ifAvailable: false, steal } as const;
@@ -196,12 +210,23 @@ function ofLock(recorded: RecordedCall, call: CallOf<'acquire'>, mayBeStolen: bo
   // An unobserved grant only delays other requests, so omit it unless it may have stolen the lock.
   if (ending?.answer.outcome !== 'granted') return steal ? [{ ...request, ending: null }] : [];
   const { token } = ending.answer;
-  const releasedAt = mayBeStolen ? null : recorded.releasedAt;
-  const asked = { f: releasedAt === null ? 'lose' : 'release', key, value: token } as const;
+  const { releasedAt, heldAt } = recorded;
+  const thefts = steals
+    .filter((other) => maySteal(other, key, token))
+    .map((other) => (compareMoments(other.calledAt, calledAt) > 0 ? other.calledAt : calledAt));
+  const [heldUntil = calledAt] = [releasedAt ?? heldAt ?? calledAt, ...thefts].sort(compareMoments);
+  const asked = { f: heldUntil === releasedAt ? 'release' : 'lose', key, value: token } as const;
   return [
     { ...request, ending: { at: ending.at, type: 'ok', answer: { value: token } } },
-    { client: `${client}, lock`, asked, calledAt: releasedAt ?? calledAt, ending: null },
+    { client: `${client}, lock`, asked, calledAt: heldUntil, ending: null },
   ];
+}
+
+/** A steal that was sent once and granted can only have hit holders with a lower token. */
+function maySteal({ call, ending }: RecordedCall, name: string, token: number): boolean {
+  if (call.f !== 'acquire' || call.name !== name) return false;
+  const answer = ending?.answer;
+  return answer?.outcome !== 'granted' || answer.mayStealAgain === true || answer.token > token;
 }
 
 function transact(parts: Partial<StoreTransaction>): RecordedRequest {

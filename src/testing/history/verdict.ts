@@ -6,6 +6,7 @@ import { eventsOf } from './events.ts';
 import { KnownKeys } from './keys.ts';
 import { operationsOfCalls, operationsOfFounding } from './operations.ts';
 import { problemOfRanges } from './ranges.ts';
+import { problemOfResults, problemOfRevisions } from './reads.ts';
 
 const CHECK_LIMIT_MS = 20_000;
 
@@ -14,8 +15,8 @@ export interface CheckedHistory {
   readonly events: readonly HistoryEvent[];
   /** Null if the cluster was created outside the test, so that its initial state is unknown. */
   readonly result: CheckResult | null;
-  /** Says which condition on a range was false, although its transaction was applied. */
-  readonly ofRanges?: string | null;
+  /** Describes a violation that the checker's model cannot express. */
+  readonly violation?: string | null;
 }
 
 /** `errorMs`: how far the clocks of two pages may differ. `now` is a real clock, in milliseconds. */
@@ -23,22 +24,27 @@ export function checkHistories(log: CallLog, errorMs: number, now: () => number)
   return [...log.byCluster()].flatMap(([cluster, calls]): CheckedHistory[] => {
     const initial = log.founded.get(cluster);
     const keys = new KnownKeys(calls, initial ?? []);
-    const operations = operationsOfCalls(calls, keys);
+    const outside = log.pendingOutside(cluster);
+    const operations = operationsOfCalls(calls, outside, keys);
     if (!operations.some(({ ending }) => ending?.type === 'ok')) return [];
     const events = eventsOf(operationsOfFounding(initial ?? [], keys), operations, errorMs);
     if (initial === undefined) return [{ events, result: null }];
     const parsed = operationsOf(events);
     if (!parsed.ok) throw new Error(`Event ${parsed.line} of the recorded history: ${parsed.reason}.`);
     const result = checkOperations(parsed.operations, { timeLimitMs: CHECK_LIMIT_MS, now });
-    return [{ events, result, ofRanges: problemOfRanges(calls, initial, keys) }];
+    const violation =
+      problemOfResults(calls) ??
+      problemOfRanges(calls, initial, keys) ??
+      problemOfRevisions([...calls, ...outside], initial, keys, errorMs);
+    return [{ events, result, violation }];
   });
 }
 
 /** Null: the history is linearizable. */
-export function problemOf({ result, ofRanges = null }: CheckedHistory): string | null {
+export function problemOf({ result, violation = null }: CheckedHistory): string | null {
   if (result === null)
     return 'The history cannot be checked: its cluster was created outside this test, so its initial state is not known.';
-  if (result.verdict === 'linearizable') return ofRanges;
+  if (result.verdict === 'linearizable') return violation;
   const headline =
     result.verdict === 'unknown'
       ? `The checker found no verdict on ${result.operations} operations within its limits. Make fewer concurrent calls, or use more keys.`

@@ -33,6 +33,8 @@ export class PageAgent implements AgentCalls {
   readonly #blocks: DirectBlocks;
   #guests: TestedGuest[] = [];
   #openings: Opening[] = [];
+  /** Each function reports one running lock callback, if it still holds its lock. */
+  readonly #holders = new Set<() => void>();
   #lastCall = 0;
   #view = NO_FAULTS;
   readonly #hits = new Set<string>();
@@ -123,6 +125,11 @@ export class PageAgent implements AgentCalls {
     await Promise.allSettled(readers.flatMap(({ data }) => keys.map((key) => data.items([key], {}))));
   }
 
+  reportHeldLocks(): Promise<void> {
+    for (const report of this.#holders) report();
+    return Promise.resolve();
+  }
+
   async startApart(): Promise<void> {
     for (const { cluster, tab } of this.#open()) {
       // Fault rules do not stop the page from asking others whether they have a majority, so mute its mesh. The
@@ -152,7 +159,18 @@ export class PageAgent implements AgentCalls {
       uplink.report({ ...stamp(), type: 'call', call });
       return {
         answer: (answer) => uplink.report({ ...stamp(), type: 'answer', answer }),
-        release: () => uplink.report({ ...stamp(), type: 'released' }),
+        hold: (signal) => {
+          const report = (type: 'held' | 'released' = 'held'): void => {
+            // Reading `aborted` checks the lease, so the lock was still held when the clock was read.
+            const stamped = stamp();
+            if (!signal.aborted) uplink.report({ ...stamped, type });
+          };
+          this.#holders.add(report);
+          return () => {
+            this.#holders.delete(report);
+            report('released');
+          };
+        },
       };
     };
   }

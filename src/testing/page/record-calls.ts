@@ -5,16 +5,19 @@ import type { WriteResult } from '../../base/results.ts';
 import type { Answer, Call } from '../contract/contract.ts';
 
 /** Reports a call, and returns the functions that report its end. */
-export type BeginCall = (call: Call) => { answer(response: Answer): void; release(): void };
+export type BeginCall = (call: Call) => {
+  answer(response: Answer): void;
+  /** Tracks a granted lock. Call the result when the lock's callback ends. */
+  hold(signal: AbortSignal): () => void;
+};
 
 /**
  * Records the writes, linearizable reads and locks of an opening. All public calls consist of these, including `update`
  * and presence. Each call is reported before it leaves the page.
  */
 export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
-  const { calls, locks } = data;
+  const { calls } = data;
   const write = calls.write.bind(calls);
-  const request = locks.request.bind(locks);
 
   calls.write = (instructions, ...rest) => {
     const call = begin({ f: 'write', instructions });
@@ -24,18 +27,34 @@ export function recordCalls<V>(data: SharedData<V>, begin: BeginCall): void {
   };
 
   recordReads(data, begin);
+  recordLocks(data, begin);
+}
+
+function recordLocks<V>({ calls, locks }: SharedData<V>, begin: BeginCall): void {
+  const request = locks.request.bind(locks);
+  const post = calls.post.bind(calls);
+  let stealsSent = 0;
+
+  calls.post = (message) => {
+    if (message.type === 'lock' && message.wish.steal) stealsSent += 1;
+    return post(message);
+  };
 
   locks.request = (name, second, third) => {
     const [options, callback] = third === undefined ? [{}, second] : [second, third];
     if (typeof callback !== 'function') return request(name, second, third);
     const { mode = 'exclusive', steal = false } = Object(options) as LockOptions;
     const call = begin({ f: 'acquire', name: String(name), mode, steal });
+    const sentBefore = stealsSent;
     return request(name, options, async (lock: Lock | null) => {
-      call.answer(lock === null ? { outcome: 'failed' } : { outcome: 'granted', token: lock.token });
+      const mayStealAgain = steal && stealsSent !== sentBefore + 1;
+      if (lock === null) call.answer({ outcome: 'failed' });
+      else call.answer({ outcome: 'granted', token: lock.token, ...(mayStealAgain && { mayStealAgain }) });
+      const release = lock === null ? null : call.hold(lock.signal);
       try {
         return await (callback as (lock: Lock | null) => unknown)(lock);
       } finally {
-        if (lock?.signal.aborted === false) call.release();
+        release?.();
       }
     });
   };

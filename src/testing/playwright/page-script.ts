@@ -79,6 +79,7 @@ const calls: AgentCalls = {
   act: (action) => agent.act(action),
   statuses: () => agent.statuses(),
   readBack: (cluster, keys) => agent.readBack(cluster, keys),
+  reportHeldLocks: () => agent.reportHeldLocks(),
   startApart: () => agent.startApart(),
   async flush() {
     await agent.flush();

@@ -42,6 +42,7 @@ export class PageTab implements SessionTab {
       act: (action) => ask(frame, 'act', [action]),
       statuses: async () => (await ask(frame, 'statuses', [])) ?? [],
       readBack: (...given) => ask(frame, 'readBack', given),
+      reportHeldLocks: () => ask(frame, 'reportHeldLocks', []),
       startApart: () => ask(frame, 'startApart', []),
       flush: () => ask(frame, 'flush', []),
     }));

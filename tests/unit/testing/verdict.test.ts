@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { EXECUTOR_KEY } from '../../../src/cluster/addon.ts';
 import type { Instruction } from '../../../src/core/kv/instruction.ts';
 import { boundsOfPrefix, type KeyRange } from '../../../src/core/kv/range.ts';
 import type { ItemView } from '../../../src/node/contract/item-view.ts';
@@ -180,6 +181,46 @@ describe('a read', () => {
   });
 });
 
+describe('the revision of a read', () => {
+  const first = put('k', 'a', 5);
+  const second = put('k', 'a', 6);
+  const readAt = (revision: number): Step => read(['k'], item('k', 'a', revision));
+  const problemIn = (steps: Step[], setting?: Setting) => check(steps, setting).map(problemOf)[0];
+
+  it('is that of the newest write, even if the value is unchanged', () => {
+    expect(problemIn([first, second, readAt(6)])).toBeNull();
+    expect(problemIn([first, second, readAt(5)])).toContain('an earlier call had returned revision 6');
+    expect(problemIn([first, readAt(6), second])).toContain('no write had stored');
+  });
+
+  it('may come from an unknown write, but never decreases', () => {
+    const before = [first, ending(second, 'unknown'), readAt(5), readAt(9)];
+    expect(problemIn(before)).toBeNull();
+    expect(problemIn([...before, readAt(5)])).toContain('revision 9');
+    expect(problemIn([first, ending(second, 'failed'), readAt(9)])).toContain('no write had stored');
+  });
+
+  it('may miss a write that ended within the clock error', () => {
+    const steps = (atMs: number): Step[] => [first, second, { ...readAt(5), during: [atMs, 2000] }];
+    expect(problemIn(steps(1119), { errorMs: 5 })).toBeNull();
+    expect(problemIn(steps(1121), { errorMs: 5 })).toContain('revision 6');
+  });
+
+  it('may come from an unanswered write that began before a recovery', () => {
+    const log = logOf([readAt(5), readAt(9)]);
+    log.onFounded('c', [{ ...item('k', 'a', 5), isEphemeral: false }]);
+    log.add('tab 9', 9, { id: 1, cluster: 'former', atMs: 0, type: 'call', call: second.call });
+    expect(checkHistories(log, 0, () => 0).map(problemOf)).toEqual([null]);
+  });
+});
+
+it('a commit of actions counts as a call of the app even if the executor never learns its outcome', () => {
+  const election = put(EXECUTOR_KEY, 'page', 5);
+  const commit = write(6, true, { op: 'ASSERT_REVISION', key: EXECUTOR_KEY, revision: 5 });
+  expect(logOf([election, { call: commit.call }]).hasAppCall).toBe(true);
+  expect(logOf([election, ending(commit, 'failed')]).hasAppCall).toBe(false);
+});
+
 describe('a lock', () => {
   const acquire = (token: number, mode = 'exclusive', steal = false): Step => ({
     call: { f: 'acquire', name: 'job', mode, steal },
@@ -203,6 +244,24 @@ describe('a lock', () => {
     ['a holder and a thief', acquire(5), acquire(6, 'exclusive', true), 'linearizable'],
   ])('with %s at once gets its verdict', (_, first, second, verdict) => {
     expect(verdictWith(first, second)).toBe(verdict);
+  });
+
+  const thief = acquire(4, 'exclusive', true);
+
+  it.each<[string, Step, string]>([
+    ['was granted earlier', thief, 'not linearizable'],
+    ['is requested afterwards', { call: thief.call, during: [6000, 6010] }, 'not linearizable'],
+    ['has no response', { call: thief.call }, 'linearizable'],
+    [
+      'was sent twice',
+      { ...thief, answer: { outcome: 'granted', token: 4, mayStealAgain: true } },
+      'linearizable',
+    ],
+  ])('with two holders and a steal that %s gets its verdict', (_, steal, verdict) => {
+    const log = logOf([steal, { ...acquire(5), isReleased: false }, acquire(6)]);
+    log.add('tab 2', 2, { id: 1, cluster: 'c', atMs: 5000, type: 'held' });
+    log.onFounded('c', []);
+    expect(checkHistories(log, 0, () => 0)[0]?.result?.verdict).toBe(verdict);
   });
 
   it('that its holder never released may be lost', () =>
