@@ -2,7 +2,7 @@ import type { Mutant } from '../src/sim/common/mutant.ts';
 import { plural } from '../src/text/plural.ts';
 import { explore, scenariosOf, topologyOf, transitionsOf, type Bounds } from './explore.ts';
 import type { Options } from './options.ts';
-import { replay, shorten } from './search/counterexample.ts';
+import { replay, shorten, type Replay } from './search/counterexample.ts';
 import { withNames } from './search/model.ts';
 import type { Scheduler, Step } from './search/scheduler.ts';
 
@@ -84,19 +84,8 @@ function printReplay(
   terminal: Terminal,
 ): number {
   const { lines, violation } = replay(transitionsOf(bounds, mutant), scenariosOf(bounds).flat(), codes);
-  const { voters, learners } = topologyOf(bounds.members);
-  const start =
-    bounds.protocol === 'abd'
-      ? 'The register is empty.'
-      : 'A leads term 2, and entries 1 to 3 are committed.';
-  terminal.print(
-    withNames(`\nVoters: ${voters.join(', ')}. Learners: ${learners.join(', ') || 'none'}. ${start}\n`),
-  );
-  for (const [at, line] of lines.entries()) terminal.print(`${String(at + 1).padStart(3)}. ${line}`);
-  if (violation !== null) {
-    terminal.print(`\nViolation of "${violation.invariant}": ${violation.message}.`);
-    return VIOLATED;
-  }
+  terminal.print(`\n${describeReplay(bounds, { lines, violation })}`);
+  if (violation !== null) return VIOLATED;
   const isComplete = lines.length === codes.length;
   terminal.print(
     isComplete
@@ -104,4 +93,17 @@ function printReplay(
       : `\nThis counterexample no longer applies: step ${lines.length + 1} cannot happen. Search again.`,
   );
   return isComplete ? PASSED : UNFINISHED;
+}
+
+/** The initial state, the numbered steps, and the violation if there is one. */
+export function describeReplay({ members, protocol }: Bounds, { lines, violation }: Replay): string {
+  const { voters, learners } = topologyOf(members);
+  const start =
+    protocol === 'abd' ? 'The register is empty.' : 'A leads term 2, and entries 1 to 3 are committed.';
+  const text = [
+    withNames(`Voters: ${voters.join(', ')}. Learners: ${learners.join(', ') || 'none'}. ${start}\n`),
+    ...lines.map((line, at) => `${String(at + 1).padStart(3)}. ${line}`),
+  ];
+  if (violation !== null) text.push(`\nViolation of "${violation.invariant}": ${violation.message}.`);
+  return text.join('\n');
 }

@@ -20,7 +20,7 @@ export function narrate(
   const results: string[] = [];
   if (raft.role !== role || raft.term !== term)
     results.push(`is now a ${wordsOf(raft.role)} in term ${raft.term}`);
-  if (raft.votedFor !== null && (raft.votedFor !== votedFor || raft.term !== term))
+  if (event.kind !== 'crash' && raft.votedFor !== null && (raft.votedFor !== votedFor || raft.term !== term))
     results.push(`votes for ${raft.votedFor === raft.id ? 'itself' : raft.votedFor}`);
   const appended = writes.flatMap((write) => (pending.has(write) ? [] : write.entries));
   if (appended.length > 0)

@@ -14,10 +14,14 @@ export interface Counterexample {
 }
 
 /** Searches all interleavings for a shortest counterexample. If there are too many, it uses only the given steps. */
-export function shorten({ transitions, operations }: Scheduler, steps: readonly Step[]): Counterexample {
+export function shorten(
+  { transitions, operations }: Scheduler,
+  steps: readonly Step[],
+  maxStates = MAX_SHORTENING_STATES,
+): Counterexample {
   const among = (allows?: (step: Step) => boolean): readonly Step[] | null => {
     const scheduler = new Scheduler(transitions, operations, UNRESTRICTED, allows);
-    const result = search(scheduler, (states) => (states > MAX_SHORTENING_STATES ? 'too large' : null));
+    const result = search(scheduler, (states) => (states > maxStates ? 'too large' : null));
     return result.verdict === 'violated' ? result.steps : null;
   };
   const shortest = among();
