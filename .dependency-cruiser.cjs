@@ -18,7 +18,7 @@ const seam = (name, users, comment) => ({
   name: `seam-${name}`,
   comment,
   severity: 'error',
-  from: { path: '^(src|bench|explore|mutate|scripts)/', pathNot: users },
+  from: { path: '^(src|bench|exercise|explore|mutate|scripts)/', pathNot: users },
   to: { path: `^src/cluster/${name}\\.ts$` },
 });
 
@@ -162,7 +162,7 @@ module.exports = {
         'Code on top of the library uses its public entries and its four seams. Only mutants reach inside.',
       severity: 'error',
       from: {
-        path: '^(src|bench|explore|mutate|scripts)/',
+        path: '^(src|bench|exercise|explore|mutate|scripts)/',
         pathNot: ['^src/cluster/', '^src/sim/scenarios/[a-z]+/(action-|mesh-)?mutants\\.ts$'],
       },
       to: {
@@ -231,15 +231,15 @@ module.exports = {
     {
       name: 'no-tests-in-production',
       severity: 'error',
-      from: { path: '^(src|signaling|bench|explore|mutate|scripts)/' },
+      from: { path: '^(src|signaling|bench|exercise|explore|mutate|scripts)/' },
       to: { path: '^tests/', dependencyTypesNot: ['npm'] },
     },
     {
       name: 'checkout-tools-are-not-shipped',
-      comment: 'The benchmarks, the explorer and mutation testing exist only in a checkout.',
+      comment: 'The benchmarks, the exercise, the explorer and mutation testing exist only in a checkout.',
       severity: 'error',
       from: { path: '^(src|signaling|scripts)/' },
-      to: { path: '^(bench|explore|mutate)/' },
+      to: { path: '^(bench|exercise|explore|mutate)/' },
     },
     {
       name: 'scripts-are-not-shipped',

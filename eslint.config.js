@@ -24,6 +24,7 @@ export default tseslint.config(
     ignores: [
       'dist/',
       'lib/',
+      'my-raft/',
       '**/node_modules/',
       'examples/*/dist/',
       'types/',
@@ -95,7 +96,7 @@ export default tseslint.config(
     files: [
       'signaling/**/*.ts',
       '{src/tools/cli,scripts/tools}/**/*.ts',
-      '{bench,explore,mutate,mutate/coverage}/main.ts',
+      '{bench,exercise,explore,mutate,mutate/coverage}/main.ts',
       'scripts/screenshots/main.ts',
       '{scripts,src/tools/common}/**/*.mjs',
     ],

@@ -15,7 +15,7 @@ export interface Counterexample {
 
 /** Searches all interleavings for a shortest counterexample. If there are too many, it uses only the given steps. */
 export function shorten(
-  { transitions, operations }: Scheduler,
+  { transitions, operations, allows: wasAllowed }: Scheduler,
   steps: readonly Step[],
   maxStates = MAX_SHORTENING_STATES,
 ): Counterexample {
@@ -24,7 +24,7 @@ export function shorten(
     const result = search(scheduler, (states) => (states > maxStates ? 'too large' : null));
     return result.verdict === 'violated' ? result.steps : null;
   };
-  const shortest = among();
+  const shortest = among(wasAllowed);
   const best = shortest ?? among((step) => steps.includes(step)) ?? steps;
   return { codes: best.map((step) => codeOf(transitions, step)), isShortest: shortest !== null };
 }

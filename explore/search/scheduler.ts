@@ -39,7 +39,7 @@ export class Scheduler {
     readonly transitions: Transitions,
     readonly operations: readonly OperationKind[],
     private readonly channels: Channels,
-    private readonly allows?: (step: Step) => boolean,
+    readonly allows?: (step: Step) => boolean,
   ) {
     this.#slots = operations.map((kind, at) => {
       const ordinal = at - operations.indexOf(kind);

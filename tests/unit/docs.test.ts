@@ -6,7 +6,7 @@ import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
 import { brokenLinks } from '../support/links.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const FOLDERS = ['bench', 'docs', 'explore', 'mutate', 'scripts', 'signaling', 'src', 'tests'];
+const FOLDERS = ['bench', 'docs', 'exercise', 'explore', 'mutate', 'scripts', 'signaling', 'src', 'tests'];
 const PATHS = [
   ...readdirSync(ROOT),
   ...FOLDERS.flatMap((folder) =>
@@ -19,6 +19,7 @@ const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 /** The reader creates these. */
 const EXAMPLES = [
   'bind-field.ts',
+  'my-raft/rules.ts',
   'lab.spec.ts',
   'tests/e2e/mine.spec.ts',
   'src/lab/texts-de',

@@ -1,0 +1,72 @@
+import { failedClaims } from './evidence/claims.ts';
+import { findCounterexample } from './evidence/counterexample.ts';
+import { grade, type Grade } from './grade.ts';
+import { rulesOf } from './solution/adapter.ts';
+import { compile, load, type Program } from './solution/file.ts';
+import type { Stage } from './tasks/stages.ts';
+import type { Search, Task } from './tasks/task.ts';
+
+export type Print = (text: string) => void;
+
+const LABELS: Record<Grade['kind'], string> = {
+  correct: 'ok',
+  blank: 'to do',
+  unsafe: 'WRONG',
+  stalls: 'WRONG',
+  broken: 'ERROR',
+};
+const MAX_CLAIMS = 3;
+
+/** These searches call every rule. */
+const TOGETHER: readonly Search[] = [
+  { members: '3', operations: ['campaign', 'write'], slow: 1 },
+  { members: '3', operations: ['read', 'change'], slow: 1 },
+];
+
+/** Prints the status of each rule in the stages, and explains the first mistake. Returns whether all rules pass. */
+export async function check(file: string, stages: readonly Stage[], print: Print): Promise<boolean> {
+  const program = await compile(file);
+  const grades: (Grade & { task: Task })[] = [];
+  for (const stage of stages)
+    for (const [at, task] of stage.tasks.entries()) {
+      const result = grade(program, task);
+      grades.push({ ...result, task });
+      print(`${(at === 0 ? stage.name : '').padEnd(13)}${LABELS[result.kind].padEnd(7)}${task.name}`);
+    }
+  const correct = grades.filter(({ kind }) => kind === 'correct').map(({ task }) => task.name);
+  print(`\nPassed: ${correct.length} of ${grades.length} rules.\n`);
+
+  const mistake = grades.find((each) => 'report' in each);
+  if (mistake !== undefined) {
+    print(mistake.report);
+    if (mistake.kind !== 'broken') print(`\n${evidenceFor(file, program, mistake.task, mistake.kind)}`);
+    return false;
+  }
+  const next = grades.find(({ kind }) => kind === 'blank')?.task;
+  if (next !== undefined) {
+    print(`Next, write ${next.name} (${next.section}).`);
+    return false;
+  }
+  const finding = findCounterexample(rulesOf(load(program.code), correct), TOGETHER);
+  if (finding.verdict !== 'passed') {
+    print(
+      `However, a cluster fails with these rules. Does each depend only on its arguments?\n\n${finding.report}`,
+    );
+    return false;
+  }
+  print('The explorer found no violation with these rules. To run real tabs on them: npm run exercise tabs');
+  return true;
+}
+
+/** Shows what the mistake does to a cluster whose other rules are the built-in ones. The explorer checks only safety. */
+function evidenceFor(file: string, program: Program, task: Task, kind: 'unsafe' | 'stalls'): string {
+  if (kind === 'unsafe') {
+    const finding = findCounterexample(rulesOf(load(program.code), [task.name]), task.searches);
+    if (finding.verdict === 'violated')
+      return `The explorer found this run with your rule:\n\n${finding.report}`;
+  }
+  const claims = failedClaims(file, task).slice(0, MAX_CLAIMS);
+  if (claims.length === 0)
+    return 'The short test runs do not reach this mistake, so work from the call above.';
+  return ['These tests in tests/paper fail with your rule:', ...claims].join('\n  ');
+}

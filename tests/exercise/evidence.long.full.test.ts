@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import { check } from '../../exercise/check.ts';
+import { failedClaims } from '../../exercise/evidence/claims.ts';
+import { findCounterexample } from '../../exercise/evidence/counterexample.ts';
+import { rulesOf, type RuleName } from '../../exercise/solution/adapter.ts';
+import { compile, load } from '../../exercise/solution/file.ts';
+import { TASKS } from '../../exercise/tasks/stages.ts';
+import { filledIn, MORE_UNSAFE, REFUSALS, TEMPLATE, UNSAFE, UNUSUAL } from './answers.ts';
+import { command, fileWith, taskOf } from './support.ts';
+
+async function reportOn(name: RuleName, body: string): Promise<string[]> {
+  const texts: string[] = [];
+  const stage = { name, tasks: [taskOf(name)] };
+  expect(await check(fileWith(filledIn({ [name]: body })), [stage], (text) => texts.push(text))).toBe(false);
+  return texts;
+}
+
+test.each(UNSAFE)('%s gets a short counterexample as %s', async (name, body, invariant) => {
+  const report = (await reportOn(name, body)).join('\n');
+  expect(report).toContain(`Violation of "${invariant}"`);
+  expect(report.match(/^ +\d+\. /gm)?.length).toBeLessThanOrEqual(20);
+});
+
+test.each([...MORE_UNSAFE, ...REFUSALS])('%s is explained as %s', async (name, body, evidence) => {
+  expect((await reportOn(name, body)).at(-1)).toContain(evidence);
+});
+
+test.each(TASKS)('the searches and paper tests of $name pass with a correct rule', async (task) => {
+  const file = fileWith(filledIn(UNUSUAL));
+  const rules = rulesOf(load((await compile(file)).code), [task.name]);
+  expect(findCounterexample(rules, task.searches)).toHaveProperty('verdict', 'passed');
+  expect(failedClaims(file, task)).toEqual([]);
+});
+
+test.each([
+  ['blank rules', TEMPLATE, 'at least one rule'],
+  ['a rule that throws', filledIn({ hasVoteToGive: 'missing' }), 'missing is not defined'],
+])('tabs do not start with %s', async (_, source, message) => {
+  await expect(command(['tabs', '--file', fileWith(source)])).rejects.toThrow(message);
+});
