@@ -65,7 +65,7 @@ const LAYERS = {
   'src/lab/start': 'texts',
   'src/lab/stories': 'texts common plots',
   'src/lab/use': 'texts',
-  'src/node': 'replica space contract platform operations copies network',
+  'src/node': 'replica space contract platform operations copies network room',
   'src/runtime': 'round-trips driver session calls departures rest',
   'src/sim':
     'common disk nodes invariants platform workload tab-checks actions coordination world scenarios mutants steered',

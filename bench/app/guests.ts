@@ -1,5 +1,6 @@
+import type { LiveView } from '../../src/cluster/api/data-types.ts';
 import { openGuest, type Guest } from '../../src/cluster/guest.ts';
-import { openCluster, type Cluster, type LiveView } from '../../src/cluster/index.ts';
+import { openCluster, type Cluster } from '../../src/cluster/index.ts';
 import { createId } from '../../src/base/base64url.ts';
 
 /** Guests may read this prefix. It has a key that is written, and one that is not. */

@@ -66,12 +66,11 @@ function memoize<Key, Value>(compute: (key: Key) => Value): (key: Key) => Value 
 }
 
 function shippedOptions(id: MemberId, profile: 'lab' | 'room', targetVoters: number): RaftOptions {
-  const options = raftOptions(id, profile === 'lab' ? NODE_DEFAULTS : APP_DEFAULTS, 0);
+  const options = raftOptions(id, profile === 'lab' ? NODE_DEFAULTS : APP_DEFAULTS, 0, PROFILES[profile]);
   const [timeout] = options.electionTimeoutTicks;
   // The search decides who times out. Without retained entries, one missed entry is enough for a snapshot transfer.
   return {
     ...options,
-    ...PROFILES[profile],
     targetVoters,
     electionTimeoutTicks: [timeout, timeout],
     retainedEntries: 0,

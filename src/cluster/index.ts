@@ -62,6 +62,7 @@ export { ClusterError, type ErrorCode, type Outcome } from './api/cluster-error.
 export { isGuestLink } from './api/guest-link.ts';
 export { redactLinks } from './api/link-text.ts';
 export { takeLink } from './api/taken-link.ts';
+export type * from './api/data-types.ts';
 export type * from './api/types.ts';
 export type { LockMode } from '../core/kv/lock-mode.ts';
 export type { Quorum } from '../core/session/voting.ts';

@@ -15,6 +15,7 @@ export type {
   Platform,
   WorkerFailure,
 } from './supervisor/platform.ts';
+export type { RoomPlatform } from './supervisor/room-platform.ts';
 export { PAGE_LIMITS, type PageLimits } from './supervisor/page-limits.ts';
 export type { MeshWeb } from './mesh/paths/mesh-web.ts';
 export type { WebCrypto } from './net/web.ts';

@@ -1,5 +1,3 @@
-import type { VotingPolicy } from '../core/session/voting.ts';
-
 /**
  * A node's configuration and its defaults. They are plain values, so that an app's bundle contains no schema.
  * docs/configuration.md explains each.
@@ -7,11 +5,6 @@ import type { VotingPolicy } from '../core/session/voting.ts';
 export interface NodeConfig {
   /** The cluster has one voter for each server. Their names are assigned in this order. */
   readonly servers: readonly { readonly name: string }[];
-  /**
-   * How voters are reassigned as tabs join and leave, in a cluster that this node creates. If absent, members are
-   * treated as servers, and a voter is replaced only after `timing.replaceVoterMs`.
-   */
-  readonly voting?: VotingPolicy;
   readonly timing: {
     readonly tickMs: number;
     readonly heartbeatMs: number;

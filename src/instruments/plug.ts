@@ -2,7 +2,7 @@ import type { MemberId } from '../core/common/ids.ts';
 import type { Message } from '../core/message.ts';
 import type { Raft } from '../core/raft/state.ts';
 import type { FaultRule } from '../faults/rule.ts';
-import type { NodeExtension } from '../node/network/networked-replica.ts';
+import type { Instrumentation } from '../node/network/extensions.ts';
 import type { Follow } from '../node/operations/page-write.ts';
 import type { NodeHooks } from '../node/replica/replica.ts';
 import { traceStamps } from '../trace/log/stamps.ts';
@@ -20,7 +20,7 @@ export interface PlugParts extends Omit<InstrumentParts, 'proxy' | 'deliver'> {
 }
 
 /** Plugs the instruments into a node that has real links. */
-export class InstrumentPlug implements NodeExtension<Stamp> {
+export class InstrumentPlug implements Instrumentation<Stamp> {
   readonly seed: number;
   readonly rules = raftRules;
   readonly createMachine = createMachine;

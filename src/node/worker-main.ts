@@ -1,16 +1,13 @@
 import type { NodeConfig } from '../config/node-config.ts';
 import { assert } from '../core/common/assert.ts';
 import type { MemberId } from '../core/common/ids.ts';
-import { sleep } from '../base/clock.ts';
+import type { Payload } from '../core/raft/log-entry.ts';
 import { stopCodeOf } from '../runtime/driver/stop-code.ts';
 import { StorageError, type Storage } from '../storage/common/storage.ts';
-import { BackupError } from './operations/backup.ts';
 import { claimMember, memberLock, type MemberClaim } from './platform/claim.ts';
 import type {
   Backup,
-  BackupRequest,
   ClaimOptions,
-  CopyCalls,
   NodeApi,
   NodeNotice,
   NodeStatus,
@@ -22,7 +19,7 @@ import type {
 } from './contract/contract.ts';
 import { serveOperations } from './operations/operation-port.ts';
 import { foundCluster } from './replica/options.ts';
-import type { BootstrapState } from './replica/bootstrap-state.ts';
+import { type BootstrapState, BackupError } from './replica/bootstrap-state.ts';
 import type { QuotaState } from './space/space.ts';
 import type { StoredIdentity } from './platform/stores.ts';
 import type { WatchedSpace, WorkerPlatform } from './platform/platform.ts';
@@ -32,8 +29,6 @@ import type { Subscriptions } from './operations/subscriptions.ts';
 const REPORT_PERIOD_MS = 100;
 /** How often the worker of a hidden page checks for changes that the page must know. */
 const HIDDEN_PERIOD_MS = 200;
-/** How often a stand-in checks whether a tab wants its member back. */
-const WANTED_PERIOD_MS = 50;
 /** The stopped node may still be reading a former member's replica, under its lock. */
 const FORMER_LOCK_MS = 1000;
 
@@ -46,17 +41,16 @@ export interface HostedReplica<S extends NodeStatus> {
   readonly stateBytes: number;
   status(): S;
   bootstrapState(): BootstrapState | null;
-  /** Absent: this kind of node keeps its vote when its tab closes. */
-  readonly handOver?: NodeApi['handOver'];
-  /** Absent or null: this kind of node compares no copies. */
-  readonly copyCalls?: CopyCalls | null;
   setQuota(quota: QuotaState): void;
   fail(error: StorageError): void;
   close(): Promise<void>;
 }
 
-export interface HostedParts<C extends NodeConfig> extends StoredIdentity {
-  readonly platform: WorkerPlatform;
+export interface HostedParts<
+  C extends NodeConfig,
+  P extends WorkerPlatform = WorkerPlatform,
+> extends StoredIdentity {
+  readonly platform: P;
   readonly config: C;
   readonly storage: Storage;
   /** This start has created the cluster. */
@@ -68,21 +62,30 @@ export interface HostedParts<C extends NodeConfig> extends StoredIdentity {
 }
 
 /** The kind of node that a worker runs: an app's or the lab's. */
-export interface NodeKind<N extends HostedReplica<S>, S extends NodeStatus, C extends NodeConfig> {
-  start(parts: HostedParts<C>): Promise<N>;
+export interface NodeKind<
+  N extends HostedReplica<S>,
+  S extends NodeStatus,
+  C extends NodeConfig,
+  P extends WorkerPlatform = WorkerPlatform,
+> {
+  start(parts: HostedParts<C, P>): Promise<N>;
   /** The status fields whose changes trigger a report. A hidden page does not need ever-increasing counters. */
   statusKey(status: S, isPageVisible: boolean): unknown;
-  /** Absent: this kind of node has no backups. `read` throws a `BackupError`. */
-  readonly backups?: {
-    write(node: N, request: BackupRequest, platform: WorkerPlatform): Promise<Blob>;
-    read(backup: Backup, config: C, createId: () => string): Promise<BootstrapState>;
-  };
+  /** The entries that follow the first configuration in a new, empty cluster. */
+  firstPayloads?(config: C): Payload[];
+  /** Reads a new cluster's initial state from a file. Throws a `BackupError`. */
+  readBackup?(backup: Backup, config: C, createId: () => string): Promise<BootstrapState>;
   /** Deletes other data that this kind of node has stored for a member. */
   wipe?(identity: StoredIdentity): Promise<void>;
 }
 
 /** The worker's composition root. It runs one member and its node for the life of the worker. */
-export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C extends NodeConfig> {
+export class WorkerMain<
+  N extends HostedReplica<S>,
+  S extends NodeStatus,
+  C extends NodeConfig,
+  P extends WorkerPlatform = WorkerPlatform,
+> {
   #node: N | null = null;
   #claiming: Promise<MemberClaim> | null = null;
   #claim: MemberClaim | null = null;
@@ -100,12 +103,12 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
 
   /** `isPageVisible`: the page is visible and shows numbers as they grow. */
   constructor(
-    private readonly platform: WorkerPlatform,
-    private readonly kind: NodeKind<N, S, C>,
+    private readonly platform: P,
+    private readonly kind: NodeKind<N, S, C, P>,
     private isPageVisible: boolean,
   ) {}
 
-  /** The calls that every page may make. The lab adds more. */
+  /** The calls that every page may make. The lab and the library add their own. */
   get api(): NodeApi<S, C> {
     return {
       connect: (links, operations, reports) => {
@@ -118,21 +121,6 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       },
       report: () => this.#numbered(this.status(), []),
       bootstrapState: () => this.node.bootstrapState(),
-      logCopy: () => this.#copies.logCopy(),
-      fingerprint: () => this.#copies.fingerprint(),
-      successorState: (...given) => this.#copies.successorState(...given),
-      digestAt: (revision) => this.#copies.digestAt(revision),
-      storedMembers: () => this.#copies.storedMembers(),
-      discardOwn: (terms) => this.#copies.discardOwn(terms),
-      discardFetched: (...given) => this.#copies.discardFetched(...given),
-      discardClosed: (...given) => this.#copies.discardClosed(...given),
-      closedState: (member) => this.#copies.closedState(member),
-      leaveFork: () => this.#copies.leaveFork(),
-      dropOtherSide: (target) => this.#copies.dropOtherSide(target),
-      adoptCopy: (...given) => this.#copies.adoptCopy(...given),
-      backup: (request) => this.#backups.write(this.node, request, this.platform),
-      handOver: async (...given) => this.node.handOver?.(...given) ?? null,
-      untilWanted: () => this.#untilWanted(),
       stop: () => this.#stop(),
       wipe: (former = []) => this.#wipe(former as readonly MemberId[]),
     };
@@ -143,15 +131,9 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     return this.#node;
   }
 
-  get #copies(): CopyCalls {
-    const { copyCalls = null } = this.node;
-    assert(copyCalls !== null, 'only the page of an app compares replicas');
-    return copyCalls;
-  }
-
-  get #backups(): NonNullable<NodeKind<N, S, C>['backups']> {
-    assert(this.kind.backups !== undefined, 'only the page of an app asks for backups');
-    return this.kind.backups;
+  /** Null: the worker has not claimed a member yet. */
+  get identity(): StoredIdentity | null {
+    return this.#identity;
   }
 
   status(): S | null {
@@ -181,15 +163,6 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     return claim;
   }
 
-  async #untilWanted(): Promise<void> {
-    const isWanted = async (): Promise<boolean> => {
-      const { pending } = await this.platform.queryLocks();
-      const identity = this.#identity;
-      return identity !== null && pending.includes(memberLock(identity.clusterId, identity.memberId));
-    };
-    while (!(await isWanted())) await sleep(this.platform.clock, WANTED_PERIOD_MS);
-  }
-
   async #tryToStart(options: StartOptions<C>): Promise<StartResult> {
     try {
       const storage = await this.#start(options);
@@ -216,10 +189,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
   }: StartOptions<C>): Promise<StorageKind> {
     const claim = await this.#claiming;
     // A bad backup must leave nothing behind, so it is read before the storage is created.
-    const initialState =
-      given !== null && 'file' in given
-        ? await this.#backups.read(given, config, () => this.platform.createId())
-        : given;
+    const initialState = given !== null && 'file' in given ? await this.#readBackup(given, config) : given;
     const ports = this.#ports;
     const identity = this.#identity;
     if (ports === null || identity === null || claim === null || this.#node !== null)
@@ -239,7 +209,8 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
       return open();
     });
     this.#storage = storage;
-    if (bootstrap) await foundCluster(storage, identity.memberId, config, initialState);
+    if (bootstrap)
+      await foundCluster(storage, identity.memberId, config, initialState, this.kind.firstPayloads?.(config));
     this.#node = await this.kind.start({
       ...identity,
       platform: this.platform,
@@ -258,6 +229,11 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
     if (space !== null) this.#node.setQuota(space.quota);
     this.#scheduleReport();
     return storageKind;
+  }
+
+  #readBackup(backup: Backup, config: C): Promise<BootstrapState> {
+    assert(this.kind.readBackup !== undefined, 'only a kind of node that reads backups is given one');
+    return this.kind.readBackup(backup, config, () => this.platform.createId());
   }
 
   #watchSpace(): WatchedSpace {
@@ -340,7 +316,7 @@ export class WorkerMain<N extends HostedReplica<S>, S extends NodeStatus, C exte
 /** The parts of a status that every page acts on. */
 export function statusKeyOf(status: NodeStatus): unknown[] {
   const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
-  const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving, voting } = status;
+  const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving } = status;
   const links = status.links.map(({ link, memberId }) => [link, memberId]);
   const urgentStatusKey = [
     name,
@@ -354,21 +330,5 @@ export function statusKeyOf(status: NodeStatus): unknown[] {
     removed,
     stoppedReason,
   ];
-  return [
-    ...urgentStatusKey,
-    level,
-    joinRefusal,
-    isFull,
-    parent,
-    counters,
-    room,
-    fullMembers,
-    arriving,
-    voting,
-    status.copies,
-    status.forkedSiblings,
-    status.newerSibling,
-    status.ancestors,
-    status.hasLostWrite,
-  ];
+  return [...urgentStatusKey, level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving];
 }

@@ -1,12 +1,11 @@
+import { createRoomWorker } from './app-node.ts';
+import { BROWSER_ROOM_WORKER } from './platform/room-platform.ts';
 import { expose } from 'comlink';
-import { APP_NODE } from './app-node.ts';
-import { BROWSER_WORKER } from './platform/browser-platform.ts';
-import { WorkerMain } from './worker-main.ts';
 
 // An app's worker. An import of this file in a page or in Node does nothing.
 
 if ('WorkerGlobalScope' in globalThis) {
-  expose(new WorkerMain(BROWSER_WORKER, APP_NODE, false).api);
+  expose(createRoomWorker(BROWSER_ROOM_WORKER));
   // Without a copy, the page asks for a reload when it needs another worker.
   if (location.protocol.startsWith('http')) sendCopy().catch(() => undefined);
 }

@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { openCluster, type Cluster, type Lock } from '../../src/cluster/index.ts';
+import type { Lock } from '../../src/cluster/api/data-types.ts';
+import { openCluster, type Cluster } from '../../src/cluster/index.ts';
 
 // Revisions, ranges, keys that go with their tab, and locks: by the library, in a real browser.
 

@@ -1,12 +1,7 @@
 import { deleteDB } from 'idb';
 import { afterEach, describe, expect, test } from 'vitest';
-import {
-  ClusterError,
-  openCluster,
-  type Cluster,
-  type KeyChange,
-  type LogEvent,
-} from '../../src/cluster/index.ts';
+import type { KeyChange } from '../../src/cluster/api/data-types.ts';
+import { ClusterError, openCluster, type Cluster, type LogEvent } from '../../src/cluster/index.ts';
 import { Mesh } from '../../src/cluster/mesh/mesh.ts';
 import { deriveKeys } from '../../src/cluster/net/secret.ts';
 import type { FaultRule } from '../../src/faults/rule.ts';

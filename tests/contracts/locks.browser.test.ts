@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, vi } from 'vitest';
-import { openCluster, type Cluster, type LockManager } from '../../src/cluster/index.ts';
+import type { LockManager } from '../../src/cluster/api/data-types.ts';
+import { openCluster, type Cluster } from '../../src/cluster/index.ts';
 import { locksSuite } from './locks-suite.ts';
 
 describe('navigator.locks', () => {

@@ -1,4 +1,4 @@
-import type { Lock, LockManager, LockOptions } from '../../src/cluster/index.ts';
+import type { Lock, LockManager, LockOptions } from '../../src/cluster/api/data-types.ts';
 
 /** Requests a lock, and keeps its callback running until `release`. */
 export class Holder {

@@ -1,7 +1,7 @@
-import type { NodeStatus } from '../../src/node/contract/contract.ts';
+import type { RoomStatus } from '../../src/node/contract/room-contract.ts';
 
 /** The status of a healthy follower, with some changes. */
-export function nodeStatus(changes: Partial<NodeStatus> = {}): NodeStatus {
+export function nodeStatus(changes: Partial<RoomStatus> = {}): RoomStatus {
   return {
     memberId: 'member',
     name: 'B',

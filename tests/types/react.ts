@@ -5,8 +5,9 @@ import { z } from 'zod';
 import { withActions } from '../../src/actions/index.ts';
 import * as forGuests from '../../src/bindings/guest-react.ts';
 import { ClusterProvider, createHooks, useChannel, useKey } from '../../src/bindings/react.ts';
+import type { Entry } from '../../src/cluster/api/data-types.ts';
 import type { Guest, GuestStatus } from '../../src/cluster/guest.ts';
-import type { Cluster, ClusterStatus, Entry, Json } from '../../src/cluster/index.ts';
+import type { Cluster, ClusterStatus, Json } from '../../src/cluster/index.ts';
 
 const schemas = { lot: z.object({ price: z.number() }), 'bid/': z.number(), 'people/': z.string() };
 const hooks = createHooks({

@@ -1,3 +1,4 @@
+import type { Lock } from '../../src/cluster/api/data-types.ts';
 import type {
   FaultRule,
   LabInstruction,
@@ -10,7 +11,6 @@ import type {
   WriteResult,
 } from '../../src/lab/model/api.ts';
 import { ClusterError } from '../../src/cluster/api/cluster-error.ts';
-import type { Lock } from '../../src/cluster/index.ts';
 import { operationsOf, type HistoryEvent } from '../../src/check/history/history.ts';
 import type { PageController } from '../../src/lab/model/page-controller.ts';
 import type { Entered, ShownCode } from '../../src/lab/model/pairing.ts';

@@ -112,10 +112,9 @@ test('each public call has a comment for editors, and one entry in the reference
     ...declarationsIn('src/cluster/api/taken-link.ts').filter(({ name }) => name === 'takeLink'),
     ...declarationsIn('src/cluster/api/link-text.ts').filter(({ name }) => name === 'redactLinks'),
     ...declarationsIn('src/actions/common/types.ts', ['Actions']),
-    ...declarationsIn('src/cluster/api/types.ts', ['Shared', 'Cluster']).filter(
-      ({ name }) => name !== 'locks',
-    ),
-    ...declarationsIn('src/cluster/api/types.ts', ['LockManager']).map((call) => ({
+    ...declarationsIn('src/cluster/api/data-types.ts', ['Shared']).filter(({ name }) => name !== 'locks'),
+    ...declarationsIn('src/cluster/api/types.ts', ['Cluster']),
+    ...declarationsIn('src/cluster/api/data-types.ts', ['LockManager']).map((call) => ({
       ...call,
       name: `locks.${call.name}`,
     })),

@@ -6,7 +6,7 @@ import type {
   ScopeIndex,
   ViewParts,
 } from '../../cluster/addon.ts';
-import type { LiveOptions } from '../../cluster/index.ts';
+import type { LiveOptions } from '../../cluster/api/data-types.ts';
 import type { ActionContext } from '../common/context.ts';
 import { failed } from '../common/errors.ts';
 import type { ActionView } from '../common/types.ts';

@@ -1,14 +1,16 @@
 import type {
-  EntryKey,
-  Json,
   LiveOptions,
-  NoSchemas,
   PredictedEntry,
   PredictedSnapshot,
   PredictingView,
+  TransactionScope,
+} from '../../cluster/api/data-types.ts';
+import type {
+  EntryKey,
+  Json,
+  NoSchemas,
   Schema,
   Schemas,
-  TransactionScope,
   ValueAt,
   ValueUnder,
   Writable,

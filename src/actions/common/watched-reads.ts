@@ -4,7 +4,7 @@
  */
 
 import type { Write } from '../../cluster/addon.ts';
-import type { Entry, TransactionScope } from '../../cluster/index.ts';
+import type { Entry, TransactionScope } from '../../cluster/api/data-types.ts';
 
 type Reads = Pick<TransactionScope<unknown>, 'get' | 'entries'>;
 

@@ -11,7 +11,7 @@ import {
   type Instruction,
   type Write,
 } from '../../cluster/addon.ts';
-import type { TransactionResult } from '../../cluster/index.ts';
+import type { TransactionResult } from '../../cluster/api/data-types.ts';
 import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
 import { failed, isLasting, storedError } from '../common/errors.ts';
 import type { ExecutorRecord } from '../common/stored-state.ts';

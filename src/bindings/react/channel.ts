@@ -1,13 +1,6 @@
 import { useEffect, useMemo } from 'react';
-import type {
-  Channel,
-  ChannelMessage,
-  Cluster,
-  ClusterError,
-  Json,
-  Schema,
-  SchemaResult,
-} from '../../cluster/index.ts';
+import type { Channel, ChannelMessage } from '../../cluster/api/data-types.ts';
+import type { Cluster, ClusterError, Json, Schema, SchemaResult } from '../../cluster/index.ts';
 import { isGuest, useClient } from './context.ts';
 import { useLatest } from './latest.ts';
 import { useRefusal } from './refusal.ts';

@@ -1,18 +1,16 @@
 import { createElement, type ReactNode } from 'react';
 import type { Actions, ActionSnapshot, ArgumentsOf, ResultOf } from '../../actions/index.ts';
+import type { ChannelMessage, LiveScope, Snapshot } from '../../cluster/api/data-types.ts';
 import type {
-  ChannelMessage,
   Cluster,
   ClusterOptions,
   Codec,
   CreateOptions,
   EntryKey,
   Json,
-  LiveScope,
   NoSchemas,
   Schemas,
   SchemaValue,
-  Snapshot,
   ValueAt,
   ValueUnder,
   Writable,

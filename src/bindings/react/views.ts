@@ -1,14 +1,7 @@
 import { useContext, useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import type { Actions } from '../../actions/index.ts';
-import type {
-  Cluster,
-  InvitationsSnapshot,
-  Json,
-  LiveScope,
-  PredictedSnapshot,
-  Presence,
-  Snapshot,
-} from '../../cluster/index.ts';
+import type { LiveScope, PredictedSnapshot, Presence, Snapshot } from '../../cluster/api/data-types.ts';
+import type { Cluster, InvitationsSnapshot, Json } from '../../cluster/index.ts';
 import { ActionsContext, useClient, useCluster, type Client } from './context.ts';
 import { useRefusal } from './refusal.ts';
 

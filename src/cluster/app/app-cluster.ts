@@ -1,11 +1,11 @@
 import { STORAGE_KEYS } from '../../base/storage-keys.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import { Rollbacks, type Rollback } from '../../node/platform/rollbacks.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import { closed, ClusterError } from '../api/cluster-error.ts';
 import { AppHandle } from '../member/app-handle.ts';
+import { type RoomSetup, type RoomTab, openRoomTab } from '../member/room-tab.ts';
 import { AncestorMigration } from '../recovery/ancestor-migration.ts';
 import type { PageNetworkOptions } from '../supervisor/connections.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';
@@ -36,9 +36,8 @@ import { nextChange } from '../status/next-change.ts';
 import { othersOf } from '../status/outage.ts';
 import { fragmentOf } from '../net/fragment.ts';
 import { CLOSED, DELETED, type ClusterStatus } from '../status/status.ts';
-import { MemberTab, type TabSetup } from '../member/member-tab.ts';
 
-export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
+export interface AppSetup<V> extends RoomSetup<V> {
   readonly app: string;
   readonly network: PageNetworkOptions;
   /** Absent: this tab serves no guests. */
@@ -46,7 +45,7 @@ export interface AppSetup<V> extends TabSetup<NodeConfig, V> {
   /** Gets the notices unless there is a `log`. */
   readonly onNotice: (notice: NodeNotice) => void;
   /** Called before the tab starts. The test kits attach here. */
-  onCreated?(cluster: Cluster<V>, tab: MemberTab<AppHandle, NodeConfig, V>): void;
+  onCreated?(cluster: Cluster<V>, tab: RoomTab<V>): void;
 }
 
 const NOT_HANDED_OVER =
@@ -62,7 +61,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #published: ClusterStatus;
   /** Defined only where the browser has the symbol. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
-  readonly #tab: MemberTab<AppHandle, NodeConfig, V>;
+  readonly #tab: RoomTab<V>;
   readonly #setup: AppSetup<V>;
   #standIns: StandIns;
   /** During a recovery call, the extra run that fetches the data of the cluster to which the tab moves. */
@@ -81,7 +80,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { log } = given;
     const setup: AppSetup<V> = log ? { ...given, onNotice: (notice) => logNotice(log, notice) } : given;
     try {
-      return await MemberTab.open(setup, async (tab: MemberTab<AppHandle, NodeConfig, V>) =>
+      return await openRoomTab(setup, async (tab) =>
         new AppCluster(tab, setup, await findSelfId(tab)).#start(),
       );
     } catch (error) {
@@ -92,7 +91,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /** Creates the helpers, and subscribes to their changes and to the room's deletion. It starts no node. */
-  private constructor(tab: MemberTab<AppHandle, NodeConfig, V>, setup: AppSetup<V>, selfId: string) {
+  private constructor(tab: RoomTab<V>, setup: AppSetup<V>, selfId: string) {
     super(tab, setup, selfId);
     this.#tab = tab;
     this.#setup = setup;

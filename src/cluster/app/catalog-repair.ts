@@ -1,6 +1,5 @@
-import type { NodeConfig } from '../../config/node-config.ts';
-import type { MemberTab } from '../member/member-tab.ts';
 import type { AppHandle } from '../member/app-handle.ts';
+import type { RoomTab } from '../member/room-tab.ts';
 import { Lineage } from '../successors/lineage.ts';
 import { lastSuccessor } from '../supervisor/platform.ts';
 
@@ -14,7 +13,7 @@ export class CatalogRepair<V> {
   /** The last run of the node for which a predecessor was looked up. Once for each run is enough. */
   #checkedRun: AppHandle | null = null;
 
-  constructor(private readonly tab: MemberTab<AppHandle, NodeConfig, V>) {}
+  constructor(private readonly tab: RoomTab<V>) {}
 
   /**
    * Called after each change of the running node. `findsNoCopy`: the tab has had time to search, and neither it nor a

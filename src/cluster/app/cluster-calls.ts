@@ -1,10 +1,10 @@
-import type { NodeConfig } from '../../config/node-config.ts';
 import { checkNames } from '../../config/option-names.ts';
+import type { RoomTab } from '../member/room-tab.ts';
 import { ActionsReport } from '../seam/actions-report.ts';
 import { TAB_PARTS } from '../seam/common-seam.ts';
 import { SEAM, type MemberSeam } from '../seam/seam.ts';
+import type { RoomRun } from '../supervisor/room-run.ts';
 import { Channels } from '../topics/channels.ts';
-import type { MemberTab } from '../member/member-tab.ts';
 import { invalid } from '../api/cluster-error.ts';
 import type { QuorumState } from '../data/presence/absent-entries.ts';
 import { consistencyOf } from '../data/calls/call-options.ts';
@@ -18,12 +18,11 @@ import { Invitations } from '../guests/server/invitations.ts';
 import { Identity } from '../member/identity.ts';
 import { createMemberSeam, wakeForActions, type MemberParts } from './member-seam.ts';
 import type { ClusterStatus } from '../status/status.ts';
-import type { AppHandle } from '../member/app-handle.ts';
-import type { NodeHandle } from '../supervisor/node-handle.ts';
 import { ENDED } from '../supervisor/operation-calls.ts';
+import type * as Data from '../api/data-types.ts';
 import type * as T from '../api/types.ts';
 
-type CallsDeps<V> = MemberTab<AppHandle, NodeConfig, V>;
+type CallsDeps<V> = RoomTab<V>;
 
 /**
  * The calls of an app's cluster that read and write its data. Most only delegate to a part of the tab, and the
@@ -70,15 +69,15 @@ export abstract class ClusterCalls<V> extends EventTarget {
 
   abstract get status(): ClusterStatus;
 
-  get locks(): T.LockManager {
+  get locks(): Data.LockManager {
     return this.#deps.data.locks;
   }
 
-  async get(key: string, options?: T.ReadOptions): Promise<T.Entry<V> | null> {
+  async get(key: string, options?: Data.ReadOptions): Promise<Data.Entry<V> | null> {
     return this.#deps.data.get(key, options);
   }
 
-  async entries(range?: T.Range, options?: T.ReadOptions): Promise<T.Entry<V>[]> {
+  async entries(range?: Data.Range, options?: Data.ReadOptions): Promise<Data.Entry<V>[]> {
     return this.#deps.data.entries(range, options);
   }
 
@@ -86,15 +85,18 @@ export abstract class ClusterCalls<V> extends EventTarget {
    * `put`, `delete` and `transact` are not `async`: each extra promise costs time and garbage, and thousands may be in
    * flight.
    */
-  put(key: string, value: Writable<V>, options?: T.PutOptions): Promise<T.Written> {
+  put(key: string, value: Writable<V>, options?: Data.PutOptions): Promise<Data.Written> {
     return this.#deps.data.put(key, value, options);
   }
 
-  delete(key: string | { readonly prefix: string }, options?: T.CallOptions): Promise<T.Written> {
+  delete(key: string | { readonly prefix: string }, options?: Data.CallOptions): Promise<Data.Written> {
     return this.#deps.data.delete(key, options);
   }
 
-  transact(transaction: T.Transaction<Writable<V>>, options?: T.CallOptions): Promise<T.TransactionResult> {
+  transact(
+    transaction: Data.Transaction<Writable<V>>,
+    options?: Data.CallOptions,
+  ): Promise<Data.TransactionResult> {
     return this.#deps.data.transact(transaction, options);
   }
 
@@ -105,8 +107,8 @@ export abstract class ClusterCalls<V> extends EventTarget {
   async update(
     key: string,
     change: (value: V | undefined) => unknown,
-    options?: T.RetryOptions,
-  ): Promise<T.Updated<V>> {
+    options?: Data.RetryOptions,
+  ): Promise<Data.Updated<V>> {
     return this.#transactions.update(key, change, options);
   }
 
@@ -115,35 +117,35 @@ export abstract class ClusterCalls<V> extends EventTarget {
    * retries until the timeout, so the callback must have no side effects. If the callback throws, nothing is written.
    */
   async runTransaction<R>(
-    callback: (tx: T.TransactionScope<V>) => R,
-    options?: T.RetryOptions,
+    callback: (tx: Data.TransactionScope<V>) => R,
+    options?: Data.RetryOptions,
   ): Promise<Awaited<R>> {
     return this.#transactions.run(callback, options);
   }
 
   watch(
-    scope: T.Watched,
-    options: T.WatchOptions & { readonly batch: true },
-  ): AsyncIterableIterator<T.WatchBatch<V>>;
-  watch(scope: T.Watched, options?: T.WatchOptions): AsyncIterableIterator<T.KeyChange<V>>;
-  watch(scope: T.Watched, options?: T.WatchOptions): AsyncIterableIterator<unknown> {
+    scope: Data.Watched,
+    options: Data.WatchOptions & { readonly batch: true },
+  ): AsyncIterableIterator<Data.WatchBatch<V>>;
+  watch(scope: Data.Watched, options?: Data.WatchOptions): AsyncIterableIterator<Data.KeyChange<V>>;
+  watch(scope: Data.Watched, options?: Data.WatchOptions): AsyncIterableIterator<unknown> {
     return this.#deps.data.watch(scope, options);
   }
 
-  live(options: T.LiveScope & { readonly predict: true }): T.PredictingView<V>;
-  live(options: T.LiveOptions): T.LiveView<V>;
+  live(options: Data.LiveScope & { readonly predict: true }): Data.PredictingView<V>;
+  live(options: Data.LiveOptions): Data.LiveView<V>;
   /** Creates a view of some keys that stays up to date. With `predict`, it also shows this tab's uncommitted writes. */
-  live(options: T.LiveOptions): T.LiveView<V> {
+  live(options: Data.LiveOptions): Data.LiveView<V> {
     const { data } = this.#deps;
     const scope = liveScopeOf(data, options);
     return options.predict === true ? createPredictingView(data, scope) : createLiveView(data, scope);
   }
 
-  presence(name: string): T.Presence<V> {
+  presence(name: string): Data.Presence<V> {
     return this.#presences.hold(name);
   }
 
-  channel<M>(name: string): T.Channel<M> {
+  channel<M>(name: string): Data.Channel<M> {
     return this.#channels.open(name);
   }
 
@@ -156,7 +158,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#changeInvitations(() => this.#invitations.invite(options));
   }
 
-  async invitations(options?: T.ReadOptions): Promise<T.Invitation[]> {
+  async invitations(options?: Data.ReadOptions): Promise<T.Invitation[]> {
     return this.#invitations.list(options);
   }
 
@@ -179,7 +181,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
    * Returns a backup file. The node captures its state, and the worker writes the file from that. With `invitations`,
    * the guests' links also work after a restore. An export changes nothing, so no error has the outcome `unknown`.
    */
-  async export(options: T.ExportOptions = {}): Promise<Blob> {
+  async export(options: Data.ExportOptions = {}): Promise<Blob> {
     const { data, supervisor } = this.#deps;
     const problem = checkNames(options, ['consistency', 'timeoutMs', 'invitations']);
     if (problem !== null) throw invalid(problem);
@@ -217,7 +219,7 @@ function quorumStateOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
  * while another tab runs them. Each tab's presence entries should vanish with it. Without a quorum they cannot be
  * deleted, so this tab hides them by this test.
  */
-function isReached(run: NodeHandle | null, member: string): boolean {
+function isReached(run: RoomRun | null, member: string): boolean {
   const { members = [], voting } = run?.status ?? {};
   return (
     members.some(({ id, reachable }) => id === member && reachable) &&

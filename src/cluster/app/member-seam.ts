@@ -1,12 +1,10 @@
 import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { ReadSet } from '../data/transactions/read-set.ts';
 import type { SharedData } from '../data/writes/shared-data.ts';
 import type { Grant } from '../guests/protocol/grants.ts';
 import type { GuestServer } from '../guests/server/guest-server.ts';
-import type { AppHandle } from '../member/app-handle.ts';
-import type { MemberTab } from '../member/member-tab.ts';
+import type { RoomTab } from '../member/room-tab.ts';
 import { GUESTS_WAIT_TOPIC, REQUEST_TOPIC } from '../seam/action-protocol.ts';
 import type { ActionsReport } from '../seam/actions-report.ts';
 import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';
@@ -32,7 +30,7 @@ export type MemberParts<V> = TabParts<SharedData<V>, Topics>;
  * tabs.
  */
 export function createMemberSeam<V>(
-  tab: MemberTab<AppHandle, NodeConfig, V>,
+  tab: RoomTab<V>,
   guests: GuestServer<V>,
   report: ActionsReport,
 ): MemberSeam {
@@ -115,7 +113,7 @@ export function createMemberSeam<V>(
  * nodes stop their heartbeats, and only ping every few seconds. Actions go from page to page, bypassing the nodes. So
  * if the tab that executes them leads and hangs, an idle node would not notice until the next ping is due.
  */
-export function wakeForActions<V>({ data, topics, setup }: MemberTab<AppHandle, NodeConfig, V>): void {
+export function wakeForActions<V>({ data, topics, setup }: RoomTab<V>): void {
   const { clock } = setup.platform;
   let wokenAt = -Infinity;
   topics.onSend = (topic) => {

@@ -2,16 +2,17 @@ import { Rollbacks } from '../../node/platform/rollbacks.ts';
 import { Redirects } from '../member/redirects.ts';
 import { fragmentOf } from '../net/fragment.ts';
 import type { ClusterKeys } from '../net/secret.ts';
-import { lastSuccessor, type CatalogEntry, type Platform } from '../supervisor/platform.ts';
+import { lastSuccessor, type CatalogEntry } from '../supervisor/platform.ts';
 import { Lineage } from '../successors/lineage.ts';
 import type { KnownCluster } from '../api/types.ts';
+import type { RoomPlatform } from '../supervisor/room-platform.ts';
 import { TabRoom } from './tab-room.ts';
 
 // Lists and deletes an app's rooms in this browser, without opening them. The *catalog* is the browser's list of these
 // rooms. `startAnew` replaces a room by a *successor* with a new secret, and the old room's entry then points to that.
 
 /** The rooms that an app can offer its user to open. A replaced room is left out, because it leads to its successor. */
-export async function listRooms(platform: Platform, app: string): Promise<KnownCluster[]> {
+export async function listRooms(platform: RoomPlatform, app: string): Promise<KnownCluster[]> {
   const rooms = await currentRooms(platform, app);
   return Promise.all(
     rooms.map(async ({ secret, openedAt }) => ({
@@ -23,7 +24,7 @@ export async function listRooms(platform: Platform, app: string): Promise<KnownC
 }
 
 /** Deletes a cluster together with its predecessors and successors, which hold its data and lead to its secret. */
-export async function deleteRoom(platform: Platform, app: string, secret: string): Promise<void> {
+export async function deleteRoom(platform: RoomPlatform, app: string, secret: string): Promise<void> {
   const catalog = platform.openCatalog(app);
   const known = await new Redirects(catalog, platform.browserStorage).list();
   const last = lastSuccessor(known, secret);
@@ -53,14 +54,14 @@ export async function deleteRoom(platform: Platform, app: string, secret: string
  * Deletes the replicas, hints and rollbacks of one room. Rollbacks go last, because a running node could still save
  * one.
  */
-export async function eraseRoom(platform: Platform, app: string, clusterId: string): Promise<void> {
+export async function eraseRoom(platform: RoomPlatform, app: string, clusterId: string): Promise<void> {
   await platform.erase(clusterId);
   await eraseRollbacks(platform, app, clusterId);
 }
 
 /** After `leave()`, deletes the room's rollbacks and catalog entry, unless the browser has another replica. */
 export async function forgetLeftRoom(
-  platform: Platform,
+  platform: RoomPlatform,
   app: string,
   { clusterId, secret }: ClusterKeys,
 ): Promise<void> {
@@ -74,14 +75,14 @@ export async function forgetLeftRoom(
 }
 
 /** Deletes the rollbacks of one room, except those that another listed room shares. */
-async function eraseRollbacks(platform: Platform, app: string, clusterId: string): Promise<void> {
+async function eraseRollbacks(platform: RoomPlatform, app: string, clusterId: string): Promise<void> {
   await new Rollbacks(platform.rollbacks, clusterId).erase(async () => {
     const rooms = await currentRooms(platform, app);
     return Promise.all(rooms.map(async ({ secret }) => (await platform.deriveKeys(secret, app)).clusterId));
   });
 }
 
-async function currentRooms(platform: Platform, app: string): Promise<CatalogEntry[]> {
+async function currentRooms(platform: RoomPlatform, app: string): Promise<CatalogEntry[]> {
   const known = await new Redirects(platform.openCatalog(app), platform.browserStorage).list();
   return known.filter(({ successor }) => successor === undefined);
 }

@@ -1,9 +1,9 @@
 import type { Clock } from '../../base/clock.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
-import type { NodeNotice, NodeStatus } from '../../node/contract/contract.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import type { RoomStatus } from '../../node/contract/room-contract.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { Identity } from '../member/identity.ts';
-import type { MemberTab } from '../member/member-tab.ts';
+import type { RoomTab } from '../member/room-tab.ts';
 import type { StandIns } from '../member/stand-ins.ts';
 import { missingPermission } from '../net/network-permission.ts';
 import { forkSourcesOf } from '../recovery/fork-sources.ts';
@@ -29,7 +29,7 @@ const PAUSED = 'This tab pauses while it is hidden, because its browser suspends
 const HELD = 'A write is waiting for another tab’s transaction.';
 
 interface StatusDeps<V> {
-  readonly tab: MemberTab<AppHandle, NodeConfig, V>;
+  readonly tab: RoomTab<V>;
   readonly identity: Pick<Identity, 'clock' | 'hasTime'>;
   readonly actionsReport: ActionsReport;
   readonly recovery: Pick<RecoveryCalls, 'filter'>;
@@ -89,7 +89,7 @@ export class StatusModel<V> {
   }
 
   /** The status of `liveRun`, unless its node has abandoned its replica. */
-  get usableStatus(): NodeStatus | null {
+  get usableStatus(): RoomStatus | null {
     return this.liveRun?.isOutdated === false ? this.liveRun.status : null;
   }
 

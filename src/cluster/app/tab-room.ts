@@ -3,7 +3,8 @@ import { badInvitation } from '../api/cluster-error.ts';
 import type { ParsedOptions } from '../api/options.ts';
 import { forgetTakenLink, onLinkOpened, takenLinkWith } from '../api/taken-link.ts';
 import type { ClusterKeys } from '../net/secret.ts';
-import { lastSuccessor, type Platform } from '../supervisor/platform.ts';
+import { lastSuccessor } from '../supervisor/platform.ts';
+import type { RoomPlatform } from '../supervisor/room-platform.ts';
 import { setCopyFlags } from './copy-flags.ts';
 
 const UNKNOWN_ROOM = 'This browser does not have this room. Ask a member for the room’s link.';
@@ -18,7 +19,7 @@ export class TabRoom {
   readonly #key: TabKey;
 
   constructor(
-    private readonly platform: Platform,
+    private readonly platform: RoomPlatform,
     private readonly app: string,
   ) {
     this.#key = STORAGE_KEYS.tabRoom.key(app);

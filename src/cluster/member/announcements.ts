@@ -1,6 +1,6 @@
 import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
+import type { DepartureHint, RoomStatus, VotingStatus } from '../../node/contract/room-contract.ts';
 import type { DepartureIntent } from '../../runtime/departures/placement.ts';
-import type { DepartureHint, NodeStatus, VotingStatus } from '../../node/contract/contract.ts';
 import { MAX_PAGES } from '../mesh/messages/messages.ts';
 import type { PageMesh, Platform } from '../supervisor/platform.ts';
 import { tell, tellAll, type MessageOf } from '../supervisor/departure-messages.ts';
@@ -109,7 +109,7 @@ export class Announcements {
    * members or the announced log have changed. Watches the stored leases of new members, and drops those of deleted
    * ones.
    */
-  setStatus(status: NodeStatus): void {
+  setStatus(status: RoomStatus): void {
     this.#setApartLinks(status.copies?.apart.join() ?? '');
     const before = this.#siblings?.stored ?? [];
     // The node's data will be replaced by another history. No goodbye may end a lease with the same number there.

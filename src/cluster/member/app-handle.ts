@@ -1,5 +1,5 @@
-import type { NodeConfig } from '../../config/node-config.ts';
 import { parseAncestors } from '../../node/contract/ancestors.ts';
+import type { RoomApi, RoomConfig, RoomHint, RoomStatus } from '../../node/contract/room-contract.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
 import type { PageMessages } from '../supervisor/connections.ts';
 import type { PageMesh } from '../supervisor/platform.ts';
@@ -12,10 +12,11 @@ import { ReplicaTransfer } from './replica-transfer.ts';
 import { SeenWrites } from './seen-writes.ts';
 import { parseDeparture, type DepartureMessage } from '../supervisor/departure-messages.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
-import { NodeHandle, type HandleOptions } from '../supervisor/node-handle.ts';
-import { electionTimeoutOf, type LogView } from '../supervisor/votes.ts';
+import { NodeHandle, type HandleOptions, type NetworkTiming } from '../supervisor/node-handle.ts';
+import { electionTimeoutOf, type LogView, roundTripOf } from '../supervisor/votes.ts';
 import { TabProgress } from './tab-progress.ts';
 
+const ROOM_OPTIONS = { isReplaceable: true, features: { comparesCopies: true, canRest: true } } as const;
 const STOP_MS = 5000;
 /**
  * How many election timeouts a closing page waits for the others to disconnect. Disconnecting first could lose its
@@ -28,7 +29,7 @@ const HANG_UP_TIMEOUTS = 0.25;
  * close often, so a run *hands over* its vote to another member before it ends. It then sends a *goodbye*, so that the
  * other tabs need not wait for a timeout (docs/decisions/voters.md).
  */
-export class AppHandle extends NodeHandle {
+export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   /** What this browser knows of the cluster's predecessor, successor and forks. */
   readonly lineage: Lineage;
   readonly lastVoters: LastVoters;
@@ -46,16 +47,16 @@ export class AppHandle extends NodeHandle {
   readonly #waiting = new Set<() => void>();
 
   constructor(
-    options: HandleOptions<NodeConfig> & { readonly app: string },
+    options: HandleOptions<RoomConfig> & { readonly app: string },
     private readonly isKeeper = false,
   ) {
-    super(options);
+    super({ ...options, ...(options.config.voting && ROOM_OPTIONS) });
     this.lineage = new Lineage(options.platform, options.keys.clusterId, () =>
       parseAncestors(this.status?.ancestors),
     );
     this.lastVoters = new LastVoters(options.platform.browserStorage, options.keys.clusterId);
     this.#seenWrites = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
-      this.connections.links.command(hint),
+      this.#sendHint(hint),
     );
     this.#progress = new TabProgress(options, this.lineage.predecessor !== null);
     this.replica = new ReplicaTransfer(this, {
@@ -82,6 +83,23 @@ export class AppHandle extends NodeHandle {
   /** Talks to the other tabs about successors and forks. Null: there are no connections yet. */
   get survivors(): Survivors | null {
     return this.#survivors;
+  }
+
+  /** A node that has abandoned its data in favour of a conflicting history holds no lock, and serves no call. */
+  override get servesData(): boolean {
+    return this.isRunning && !this.isOutdated;
+  }
+
+  override get timing(): NetworkTiming {
+    return { roundTripMs: roundTripOf(this.status), electionTimeoutMs: electionTimeoutOf(this.status) };
+  }
+
+  protected override apartLinks(): readonly string[] {
+    return this.status?.copies?.apart ?? [];
+  }
+
+  #sendHint(hint: RoomHint): void {
+    this.connections.links.command({ type: 'hint', hint });
   }
 
   protected override shownIndex(): number {
@@ -284,7 +302,7 @@ export class AppHandle extends NodeHandle {
         isKeeper: this.isKeeper,
         lastVoters: this.lastVoters,
         isApart: (page) => this.connections.isApart(page),
-        hint: (hint) => this.connections.links.command(hint),
+        hint: (hint) => this.#sendHint(hint),
       },
       // An extra run may end at any moment, so it should not become a voter.
       memoryKey === undefined ? 'yield' : 'stay',

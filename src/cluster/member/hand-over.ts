@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
-import type { NodeHandle } from '../supervisor/node-handle.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
+import type { RoomRun } from '../supervisor/room-run.ts';
 import { electionTimeoutOf, roundTripOf } from '../supervisor/votes.ts';
 
 /** A node stays this many election timeouts for its hand-over, so a slow network gets more time. */
@@ -15,7 +15,7 @@ const GRACE_MS = 500;
 
 /** Waits for the cluster to move the member's vote (`yield`, which returns null), or to remove the member (`leave`). */
 export async function handOver(
-  run: NodeHandle,
+  run: RoomRun,
   clock: Clock,
   intent: 'yield' | 'leave',
 ): Promise<LeaveResult | null> {
@@ -38,7 +38,7 @@ export async function handOver(
 }
 
 /** The time limit of a hand-over, from the round trips measured so far. */
-function limitOf({ status }: NodeHandle, intent: 'yield' | 'leave'): number {
+function limitOf({ status }: RoomRun, intent: 'yield' | 'leave'): number {
   // The last voter to leave must wait for learners. `roundTripOf` covers only a majority, so each peer link counts
   // here.
   const links = intent === 'leave' ? (status?.links ?? []) : [];

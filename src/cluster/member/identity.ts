@@ -1,10 +1,11 @@
 import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
+import type { RoomPlatform } from '../supervisor/room-platform.ts';
 import type { MemberTab } from './member-tab.ts';
 import { electionTimeoutOf } from '../supervisor/votes.ts';
 import { SharedClock, type StepBack } from '../topics/shared-clock.ts';
 
 type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
-  readonly setup: Pick<MemberTab['setup'], 'platform'>;
+  readonly setup: { readonly platform: RoomPlatform };
   readonly supervisor: Pick<MemberTab['supervisor'], 'run' | 'keys' | 'isClosed'>;
 };
 

@@ -1,5 +1,5 @@
 import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
-import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { RoomStatus } from '../../node/contract/room-contract.ts';
 import { parseLogView } from '../supervisor/departure-messages.ts';
 import type { HintStorage } from '../supervisor/platform.ts';
 import { compareLogs, logViewOf, type LogView } from '../supervisor/votes.ts';
@@ -27,7 +27,7 @@ export class LastVoters {
    * Stores the hint once the removal of this tab's member is committed. `ballot` has two sets of voters during a joint
    * configuration. A set that still has this member is obsolete.
    */
-  onLeft(status: NodeStatus): void {
+  onLeft(status: RoomStatus): void {
     const log = logViewOf(status);
     const ballot = log.ballot.filter((voters) => voters.every(({ id }) => id !== status.memberId));
     if (ballot.length > 0) this.learn({ ...log, ballot });

@@ -2,7 +2,7 @@ import { STORAGE_KEYS, type TabKey } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import { openTabLock } from '../../node/platform/claim.ts';
-import type { Log } from '../status/logger.ts';
+import type { DataLog } from '../data/reads/readable-data.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import {
   lastSuccessor,
@@ -10,17 +10,21 @@ import {
   type PageEvent,
   type Platform,
   type UsedKeys,
+  type CatalogEntry,
 } from '../supervisor/platform.ts';
-import type { HandleOptions, NodeHandle } from '../supervisor/node-handle.ts';
+import {
+  type HandleOptions,
+  type NodeHandle,
+  DEFAULT_TIMING,
+  type NetworkTiming,
+} from '../supervisor/node-handle.ts';
 import { Supervisor } from '../supervisor/supervisor.ts';
-import { electionTimeoutOf, roundTripOf } from '../supervisor/votes.ts';
 import type { Failure } from '../../base/results.ts';
 import { ClusterError, type ErrorCode } from '../api/cluster-error.ts';
 import type { Codec } from '../api/codec.ts';
 import type { Schemas } from '../api/schemas.ts';
 import { SharedData } from '../data/writes/shared-data.ts';
 import { Topics } from '../topics/topics.ts';
-import { Redirects } from './redirects.ts';
 import { TabLock } from './tab-lock.ts';
 
 /** Which cluster a page opens, and with what kind of node. */
@@ -36,12 +40,13 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly bootstrap?: boolean;
   /** The backup with which that cluster starts. */
   readonly from?: Blob | undefined;
-  /** This browser stays open for the room. While a room has such keepers, only they vote. */
-  readonly keeper?: boolean;
   /** Validates values by their keys. */
   readonly schemas?: Schemas;
-  /** The app's logger. */
-  readonly log?: Log;
+  readonly log?: DataLog;
+  /** As in `SupervisorDeps`. */
+  readonly keepsRemoved?: boolean;
+  /** Replaces `catalog.list` when the tab looks up the successor of `secret`. */
+  readonly listCatalog?: (catalog: Catalog) => Promise<CatalogEntry[]>;
   /** The key of `tabStorage` that names the member of this tab. Absent: one for each opening of each cluster. */
   readonly memoryKey?: TabKey;
   /** The user can restart a stopped node, so watches and lock requests wait for that. */
@@ -71,7 +76,12 @@ const CLOSED: Failure = { outcome: 'failed', code: 'closed', reason: 'This clust
  * three parts: `supervisor` starts and replaces the *runs* of the tab's Raft node, `data` sends reads and writes to the
  * current run, and `topics` carries messages from page to page.
  */
-export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = NodeConfig, V = string> {
+export class MemberTab<
+  H extends AnyHandle = NodeHandle,
+  C extends NodeConfig = NodeConfig,
+  V = string,
+  S extends TabSetup<C, V> = TabSetup<C, V>,
+> {
   readonly supervisor: Supervisor<H>;
   readonly data: SharedData<V>;
   readonly topics: Topics = new Topics(
@@ -92,9 +102,9 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
    * without a secret, it runs under the catalog's lock. Tabs that open together then end up in one cluster, instead of
    * each creating its own.
    */
-  static async open<T, H extends AnyHandle, C extends NodeConfig, V>(
-    setup: TabSetup<C, V>,
-    start: (tab: MemberTab<H, C, V>) => Promise<T>,
+  static async open<T, H extends AnyHandle, C extends NodeConfig, V, S extends TabSetup<C, V>>(
+    setup: NoInfer<S>,
+    start: (tab: MemberTab<H, C, V, S>) => Promise<T>,
   ): Promise<T> {
     const { platform, app, secret } = setup;
     const catalog = platform.openCatalog(app);
@@ -104,25 +114,26 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
       return catalog.withMostRecent((known) => open(known ?? platform.createSecret(), known === null));
     // `rememberKnown` makes the cluster the most recent one, but only if the catalog has it. An unknown invitation may
     // be mistyped, or its cluster may be gone. The browser remembers it once a tab has joined.
-    const current = lastSuccessor(await new Redirects(catalog, platform.browserStorage).list(), secret);
+    const current = lastSuccessor(await (setup.listCatalog?.(catalog) ?? catalog.list()), secret);
     await catalog.rememberKnown(current);
     return open(current, setup.bootstrap ?? false);
   }
 
   private constructor(
-    readonly setup: TabSetup<C, V>,
+    readonly setup: S,
     readonly catalog: Catalog,
     keys: ClusterKeys,
     readonly bootstrap: boolean,
   ) {
     const { platform, config, app } = setup;
     const memoryKey = (): TabKey => this.#memoryKey();
+    const timing = (): NetworkTiming => this.supervisor.run?.timing ?? DEFAULT_TIMING;
     this.#lock = new TabLock(platform);
     this.data = new SharedData({
       ...setup,
       topics: this.topics,
-      roundTripMs: () => roundTripOf(this.supervisor.run?.status ?? null),
-      electionTimeoutMs: () => electionTimeoutOf(this.supervisor.run?.status ?? null),
+      roundTripMs: () => timing().roundTripMs,
+      electionTimeoutMs: () => timing().electionTimeoutMs,
       errorOf: (failure) => this.#errorOf(failure),
     });
     const onChange = (): void => this.#onChange();
@@ -132,8 +143,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
         platform,
         app,
         catalog,
-        // Only the nodes of an app delete their browser's surplus replicas.
-        keepsRemoved: config.voting !== undefined,
+        keepsRemoved: setup.keepsRemoved ?? false,
         // This is a getter because the key changes when the tab moves to another cluster.
         get memoryKey() {
           return memoryKey();
@@ -206,8 +216,7 @@ export class MemberTab<H extends AnyHandle = NodeHandle, C extends NodeConfig = 
   #onChange(): void {
     const { run, keys } = this.supervisor;
     const stop = this.#stopFailure();
-    // A node that has abandoned its data in favour of a conflicting history holds no lock, and serves no call.
-    const serves = stop === null && run?.isRunning === true && run.status?.copies?.isOutdated !== true;
+    const serves = stop === null && run?.servesData === true;
     this.#lock.hold(serves && run.memberId !== null ? openTabLock(keys.clusterId, run.memberId) : null);
     this.data.setNode(serves ? run.operations : null, stop);
     if (stop !== null && this.setup.outlivesStops !== true) this.data.end(this.#errorOf(stop));

@@ -1,11 +1,13 @@
 import { messageOf } from '../../core/common/error-text.ts';
-import type { BackupRequest, NodeNotice } from '../../node/contract/contract.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { DiscardResult, RollbackTarget } from '../../node/contract/discard-terms.ts';
+import type { BackupRequest } from '../../node/contract/room-contract.ts';
 import { ClusterError } from '../api/cluster-error.ts';
 import type { Lineage } from '../successors/lineage.ts';
 import type { Survivors } from '../successors/survivors.ts';
-import { COPY_TIMEOUT_MS, type NodeHandle } from '../supervisor/node-handle.ts';
+import { COPY_TIMEOUT_MS } from '../supervisor/node-handle.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
+import type { RoomRun } from '../supervisor/room-run.ts';
 import type { SeenWrites } from './seen-writes.ts';
 import type { TabProgress } from './tab-progress.ts';
 
@@ -18,7 +20,7 @@ const NO_SPACE =
   'This browser has no space for a backup of its own changes, so it keeps its data. Free space on this device.';
 const DROPPED = 'This browser had no space for a rollback, so the dropped writes are not saved.';
 
-interface TransferringRun extends NodeHandle {
+interface TransferringRun extends RoomRun {
   readonly lineage: Lineage;
   readonly survivors: Survivors | null;
   until(holds: () => boolean, timeoutMs: number): Promise<boolean>;

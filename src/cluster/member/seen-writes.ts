@@ -1,5 +1,6 @@
 import { STORAGE_KEYS, type BrowserKey } from '../../base/storage-keys.ts';
-import type { LinkCommand, NodeStatus, SeenWrite } from '../../node/contract/contract.ts';
+import type { SeenWrite } from '../../node/contract/contract.ts';
+import type { RoomStatus, SeenHint } from '../../node/contract/room-contract.ts';
 import type { HintStorage } from '../supervisor/platform.ts';
 
 /**
@@ -20,7 +21,7 @@ export class SeenWrites {
   constructor(
     private readonly storage: HintStorage<BrowserKey>,
     private readonly clusterId: string,
-    private readonly tellNode: (command: LinkCommand) => void,
+    private readonly tellNode: (command: SeenHint) => void,
   ) {}
 
   /**
@@ -43,7 +44,7 @@ export class SeenWrites {
    * lacks the noted write. The caller then reports a fork (two histories with writes of their own). That note is
    * dropped, so that the member's next node does not report it again.
    */
-  onStatus({ memberId, voting, hasLostWrite }: NodeStatus): boolean {
+  onStatus({ memberId, voting, hasLostWrite }: RoomStatus): boolean {
     const { stored = [], closed = [] } = voting?.siblings ?? {};
     for (const member of this.#stored) if (!stored.includes(member)) this.#forget(member);
     for (const member of closed) if (!this.#closed.includes(member)) this.#sendNoteToNode(member);

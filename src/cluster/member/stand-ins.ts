@@ -1,17 +1,11 @@
 import { backoffMs } from '../../base/backoff.ts';
-import type { NodeStatus } from '../../node/contract/contract.ts';
 import type { Clock } from '../../base/clock.ts';
+import type { RoomStatus } from '../../node/contract/room-contract.ts';
+import { reachableOf } from '../supervisor/quorum.ts';
 import type { AppHandle } from './app-handle.ts';
 import { nullIfGone } from '../supervisor/operation-calls.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';
-import {
-  electionTimeoutOf,
-  logViewOf,
-  missingVotes,
-  reachableOf,
-  votersOf,
-  type LogView,
-} from '../supervisor/votes.ts';
+import { electionTimeoutOf, logViewOf, missingVotes, votersOf, type LogView } from '../supervisor/votes.ts';
 
 /** Each stand-in holds the whole state in memory. So only this many run besides the voters of the newest log. */
 const MAX_OTHERS = 4;
@@ -61,7 +55,7 @@ export class StandIns {
   readonly #failures = new Map<string, Failures>();
   /** When each copy last began a turn during this outage. */
   readonly #turns = new Map<string, number>();
-  #ownStatus: NodeStatus | null = null;
+  #ownStatus: RoomStatus | null = null;
   #newestLog: LogView | null = null;
   #leaderlessSince: number | null = null;
   #cancelReview: (() => void) | null = null;
@@ -93,7 +87,7 @@ export class StandIns {
    * has no entry in `#failures`. Broken copies are not awaited. `siblings` is null until the browser's copies are
    * listed.
    */
-  hasUnheardCopy(status: NodeStatus | null): boolean {
+  hasUnheardCopy(status: RoomStatus | null): boolean {
     if (status === null || status.hasQuorum) return false;
     const { broken } = this;
     const isUnheard = (member: string): boolean =>
@@ -116,7 +110,7 @@ export class StandIns {
    * its copy. No stand-in starts then. `newestLog` is the newest log among this tab and the connected ones during an
    * outage.
    */
-  setOwnStatus(status: NodeStatus | null, newestLog: LogView | null): void {
+  setOwnStatus(status: RoomStatus | null, newestLog: LogView | null): void {
     this.#ownStatus = status;
     this.#newestLog = newestLog;
     this.#scheduleReview(0);
@@ -178,7 +172,7 @@ export class StandIns {
    * voters start at once. After an election timeout without a leader, all other closed members run too, in turns: any
    * of them may have a newer log, or a vote that no open tab knows about.
    */
-  #runClosedMembers(status: NodeStatus, hasMajority: boolean): void {
+  #runClosedMembers(status: RoomStatus, hasMajority: boolean): void {
     const now = this.deps.clock.now();
     const timeoutMs = electionTimeoutOf(status);
     this.#leaderlessSince ??= now;
@@ -209,7 +203,7 @@ export class StandIns {
    * Called while the cluster works. Once the configuration is committed and not joint, it ends each stand-in that has
    * no vote, or that has run for `LINGER_MS` if a majority is reachable without any stand-in of this page.
    */
-  #endUnneeded(status: NodeStatus): void {
+  #endUnneeded(status: RoomStatus): void {
     this.#leaderlessSince = null;
     this.#turns.clear();
     this.#failures.clear();
@@ -220,7 +214,7 @@ export class StandIns {
       const hasLingered =
         this.deps.clock.now() - runsSince >= LINGER_MS && missingVotes(status, others) === 0;
       // All nodes of this page must agree, because one that is behind may not know yet that the stand-in votes.
-      const hasNoVote = (each: NodeStatus): boolean => !votersOf(each).includes(member);
+      const hasNoVote = (each: RoomStatus): boolean => !votersOf(each).includes(member);
       if (hasLingered || statuses.every(hasNoVote) || isForkedFrom(run, status)) void this.#end(member);
     }
   }
@@ -311,7 +305,7 @@ export class StandIns {
 /**
  * A stand-in on the other side of a fork cannot help this side. It has no user either, so it would keep the fork open.
  */
-function isForkedFrom(run: AppHandle, own: NodeStatus): boolean {
+function isForkedFrom(run: AppHandle, own: RoomStatus): boolean {
   if (run.status?.copies?.isForked !== true) return false;
   const { forkedPages } = run.replica;
   return run

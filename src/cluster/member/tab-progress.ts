@@ -1,6 +1,6 @@
 import { STORAGE_KEYS, type BrowserKey, type TabKey } from '../../base/storage-keys.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
-import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { RoomStatus } from '../../node/contract/room-contract.ts';
 import type { HandleOptions } from '../supervisor/node-handle.ts';
 import type { Platform } from '../supervisor/platform.ts';
 
@@ -34,7 +34,7 @@ export class TabProgress {
    * Records the commit index that the node has stored while idle. New tabs then prefer this member, unless the
    * preferred one is known to be running.
    */
-  onStatus({ memberId, voting }: NodeStatus): void {
+  onStatus({ memberId, voting }: RoomStatus): void {
     if (this.#shownKey === null || voting === undefined || voting.idleIndex <= this.#shownIndex) return;
     this.#shownIndex = voting.idleIndex;
     this.#platform.tabStorage.setItem(this.#shownKey, String(this.#shownIndex));

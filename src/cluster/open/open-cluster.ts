@@ -1,6 +1,7 @@
 import { STORAGE_KEYS } from '../../base/storage-keys.ts';
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { isGuestLink } from '../api/guest-link.ts';
+import { browserRoomPlatform } from '../browser/browser-room-platform.ts';
 import { hintStorage } from '../browser/hint-storage.ts';
 import { findMissingNeed } from '../net/needs.ts';
 import { badInvitation, ClusterError } from '../api/cluster-error.ts';
@@ -11,13 +12,12 @@ import { linkUseOf, onRoomCreated } from '../api/taken-link.ts';
 import { workerStarter } from '../browser/find-worker.ts';
 import { browserWeb } from '../browser/web.ts';
 import { guestNetworkOf } from '../guests/network/guest-network.ts';
+import type { RoomPlatform } from '../supervisor/room-platform.ts';
 import { openNetwork, tell, warn } from './open-network.ts';
 import { parseOptions, type OpeningCall, type ParsedOptions } from '../api/options.ts';
-import type { Platform } from '../supervisor/platform.ts';
 import { keeperHook, type RoomOpening } from './keeper-hook.ts';
 import { testHook } from './test-hook.ts';
 import type { Cluster } from '../api/types.ts';
-import { browserPlatform } from '../browser/platform.ts';
 
 const GUEST_TAB =
   'This tab has a guest’s link, so it cannot create a room. Open this page in a new tab to create one.';
@@ -63,7 +63,7 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
 }
 
 /** Whether the browser is a guest in one of the app's rooms, and a member of none. */
-async function isOnlyGuest(platform: Platform, app: string): Promise<boolean> {
+async function isOnlyGuest(platform: RoomPlatform, app: string): Promise<boolean> {
   const isGuest = platform.browserStorage.getItem(STORAGE_KEYS.lastGuestRoom.key(app)) !== null;
   return isGuest && (await listRooms(platform, app)).length === 0;
 }
@@ -72,7 +72,10 @@ async function isOnlyGuest(platform: Platform, app: string): Promise<boolean> {
  * A tab carries its link to every page of the origin. A member's page ignores the link of another app. It also ignores one
  * that the tab has opened as a guest, but then opens only a room that the browser already has.
  */
-async function prepareOpening<V>(options: unknown, call: OpeningCall): Promise<[ParsedOptions<V>, Platform]> {
+async function prepareOpening<V>(
+  options: unknown,
+  call: OpeningCall,
+): Promise<[ParsedOptions<V>, RoomPlatform]> {
   const given = Object(options) as { readonly invitation?: string };
   const tabStorage =
     testHook()?.simulated?.platform.tabStorage ?? hintStorage('sessionStorage', () => undefined);
@@ -89,11 +92,11 @@ async function prepareOpening<V>(options: unknown, call: OpeningCall): Promise<[
 export async function prepare<V>(
   options: unknown,
   call: Parameters<typeof parseOptions>[2],
-): Promise<[ParsedOptions<V>, Platform]> {
+): Promise<[ParsedOptions<V>, RoomPlatform]> {
   const simulated = testHook()?.simulated;
   if (simulated) return [parseOptions<V>(options, simulated.baseUrl, call), simulated.platform];
   const missing = await findMissingNeed();
   if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
   const parsed = parseOptions<V>(options, document.baseURI, call);
-  return [parsed, browserPlatform(workerStarter(parsed.worker), (text) => warn(parsed, text))];
+  return [parsed, browserRoomPlatform(workerStarter(parsed.worker), (text) => warn(parsed, text))];
 }

@@ -1,8 +1,7 @@
-import type { NodeConfig } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { AppHandle } from '../member/app-handle.ts';
-import type { MemberTab } from '../member/member-tab.ts';
 import { RELOAD } from '../supervisor/stop-advice.ts';
+import type { RoomTab } from '../member/room-tab.ts';
 
 /**
  * Replaces a member that has abandoned its replica. The new member starts from another tab's replica
@@ -12,7 +11,7 @@ export class CopyRenewal<V> {
   #last: { readonly run: AppHandle; readonly done: Promise<boolean> } | null = null;
   readonly #switchedTo = new Set<string>();
 
-  constructor(private readonly tab: MemberTab<AppHandle, NodeConfig, V>) {}
+  constructor(private readonly tab: RoomTab<V>) {}
 
   /** Call this after each change of the running node. */
   async update(run: AppHandle): Promise<void> {

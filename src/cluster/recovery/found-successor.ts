@@ -7,7 +7,7 @@ import { NO_BASE, type Successor } from '../successors/lineage.ts';
 import { RoomVisit } from '../successors/room-visit.ts';
 import { PROBED_ROOMS } from '../successors/successor-announcer.ts';
 import { waitWhileRunning } from '../successors/surviving-run.ts';
-import { whyNotStartAnew } from '../supervisor/phase.ts';
+import { whyNotStartRoomAnew } from '../supervisor/votes.ts';
 import { noteMove } from './join-cluster.ts';
 import { NO_LINK } from './join-other-side.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
@@ -127,7 +127,7 @@ async function found<V>(deps: RecoveryDeps<V>, agreed: BootstrapState | null): P
 }
 
 function requireOutage({ status }: AppHandle): void {
-  const rejection = whyNotStartAnew(status);
+  const rejection = whyNotStartRoomAnew(status);
   if (rejection !== null) throw invalid(rejection);
 }
 

@@ -1,5 +1,5 @@
-import type { NodeStatus } from '../../node/contract/contract.ts';
 import { commonIndex, type Fingerprint } from '../../node/contract/fingerprint.ts';
+import type { RoomStatus } from '../../node/contract/room-contract.ts';
 import { Rollbacks } from '../../node/platform/rollbacks.ts';
 import { ClusterError } from '../api/cluster-error.ts';
 import type { AppHandle } from '../member/app-handle.ts';
@@ -121,7 +121,7 @@ function isRefused({ results }: ReplicaSweep): boolean {
 /** The former cluster, as the tab saw it before its node stopped. */
 interface Departure {
   readonly former: string;
-  readonly status: NodeStatus | null;
+  readonly status: RoomStatus | null;
   readonly standIns: readonly string[];
   readonly sweep: ReplicaSweep;
 }

@@ -1,7 +1,6 @@
-import type { NodeConfig } from '../../config/node-config.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { AppHandle } from '../member/app-handle.ts';
-import type { MemberTab } from '../member/member-tab.ts';
+import type { RoomTab } from '../member/room-tab.ts';
 import type { StandIns } from '../member/stand-ins.ts';
 import type { VisitDeps } from '../successors/room-visit.ts';
 import type { RunOptions } from '../supervisor/node-handle.ts';
@@ -9,7 +8,7 @@ import type { CopyRenewal } from './copy-renewal.ts';
 
 /** The dependencies of one `startAnew`, `joinOtherSide` or `dismissFork` call. */
 export interface RecoveryDeps<V> {
-  readonly tab: MemberTab<AppHandle, NodeConfig, V>;
+  readonly tab: RoomTab<V>;
   /** The tab's run at the start of the call. */
   readonly run: AppHandle;
   /** The stand-ins are closed before the tab moves. */

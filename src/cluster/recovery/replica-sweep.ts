@@ -3,7 +3,8 @@ import type { DiscardResult, DiscardTerms } from '../../node/contract/discard-te
 import { memberLock } from '../../node/platform/claim.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import { readSeenWrite } from '../member/seen-writes.ts';
-import type { ExaminedReplica, Platform } from '../supervisor/platform.ts';
+import type { ExaminedReplica } from '../supervisor/platform.ts';
+import type { RoomPlatform } from '../supervisor/room-platform.ts';
 
 /** How long to wait for a replica whose worker is starting or ending. */
 const PATIENCE_MS = 5000;
@@ -21,7 +22,7 @@ export class ReplicaSweep {
   readonly #running = new Set<string>();
 
   constructor(
-    private readonly platform: Pick<Platform, 'clock' | 'browserStorage' | 'canShareHints' | 'heldLocks'>,
+    private readonly platform: Pick<RoomPlatform, 'clock' | 'browserStorage' | 'canShareHints' | 'heldLocks'>,
     private readonly ownWrites: DiscardTerms['ownWrites'],
   ) {}
 

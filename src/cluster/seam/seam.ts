@@ -17,7 +17,7 @@ import type {
   ReadOptions,
   Snapshot,
   TransactionResult,
-} from '../api/types.ts';
+} from '../api/data-types.ts';
 import type { Claim } from '../data/calls/claims.ts';
 import type { OpenWrites } from '../data/calls/open-writes.ts';
 import type { Mirror, MirrorListener } from '../data/reads/mirror.ts';

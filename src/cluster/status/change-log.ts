@@ -1,9 +1,9 @@
-import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { RoomStatus } from '../../node/contract/room-contract.ts';
+import type { RoomRun } from '../supervisor/room-run.ts';
 import type { Log, LogFields, LogLevel } from './logger.ts';
 import type { PeerView } from '../mesh/mesh.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
 import type { ClusterStatus } from './status.ts';
-import type { NodeHandle } from '../supervisor/node-handle.ts';
 
 /**
  * Turns the changes of a tab's state into log events. It only compares what the page knows anyway, so a logger adds no
@@ -12,7 +12,7 @@ import type { NodeHandle } from '../supervisor/node-handle.ts';
 export class ChangeLog {
   /** The last event of each type, as JSON. */
   readonly #said = new Map<string, string>();
-  #run: NodeHandle | null = null;
+  #run: RoomRun | null = null;
   #restarts = 0;
   #resent = 0;
   #peers: readonly (PeerView & { readonly name: string | null })[] = [];
@@ -21,7 +21,7 @@ export class ChangeLog {
 
   constructor(private readonly log: Log) {}
 
-  update(run: NodeHandle | null, { phase, message, members }: ClusterStatus): void {
+  update(run: RoomRun | null, { phase, message, members }: ClusterStatus): void {
     // The error for a bad backup may quote a key, so it is not logged. The caller of `createCluster` receives it.
     if (run === null || run.hasBadBackup) return;
     const former = this.#run;
@@ -41,7 +41,7 @@ export class ChangeLog {
     this.#sayIfNew(level, message ?? `This tab’s phase is ${phase}.`, { type: 'status', phase });
   }
 
-  #onReport({ term, leader, role, members: all, resent = 0 }: NodeStatus): void {
+  #onReport({ term, leader, role, members: all, resent = 0 }: RoomStatus): void {
     const members = all.map(({ name, kind }) => ({ name, kind }));
     const list = members.map(({ name, kind }) => `${name} (${kind})`).join(', ');
     if (list !== '') this.#sayIfNew('info', `The members are ${list}.`, { type: 'membership', members });

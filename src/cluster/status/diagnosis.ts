@@ -1,10 +1,10 @@
 import type { NodeConfig } from '../../config/node-config.ts';
+import type { RoomPlatform } from '../supervisor/room-platform.ts';
+import type { RoomRun } from '../supervisor/room-run.ts';
 import { redact } from './logger.ts';
 import type { IceProblem, IceReport } from '../net/ice-report.ts';
 import type { LinkChannel, PathKind } from '../net/path.ts';
-import type { Platform } from '../supervisor/platform.ts';
 import type { ClusterStatus } from './status.ts';
-import type { NodeHandle } from '../supervisor/node-handle.ts';
 
 /** The state of one tab, as plain JSON for a bug report. It holds no keys, lock names, values or credentials. */
 export interface Diagnosis extends ClusterStatus {
@@ -93,8 +93,8 @@ export const SILENT_NODE = 'The node did not answer. Its figures are from its la
 
 /** Asks the node and the browser, and waits at most a second. `statusOf` is called after that. */
 export async function diagnose(
-  run: NodeHandle | null,
-  { platform, config }: { readonly platform: Platform; readonly config: NodeConfig },
+  run: RoomRun | null,
+  { platform, config }: { readonly platform: RoomPlatform; readonly config: NodeConfig },
   wasLost: boolean,
   statusOf: () => ClusterStatus & Pick<Diagnosis, 'actions' | 'guests'>,
 ): Promise<Diagnosis> {

@@ -1,6 +1,7 @@
-import type { NodeStatus, Voter } from '../../node/contract/contract.ts';
+import type { RoomStatus, Voter } from '../../node/contract/room-contract.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
-import { logViewOf, missingVotes, reachableOf, type LogView } from '../supervisor/votes.ts';
+import { reachableOf } from '../supervisor/quorum.ts';
+import { logViewOf, missingVotes, type LogView } from '../supervisor/votes.ts';
 
 /** Why a member of the cluster cannot write. */
 export interface Outage {
@@ -42,7 +43,7 @@ export interface Surroundings {
   readonly isElectionOverdue: boolean;
 }
 
-export function outageOf(status: NodeStatus, around: Surroundings): Outage {
+export function outageOf(status: RoomStatus, around: Surroundings): Outage {
   const { signaling, standIns, broken } = around;
   const { voting } = status;
   const { ballot } = around.newestLog ?? logViewOf(status);
@@ -67,13 +68,13 @@ export function outageOf(status: NodeStatus, around: Surroundings): Outage {
 }
 
 /** Whether the signaling server lists the voter's page, or cannot tell. */
-function mayBeOpen({ id }: Voter, { voting }: NodeStatus, { signaling, listed }: Surroundings): boolean {
+function mayBeOpen({ id }: Voter, { voting }: RoomStatus, { signaling, listed }: Surroundings): boolean {
   if (voting?.left.includes(id) === true) return false;
   return ['lost', 'connecting'].includes(signaling.state) || listed.includes(id) || listed.includes(null);
 }
 
 /** Whether enough of the missing voters for a quorum may be open behind a network partition. */
-export function mayBeSplit(status: NodeStatus, around: Surroundings): boolean {
+export function mayBeSplit(status: RoomStatus, around: Surroundings): boolean {
   const { missing, needed } = outageOf(status, around);
   const voters = new Map(
     (around.newestLog ?? logViewOf(status)).ballot.flat().map((voter) => [voter.name, voter]),
@@ -116,7 +117,7 @@ function whoMustReturn(
 }
 
 /** The reachable members, including linked members that are not yet in this node's configuration. */
-function heardOf(status: NodeStatus): string[] {
+function heardOf(status: RoomStatus): string[] {
   const linked = status.links.flatMap(({ memberId }) => memberId ?? []);
   return [...reachableOf(status), ...linked.filter((id) => !hasId(status.members, id))];
 }
@@ -169,7 +170,7 @@ function inWords(names: readonly string[]): string {
 }
 
 /** Whether tabs of other browsers can write now, and could not if this tab closed without `close` or `leave`. */
-export function isEssential(status: NodeStatus, { standIns }: Surroundings): boolean {
+export function isEssential(status: RoomStatus, { standIns }: Surroundings): boolean {
   const others = othersOf(status);
   // Another open tab of this browser would stand in for this one.
   const hasSibling = siblingsOf(status, standIns).length > 0;
@@ -177,7 +178,7 @@ export function isEssential(status: NodeStatus, { standIns }: Surroundings): boo
 }
 
 /** Whether this tab waits for a member that another tab of its browser holds, and that tab does not respond. */
-export function awaitsSilentSibling(status: NodeStatus, around: Surroundings): boolean {
+export function awaitsSilentSibling(status: RoomStatus, around: Surroundings): boolean {
   if (status.hasQuorum || around.hearsOfLeader) return false;
   const { memberId, voting } = status;
   const { stored = [], closed = [] } = voting?.siblings ?? {};
@@ -192,13 +193,13 @@ export function awaitsSilentSibling(status: NodeStatus, around: Surroundings): b
 }
 
 /** The reachable members of other browsers. */
-export function othersOf(status: NodeStatus): string[] {
+export function othersOf(status: RoomStatus): string[] {
   const own = [status.memberId, ...(status.voting?.siblings?.stored ?? [])];
   return reachableOf(status).filter((id) => !own.includes(id));
 }
 
 /** The reachable members that other tabs of this browser run. */
-export function siblingsOf(status: NodeStatus, standIns: readonly string[]): string[] {
+export function siblingsOf(status: RoomStatus, standIns: readonly string[]): string[] {
   const excluded = [status.memberId, ...othersOf(status), ...standIns];
   return reachableOf(status).filter((id) => !excluded.includes(id));
 }

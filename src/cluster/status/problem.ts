@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { RoomStatus } from '../../node/contract/room-contract.ts';
 import type { QuotaState } from '../../node/space/space.ts';
 import type { Advice, Problem } from './advice.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
@@ -187,7 +187,7 @@ function whyUnconnected({ permission, failedConnections }: StatusSources): strin
   return failedConnections > 0 ? NO_CONNECTION : null;
 }
 
-function spaceMessage({ room = 'ample', fullMembers }: NodeStatus): string | null {
+function spaceMessage({ room = 'ample', fullMembers }: RoomStatus): string | null {
   if (room === 'short' || fullMembers === undefined) return QUOTA_MESSAGES[room];
   return `The browser of tab ${fullMembers.join(', ')} is almost out of storage space for this site, so nothing can be added. Delete data that is no longer needed, free space on that device, or close that tab.`;
 }

@@ -1,7 +1,7 @@
 /** Advice for a page with outdated code. It escalates after each step has been tried (docs/decisions/actions.md). */
 
 import { STORAGE_KEYS } from '../../base/storage-keys.ts';
-import type { Platform } from '../supervisor/platform.ts';
+import type { RoomPlatform } from '../supervisor/room-platform.ts';
 import type { Advice } from './advice.ts';
 
 export interface Remedy {
@@ -10,7 +10,10 @@ export interface Remedy {
   readonly text: string;
 }
 
-export type RemedyPlatform = Pick<Platform, 'clock' | 'tabStorage' | 'browserStorage' | 'hasServiceWorker'>;
+export type RemedyPlatform = Pick<
+  RoomPlatform,
+  'clock' | 'tabStorage' | 'browserStorage' | 'hasServiceWorker'
+>;
 
 const MUST_DEPLOY = 'the site’s owner must deploy a higher version.';
 

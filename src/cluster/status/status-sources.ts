@@ -1,4 +1,4 @@
-import type { NodeStatus } from '../../node/contract/contract.ts';
+import type { RoomStatus } from '../../node/contract/room-contract.ts';
 import type { ForkKind, MessageOf } from '../supervisor/departure-messages.ts';
 import type { StopAdvice } from '../supervisor/stop-advice.ts';
 import type { Surroundings } from './outage.ts';
@@ -24,7 +24,7 @@ export interface ForkSources {
 export interface StatusSources extends Surroundings, ForkSources {
   /** The tab has had time to find the others. */
   readonly isSettled: boolean;
-  readonly status: NodeStatus | null;
+  readonly status: RoomStatus | null;
   readonly stoppedReason: string | null;
   readonly stopAdvice?: StopAdvice['code'] | undefined;
   /** The node has stopped, and starts again by itself. */

@@ -1,5 +1,6 @@
 import type { Quorum } from '../../core/session/voting.ts';
-import type { MemberView, NodeStatus, Role } from '../../node/contract/contract.ts';
+import type { MemberView, Role } from '../../node/contract/contract.ts';
+import type { RoomStatus } from '../../node/contract/room-contract.ts';
 import type { Advice } from './advice.ts';
 import { isEssential, outageOf, type Outage } from './outage.ts';
 import { phaseOf } from '../supervisor/phase.ts';
@@ -119,7 +120,7 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
  * During a handover, reports the old voters, which the cluster still needs. Without a quorum, reports the newest
  * configuration instead, as `outage` does.
  */
-function membersOf({ members, voting, hasQuorum }: NodeStatus): readonly ClusterMember[] {
+function membersOf({ members, voting, hasQuorum }: RoomStatus): readonly ClusterMember[] {
   const former = voting?.formerVoters ?? [];
   const all = members.map((member) => ({
     ...member,

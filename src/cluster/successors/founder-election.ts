@@ -1,8 +1,7 @@
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import { invalid } from '../api/cluster-error.ts';
 import { tell, type MessageOf } from '../supervisor/departure-messages.ts';
-import { whyNotStartAnew } from '../supervisor/phase.ts';
-import { compareLogs, logEndOf } from '../supervisor/votes.ts';
+import { compareLogs, logEndOf, whyNotStartRoomAnew } from '../supervisor/votes.ts';
 import type { CopyTransfer } from './copy-transfer.ts';
 import type { Successor } from './lineage.ts';
 import { waitWhileRunning, type SurvivorDeps } from './surviving-run.ts';
@@ -67,7 +66,7 @@ export class FounderElection {
   /** Runs when the tab's status or connections change. Tracks since when the majority has been missing, for `agree`. */
   onChange(): void {
     const { status } = this.deps.run;
-    if (status !== null && whyNotStartAnew(status) !== null)
+    if (status !== null && whyNotStartRoomAnew(status) !== null)
       this.#majorityMissingSince = Number.POSITIVE_INFINITY;
     else this.#majorityMissingSince = Math.min(this.#majorityMissingSince, this.#now);
   }
@@ -128,8 +127,8 @@ export class FounderElection {
   /** Waits for the condition. Throws as soon as the node ends, or this tab must not start anew. */
   async #waitAsSurvivor(timeoutMs: number, holds: () => boolean): Promise<void> {
     const { run } = this.deps;
-    await waitWhileRunning(run, timeoutMs, () => whyNotStartAnew(run.status) !== null || holds());
-    const rejection = whyNotStartAnew(run.status);
+    await waitWhileRunning(run, timeoutMs, () => whyNotStartRoomAnew(run.status) !== null || holds());
+    const rejection = whyNotStartRoomAnew(run.status);
     if (rejection !== null) throw invalid(rejection);
   }
 

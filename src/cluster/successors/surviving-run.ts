@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { ClusterError } from '../api/cluster-error.ts';
-import type { NodeHandle } from '../supervisor/node-handle.ts';
 import type { PageMesh } from '../supervisor/platform.ts';
+import type { RoomRun } from '../supervisor/room-run.ts';
 import type { Lineage, Successor } from './lineage.ts';
 
 export const NO_RESPONSE = 'The tab with the newest data does not answer. Try again.';
@@ -11,7 +11,7 @@ export const NO_RESPONSE = 'The tab with the newest data does not answer. Try ag
  * cluster that has lost its majority with a successor: a new cluster that the surviving tabs create from their data.
  */
 export interface SurvivingRun extends Pick<
-  NodeHandle,
+  RoomRun,
   'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'connections' | 'node'
 > {
   readonly lineage: Lineage;

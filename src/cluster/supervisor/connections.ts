@@ -1,4 +1,3 @@
-import type { NodeConfig } from '../../config/node-config.ts';
 import type { LinkEvent, NodeNotice, NodeStatus } from '../../node/contract/contract.ts';
 import type { MeshHandlers } from '../mesh/mesh.ts';
 import type { TopicMessage } from '../mesh/messages/messages.ts';
@@ -7,7 +6,7 @@ import type { IceServers } from '../net/ice-servers.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import type { SignalingState } from '../net/signaling-client.ts';
 import type { PageMesh, Platform } from './platform.ts';
-import { WorkerLinks } from './worker-links.ts';
+import { WorkerLinks, type LinkFeatures } from './worker-links.ts';
 
 /** How the page reaches other pages. */
 export interface PageNetworkOptions {
@@ -39,10 +38,11 @@ export interface PageMessages {
 
 interface ConnectionsDeps {
   readonly platform: Platform;
-  readonly config: NodeConfig;
+  readonly features?: LinkFeatures;
   readonly keys: ClusterKeys;
   readonly network: PageNetworkOptions;
   status(): NodeStatus | null;
+  apartLinks(): readonly string[];
   hasNode(): boolean;
   messages(): PageMessages | null;
   /** The set of pages that this one reaches, directly or through others, has changed. */
@@ -72,7 +72,7 @@ export class Connections {
   ) {
     port.onmessage = ({ data }: MessageEvent<LinkEvent>) => this.#mesh?.onLink(data);
     this.links = new WorkerLinks(port, {
-      isApp: deps.config.voting !== undefined,
+      features: deps.features,
       mayTransfer: deps.network.channel === 'auto',
       isGated: () => deps.messages()?.gatesLinks === true,
       hasNode: () => deps.hasNode(),
@@ -96,8 +96,7 @@ export class Connections {
 
   /** Whether the page's node and this one exchange no messages, because their copies differ. */
   isApart(page: string): boolean {
-    const apart = this.deps.status()?.copies?.apart;
-    return apart !== undefined && this.pagesOf(apart).includes(page);
+    return this.pagesOf(this.deps.apartLinks()).includes(page);
   }
 
   /** The pages at the other ends of the node's links. */

@@ -1,6 +1,6 @@
 import { transfer, wrap, type Remote } from 'comlink';
 import { STORAGE_KEYS, type TabKey } from '../../base/storage-keys.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
+import { type NodeConfig, NODE_DEFAULTS } from '../../config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type {
   NodeApi,
@@ -20,6 +20,7 @@ import { Connections, type PageMessages, type PageNetworkOptions } from './conne
 import { adviceOfError, adviceOfStop, RELOAD, type StopAdvice } from './stop-advice.ts';
 import type { NodeWorker, PageMesh, Platform } from './platform.ts';
 import { NodeGone, nullIfGone, OperationCalls } from './operation-calls.ts';
+import type { LinkFeatures } from './worker-links.ts';
 
 /** The options that the supervisor gives to each run of a node. */
 export interface RunOptions {
@@ -50,6 +51,9 @@ export interface HandleOptions<C extends NodeConfig> extends RunOptions {
   readonly platform: Platform;
   readonly config: C;
   readonly network: PageNetworkOptions;
+  readonly features?: LinkFeatures;
+  /** As in `ClaimOptions`. */
+  readonly isReplaceable?: boolean;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
   /** Absent: the run is not the tab's own. */
@@ -74,6 +78,17 @@ export interface StopView {
   /** Another run of the member begins by itself. */
   readonly isRestarting: boolean;
 }
+
+export interface NetworkTiming {
+  readonly roundTripMs: number;
+  /** The shortest election timeout. */
+  readonly electionTimeoutMs: number;
+}
+
+export const DEFAULT_TIMING: NetworkTiming = {
+  roundTripMs: 0,
+  electionTimeoutMs: NODE_DEFAULTS.timing.electionTimeoutMs[0],
+};
 
 /** If the worker is busy for longer, the page keeps its last report. */
 const REFRESH_TIMEOUT_MS = 1000;
@@ -123,6 +138,7 @@ export class NodeHandle<
     this.connections = new Connections(links.port1, {
       ...options,
       status: () => this.status,
+      apartLinks: () => this.apartLinks(),
       hasNode: () => this.hasNode,
       messages: () => this.messages,
       onReach: () => this.#noteReach(),
@@ -192,6 +208,16 @@ export class NodeHandle<
     return this.status !== null && this.stoppedReason === null && !this.#isEnding;
   }
 
+  /** Whether the tab may use the node for its reads, writes and locks. */
+  get servesData(): boolean {
+    return this.isRunning;
+  }
+
+  /** The times that the tab's timeouts are based on. An extension can adapt them to the network. */
+  get timing(): NetworkTiming {
+    return DEFAULT_TIMING;
+  }
+
   /** False: the worker is gone, or has failed. */
   get hasNode(): boolean {
     return !this.operations.hasEnded;
@@ -229,7 +255,7 @@ export class NodeHandle<
         isSameMember,
         isStandIn: this.options.isStandIn ?? false,
         ...(removedMembers && { removedMembers }),
-        isReplaceable: config.voting !== undefined,
+        isReplaceable: this.options.isReplaceable ?? false,
         storage: config.storage.kind,
         lastLeader: this.options.platform.browserStorage.getItem(
           STORAGE_KEYS.preferredMember.key(keys.clusterId),
@@ -254,6 +280,11 @@ export class NodeHandle<
   /** Local reads wait until the node has applied this index. */
   protected shownIndex(): number {
     return 0;
+  }
+
+  /** The links that the node's guard has closed to messages. */
+  protected apartLinks(): readonly string[] {
+    return [];
   }
 
   /** This member's data, for a new cluster. Null: it has none, or its node does not respond. */

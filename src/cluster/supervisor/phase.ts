@@ -1,5 +1,5 @@
 import type { DownloadProgress, NodeStatus } from '../../node/contract/contract.ts';
-import { missingVotes, reachableOf } from './votes.ts';
+import { type Electorates, listedVoters, missingVotesIn, reachableOf } from './quorum.ts';
 
 /**
  * The state of a tab's membership, worst first. `removed`: the cluster continues without this member. `stopped`: the
@@ -62,10 +62,12 @@ function describeProgress(progress: DownloadProgress): string {
  * majority of the voters. `status` null: the node has not reported yet.
  */
 export function whyNotStartAnew(
-  status: Pick<NodeStatus, 'members' | 'hasQuorum' | 'removed' | 'voting'> | null,
+  status: Pick<NodeStatus, 'members' | 'hasQuorum' | 'removed'> | null,
+  electorates?: Electorates,
 ): string | null {
   if (status === null) return 'This tab’s node is still starting.';
   if (status.removed) return 'The cluster has removed this tab and is continuing without it.';
-  if (!status.hasQuorum && missingVotes(status, reachableOf(status)) > 0) return null;
+  const missing = missingVotesIn(electorates ?? [listedVoters(status)], reachableOf(status));
+  if (!status.hasQuorum && missing > 0) return null;
   return 'This tab reaches a majority of the voters, so its cluster is still available.';
 }

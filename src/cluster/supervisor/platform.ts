@@ -1,7 +1,6 @@
 import type { Endpoint } from 'comlink';
 import type { DeviceClock } from '../../base/clock.ts';
 import type { BrowserKey, StorageKey, TabKey } from '../../base/storage-keys.ts';
-import type { RollbackStore } from '../../node/platform/rollbacks.ts';
 import type { Mesh, MeshHandlers, MeshOptions } from '../mesh/mesh.ts';
 import type { LinkHost } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
@@ -20,37 +19,14 @@ export interface Platform {
   openSocket(url: string): WebSocket;
   openMesh(options: MeshOptions, host: LinkHost, handlers: MeshHandlers): PageMesh;
   readonly withLock: Web['withLock'];
-  /** The names of the Web Locks that this site's pages and workers hold. */
-  heldLocks(): Promise<readonly string[]>;
   createSecret(): string;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
-  roomIdOf(secret: string): Promise<string>;
   openCatalog(app: string | null): Catalog;
-  readonly rollbacks: RollbackStore;
-  /** Stores `self.id` with the members' data, unless one is already stored. Returns the id to use. Never rejects. */
-  claimSelfId(clusterId: string, id: string): Promise<string>;
-  /** The browser's estimate of this site's storage. Absent: this platform has none. */
-  siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
   /** Survives a reload of this tab. */
   readonly tabStorage: HintStorage<TabKey>;
   /** Shared by all tabs of this browser. */
   readonly browserStorage: HintStorage<BrowserKey>;
-  /** False: `browserStorage` is full or blocked, so a hint stays in the page that has set it. */
-  canShareHints(): boolean;
   readonly usedKeys: UsedKeys;
-  /** A service worker controls the page, so a reload may bring the same code again. */
-  hasServiceWorker(): boolean;
-  /** Tells all pages of this browser, this one included, that a cluster or a guest is being deleted. */
-  announceDeletion(id: string): void;
-  /** Returns a function that removes the listener. */
-  onDeletion(listener: (id: string) => void): () => void;
-  /** Whether the browser stores any member of the cluster. */
-  hasReplica(clusterId: string): Promise<boolean>;
-  /**
-   * Waits a few seconds for the cluster's nodes to end. Then deletes its members, its `self.id`, and its keys in both
-   * hint storages.
-   */
-  erase(clusterId: string): Promise<void>;
   /** Returns a function that removes the listener. */
   onPageEvent(listener: (event: PageEvent) => void): () => void;
 }

@@ -1,13 +1,14 @@
 import { APP_DEFAULTS } from '../../config/node-config.ts';
-import type { NodeStatus, VotingStatus } from '../../node/contract/contract.ts';
+import type { RoomStatus, VotingStatus } from '../../node/contract/room-contract.ts';
+import { whyNotStartAnew } from './phase.ts';
+import { type Electorates, listedVoters, missingVotesIn } from './quorum.ts';
 
 /** Counts the votes in a node's status. */
 
-export type VoteStatus = Pick<NodeStatus, 'members' | 'voting'>;
+export type VoteStatus = Pick<RoomStatus, 'members' | 'voting'>;
 
-/** The sets of voters that each need a majority. */
-function electoratesOf({ members, voting }: VoteStatus): readonly (readonly string[])[] {
-  return voting?.electorates ?? [members.filter(({ kind }) => kind === 'voter').map(({ id }) => id)];
+function electoratesOf(status: VoteStatus): Electorates {
+  return status.voting?.electorates ?? [listedVoters(status)];
 }
 
 /** While the configuration is joint, these are the old and the new voters. */
@@ -15,16 +16,14 @@ export function votersOf(status: VoteStatus): string[] {
   return [...new Set(electoratesOf(status).flat())];
 }
 
-export function reachableOf({ members }: VoteStatus): string[] {
-  return members.filter(({ reachable }) => reachable).map(({ id }) => id);
-}
-
 /** The minimum number of voters needed for a quorum, in addition to those `present`. */
 export function missingVotes(status: VoteStatus, present: readonly string[]): number {
-  const missing = electoratesOf(status).map(
-    (ids) => Math.floor(ids.length / 2) + 1 - ids.filter((id) => present.includes(id)).length,
-  );
-  return Math.max(0, ...missing);
+  return missingVotesIn(electoratesOf(status), present);
+}
+
+/** Like `whyNotStartAnew`, but counts both sets of voters of a joint configuration. */
+export function whyNotStartRoomAnew(status: RoomStatus | null): string | null {
+  return whyNotStartAnew(status, status?.voting?.electorates);
 }
 
 export interface ReportedLogEnd {
@@ -32,7 +31,7 @@ export interface ReportedLogEnd {
   readonly lastIndex: number;
 }
 
-export function logEndOf(status: NodeStatus | null): ReportedLogEnd {
+export function logEndOf(status: RoomStatus | null): ReportedLogEnd {
   return { lastTerm: status?.voting?.lastTerm ?? 0, lastIndex: status?.lastIndex ?? 0 };
 }
 
@@ -42,20 +41,20 @@ export interface LogView extends ReportedLogEnd {
   readonly ballot: VotingStatus['ballot'];
 }
 
-export function logViewOf(status: NodeStatus): LogView {
+export function logViewOf(status: RoomStatus): LogView {
   const ballot = status.voting?.ballot ?? [status.members.filter(({ kind }) => kind === 'voter')];
   return { ...logEndOf(status), member: status.memberId, ballot };
 }
 
 /** The shortest election timeout. It is at least eight round trips. */
-export function electionTimeoutOf(status: NodeStatus | null): number {
+export function electionTimeoutOf(status: RoomStatus | null): number {
   return status?.voting?.electionTimeoutMs ?? APP_DEFAULTS.timing.electionTimeoutMs[0];
 }
 
 /**
  * The round trip to the leader or to a majority, whichever is longer. It is rounded down, so it is 0 on a fast network.
  */
-export function roundTripOf(status: NodeStatus | null): number {
+export function roundTripOf(status: RoomStatus | null): number {
   return status?.voting?.roundTripMs ?? 0;
 }
 

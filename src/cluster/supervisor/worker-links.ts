@@ -2,9 +2,11 @@ import type { LinkCommand } from '../../node/contract/contract.ts';
 import { relay } from '../../transport/port.ts';
 import { WITHOUT_NODE, type LinkHost } from '../mesh/remote/remote-context.ts';
 
+/** The capabilities that an extension adds to the node. The page announces them to other tabs. */
+export type LinkFeatures = Pick<LinkHost, 'comparesCopies' | 'canRest'>;
+
 interface WorkerLinksDeps {
-  /** The node runs in an app, so it compares replicas and becomes quiescent when idle. */
-  readonly isApp: boolean;
+  readonly features: LinkFeatures | undefined;
   /** False: frames pass through the page even if the browser can transfer a data channel. */
   readonly mayTransfer: boolean;
   /** The node may use a link only after `use`. */
@@ -22,8 +24,7 @@ export class WorkerLinks {
     private readonly deps: WorkerLinksDeps,
   ) {
     this.host = {
-      comparesCopies: deps.isApp,
-      canRest: deps.isApp,
+      ...deps.features,
       addChannel: (link, channel) => this.#addChannel(link, channel),
       addPort: (link) => (this.deps.hasNode() ? this.#addPort(link) : null),
       addLocal: (link, self, page) => this.#add({ type: 'add-local', link, self, page }),

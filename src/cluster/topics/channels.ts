@@ -4,6 +4,7 @@ import { checkKey, checkValue } from '../../base/text-checks.ts';
 import { Budget } from '../../base/budget.ts';
 import { MAX_NAME_BYTES } from '../../node/contract/invitation-terms.ts';
 import { invalid } from '../api/cluster-error.ts';
+import type { Channel, ChannelMessage } from '../api/data-types.ts';
 import { toJson } from '../api/to-json.ts';
 import { notifyAll } from '../../base/notify.ts';
 import {
@@ -14,7 +15,6 @@ import {
   type EncodedPacket,
 } from './channel-packet.ts';
 import type { PeerTopics } from './topics.ts';
-import type { Channel, ChannelMessage } from '../api/types.ts';
 
 export const MAX_VALUE_BYTES = 4096;
 /** A tab's rate limit in messages per second, and its burst size. A message costs one per `UNIT_CHARS`. */

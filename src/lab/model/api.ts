@@ -1,7 +1,7 @@
 /** The public types of `window.tabraft` (docs/lab-api.md). The package exports them as `tabraft/lab`. */
 
+import type { Shared } from '../../cluster/api/data-types.ts';
 import type { LinkChannel, PathKind } from '../../cluster/lab.ts';
-import type { Shared } from '../../cluster/index.ts';
 import type { HistoryEvent } from '../../check/history/history.ts';
 import type { FaultCounters, FaultRule } from '../../faults/rule.ts';
 import type { Role } from '../../node/contract/contract.ts';

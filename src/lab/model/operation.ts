@@ -1,4 +1,4 @@
-import type { Written } from '../../cluster/index.ts';
+import type { Written } from '../../cluster/api/data-types.ts';
 import type { TraceStory } from '../../trace/story/telling.ts';
 import type { Algorithm, Consistency, LabInstruction, ReadResult, WriteResult } from './api.ts';
 

@@ -9,9 +9,10 @@ import type { Operation, OperationResult } from '../../core/raft/message.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import type { FaultRule } from '../../faults/rule.ts';
 import type { ItemsResult, NodeNotice } from '../../node/contract/contract.ts';
+import type { Instrumentation } from '../../node/network/extensions.ts';
 import type { NodeHooks } from '../../node/replica/replica.ts';
 import type { HostedReplica, HostedParts } from '../../node/worker-main.ts';
-import { NetworkedReplica, type NodeExtension } from '../../node/network/networked-replica.ts';
+import { NetworkedReplica } from '../../node/network/networked-replica.ts';
 import { mixSeed } from '../../core/common/random.ts';
 import { withRegisters } from '../../node/replica/registers.ts';
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
@@ -274,7 +275,7 @@ class Plug extends InstrumentPlug {
   readonly awaitingSnapshot = new Set<() => void>();
   /** Counts the messages that the proxy dropped because a queue was full. */
   readonly counters: Record<string, number> = {};
-  readonly registers: NonNullable<NodeExtension<Stamp>['registers']>;
+  readonly registers: NonNullable<Instrumentation<Stamp>['registers']>;
   #raft: Raft | null = null;
 
   constructor(

@@ -5,14 +5,8 @@ import type { Instruction } from '../../core/kv/instruction.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
 import type { KeyRange } from '../../core/kv/range.ts';
 import type { SessionPlace } from '../../core/session/client.ts';
-import type { VotingPolicy } from '../../core/session/voting.ts';
-import type { LeaveResult } from '../../runtime/departures/hand-over.ts';
-import type { TabAnnouncement } from '../../runtime/departures/roster.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../../base/results.ts';
 import type { MemberId } from '../../core/common/ids.ts';
-import type { Ancestor } from './ancestors.ts';
-import type { DiscardResult, DiscardTerms, RollbackTarget } from './discard-terms.ts';
-import type { Fingerprint } from './fingerprint.ts';
 import type { ItemView } from './item-view.ts';
 import type { KeyFilter } from './key-filter.ts';
 import type { KeyScope } from './key-scope.ts';
@@ -46,14 +40,6 @@ export interface ClaimOptions {
   /** The worker claims none of these stored members, which the cluster has removed. */
   readonly removedMembers?: readonly string[];
   readonly storage: StorageKind;
-}
-
-export interface BackupRequest {
-  readonly app: string;
-  readonly roomId: string;
-  /** The result of the call `capture`. */
-  readonly capture: string;
-  readonly withInvitations: boolean;
 }
 
 /** A file to restore, which must be a backup of this app. */
@@ -148,22 +134,6 @@ export interface NodeStatus {
   readonly room?: QuotaState;
   /** The names of other members whose browsers have no space left. Absent: there are none. */
   readonly fullMembers?: readonly string[];
-  /** Absent: this node treats its members as servers, as the lab does. */
-  readonly voting?: VotingStatus;
-  /** Absent: all linked nodes share this one's history. */
-  readonly copies?: CopiesStatus;
-  /** The closed copies of this browser with writes that this node's history lacks. Absent: there are none. */
-  readonly forkedSiblings?: readonly string[];
-  /**
-   * A closed copy with writes that this node lacks, while this node has none of its own. The tab should run it instead.
-   */
-  readonly newerSibling?: string;
-  /** The value of `ANCESTORS_KEY`. Absent: there is none. */
-  readonly ancestors?: string;
-  /** The history lacks a write that this member has seen, and that never reached its disk. */
-  readonly hasLostWrite?: true;
-  /** Guests have been invited, so the page must serve them. */
-  readonly hasGuestKeys?: true;
   /** The cluster version in force. */
   readonly level: number;
   /** The size of the replicated state. Absent: the node is the lab's. */
@@ -173,63 +143,6 @@ export interface NodeStatus {
   /** How many inputs were rejected or lost since the node started, by kind. */
   readonly counters: Readonly<Record<string, number>>;
 }
-
-/** What a node has found by comparing its copy with those of the linked nodes (docs/decisions/copied-replicas.md). */
-export interface CopiesStatus {
-  /** The links over which the node exchanges no messages. */
-  readonly apart: readonly string[];
-  /** This copy and a linked one each have writes of their own. */
-  readonly isForked: boolean;
-  /** The node has abandoned its replica, and its page must fetch another one. */
-  readonly isOutdated: boolean;
-  /** Another history has writes that this one will never get. */
-  readonly lacksWrites: boolean;
-  /** The links to the copies that can replace this one, best first. In a fork, those of the other side. */
-  readonly sources: readonly string[];
-}
-
-export type Voter = Pick<MemberView, 'id' | 'name'> & { readonly isKeeper?: boolean | undefined };
-
-/** The state of the votes. A page needs it to stand in for closed tabs and to explain an outage. */
-export interface VotingStatus {
-  readonly policy: VotingPolicy;
-  /** The members in the browsers of keepers. Absent: there are none. */
-  readonly keepers?: readonly string[];
-  /** The sets of voters that each need a majority. There are two while the configuration is joint. */
-  readonly electorates: readonly (readonly string[])[];
-  /** The configuration is committed, and not joint. */
-  readonly isSettled: boolean;
-  /** The voters before the change that is in progress. Absent: the configuration is settled. */
-  readonly formerVoters?: readonly string[];
-  /** The term of the last log entry. */
-  readonly lastTerm: number;
-  /** The commit index that the node stored when it was last idle. 0: it has stored none in this run. */
-  readonly idleIndex: number;
-  /** The sets of voters whose majorities can elect a leader, as far as this log shows. */
-  readonly ballot: readonly (readonly Voter[])[];
-  /** The shortest election timeout. It follows the round trips, so the page measures its own waits in it. */
-  readonly electionTimeoutMs: number;
-  /** The round trip of this node's writes, in coarse steps. The election timeout follows it only up to a limit. */
-  readonly roundTripMs?: number;
-  /**
-   * The end of the log with which this cluster was started anew. Null: it was not, or a later snapshot has replaced
-   * that information.
-   */
-  readonly origin: { readonly lastTerm: number; readonly lastIndex: number } | null;
-  /** The members that this browser stores. Null: not known yet. */
-  readonly siblings: Pick<TabAnnouncement, 'stored' | 'closed'> | null;
-  /** The members whose tabs are known to be closed. */
-  readonly left: readonly string[];
-  /** The members that a stand-in or a closing tab runs. Absent: there are none. */
-  readonly ending?: readonly string[];
-}
-
-/** What a page has learned of the `page` that runs a member. `isLocal`: that page was in this browser. */
-export type DepartureHint = { readonly member: string; readonly page: string } & (
-  | { readonly type: 'presence'; readonly presence: TabAnnouncement }
-  | { readonly type: 'disconnected' }
-  | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
-);
 
 /** The entry of the last write that a member has applied. Its page may have acknowledged or shown that write. */
 export interface SeenWrite {
@@ -283,10 +196,8 @@ export type LinkCommand =
   /** Pings the member, because ICE gets no response from it. */
   | { readonly type: 'probe'; readonly link: string }
   | { readonly type: 'remove'; readonly link: string }
-  /** A goodbye follows the removal of its tab's link. */
-  /** What this browser has noted of the node's own member, or of a closed one. */
-  | (SeenWrite & { readonly type: 'seen'; readonly member: string })
-  | DepartureHint;
+  /** A message for the node's extension, which must stay in order with the commands. */
+  | { readonly type: 'hint'; readonly hint: unknown };
 
 /** The worker has taken over the link or has closed it, or a probe of the link brought no message in time. */
 export interface LinkEvent {
@@ -317,7 +228,7 @@ export type OperationCall =
       /** It names a revision or a token. Only the page reads this. */
       readonly comparesRevisions?: boolean;
     }
-  /** A read that captures the whole state. Its result names that state for `NodeApi.backup`. */
+  /** A read that captures the whole state. Its result names that state for `takeCapture`. */
   | { readonly method: 'capture'; readonly consistency: Consistency }
   /** Reads the queues of all locks. */
   | { readonly method: 'locks' }
@@ -468,51 +379,11 @@ export type WatchResponse =
 export type DownloadProgress =
   { readonly bytes: number; readonly percent: number } | { readonly receivedBytes: number };
 
-export interface SuccessorState {
-  readonly state: BootstrapState;
-  readonly base: Ancestor['base'];
-  readonly fingerprint: Fingerprint;
-}
-
-/** The calls with which an app's page compares, replaces and discards replicas during recovery. */
-export interface CopyCalls {
-  /** Everything this node stores, for another node's `adoptCopy`. Null: its replica is empty or abandoned. */
-  logCopy(): Uint8Array | null;
-  /** Describes the state that this node has applied. */
-  fingerprint(): Promise<Fingerprint>;
-  /** The digest of that state at an earlier revision. Null: the revision is too old. */
-  digestAt(revision: number): Promise<string | null>;
-  /** Prepares a successor of this room, whose secret is `secret`, from one of its replicas. */
-  successorState(state: BootstrapState, secret: string): Promise<SuccessorState>;
-  /** The members of this room that the browser stores. */
-  storedMembers(): Promise<string[]>;
-  /** Prepares to discard this node's replica. It also works after `stop`, and deletes nothing. */
-  discardOwn(terms: DiscardTerms): Promise<DiscardResult>;
-  /** Like `discardOwn`, for a replica that another worker of this browser runs. */
-  discardFetched(state: BootstrapState, terms: DiscardTerms): Promise<DiscardResult>;
-  /** Like `discardOwn`, for a closed replica. Null: a worker runs it. */
-  discardClosed(member: string, terms: DiscardTerms): Promise<DiscardResult | null>;
-  /** The data of a closed replica, for a successor. Null: a worker runs it, or it is empty or unreadable. */
-  closedState(member: string): Promise<BootstrapState | null>;
-  /** Abandons this replica in order to join the other side of a fork. */
-  leaveFork(): void;
-  /** Discards and deletes the closed copies of this browser whose histories have diverged from this one. */
-  dropOtherSide(target: RollbackTarget): Promise<DiscardResult[]>;
-  /**
-   * Ends a node that has abandoned its replica, then discards and deletes that replica. `newMember` is stored first,
-   * with `copy`.
-   */
-  adoptCopy(copy: Uint8Array, newMember: string | null, target: RollbackTarget): Promise<DiscardResult[]>;
-}
-
 /**
- * All other calls, through comlink. `S` and `C` are the types of status and configuration. The lab's node has more of
- * both than an app's.
+ * All other calls, through comlink. `S` and `C` are the types of status and configuration. The lab and the library
+ * extend both.
  */
-export interface NodeApi<
-  S extends NodeStatus = NodeStatus,
-  C extends NodeConfig = NodeConfig,
-> extends CopyCalls {
+export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig = NodeConfig> {
   /**
    * Called first, and once. `links` carries `LinkCommand` and `LinkEvent`. Its messages wait until the node runs.
    * `reports` carries `NodeReport`.
@@ -532,15 +403,6 @@ export interface NodeApi<
   report(): NodeReport<S> | null;
   /** This node's data, as the initial state of a new cluster. Null: it has none. */
   bootstrapState(): BootstrapState | null;
-  /** The keys that the operation `capture` has captured, without the ephemeral ones. Called once for each capture. */
-  backup(request: BackupRequest): Promise<Blob>;
-  /**
-   * Keeps the node running for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a
-   * result.
-   */
-  handOver(intent: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
-  /** Resolves once another worker waits for this member's lock. */
-  untilWanted(): Promise<void>;
   /** Releases the member: its storage, its links and its lock. */
   stop(): Promise<void>;
   /**

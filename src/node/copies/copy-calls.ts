@@ -1,8 +1,8 @@
 import { assert } from '../../core/common/assert.ts';
 import type { MemberId } from '../../core/common/ids.ts';
-import type { CopyCalls } from '../contract/contract.ts';
 import type { DiscardResult } from '../contract/discard-terms.ts';
-import type { WorkerPlatform } from '../platform/platform.ts';
+import type { CopyCalls } from '../contract/room-contract.ts';
+import type { RoomWorkerPlatform } from '../platform/room-platform.ts';
 import { takeBootstrapState } from '../replica/bootstrap-state.ts';
 import type { Replica } from '../replica/replica.ts';
 import { Adoption } from './adoption.ts';
@@ -19,7 +19,7 @@ export function createCopyCalls(
   node: { readonly core: Replica; close(): Promise<void> },
   guard: CopyGuard,
   stored: StoredCopies,
-  platform: WorkerPlatform,
+  platform: RoomWorkerPlatform,
 ): CopyCalls {
   const { core } = node;
   const fingerprinter = new Fingerprinter(platform);

@@ -1,7 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { Message } from '../../core/message.ts';
-import type { CopiesStatus } from '../contract/contract.ts';
+import type { CopiesStatus } from '../contract/room-contract.ts';
 import type { Replica } from '../replica/replica.ts';
 import { ComparedLink } from './compared-link.ts';
 import { compareEnds, hasWrittenSince, haveParted, judgeCopy, type CopySummary } from './comparison.ts';

@@ -1,8 +1,8 @@
 import type { DiscardResult, DiscardTerms } from '../contract/discard-terms.ts';
 import { hasOwnWrites, isBehind } from '../contract/fingerprint.ts';
 import { writeBackup } from '../operations/backup.ts';
-import type { WorkerPlatform } from '../platform/platform.ts';
 import { Rollbacks } from '../platform/rollbacks.ts';
+import type { RoomWorkerPlatform } from '../platform/room-platform.ts';
 import type { Fingerprinter } from './fingerprinter.ts';
 import type { ReplicaState } from './replica-state.ts';
 
@@ -12,7 +12,7 @@ import type { ReplicaState } from './replica-state.ts';
  */
 export class Discarder {
   constructor(
-    private readonly platform: WorkerPlatform,
+    private readonly platform: RoomWorkerPlatform,
     private readonly fingerprinter: Fingerprinter,
   ) {}
 

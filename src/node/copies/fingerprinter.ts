@@ -3,7 +3,7 @@ import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { ANCESTORS_KEY, isUserData } from '../../core/kv/reserved.ts';
 import { parseAncestors } from '../contract/ancestors.ts';
 import { REVISION_GAP, type Fingerprint, type LeaderSpan } from '../contract/fingerprint.ts';
-import type { WorkerPlatform } from '../platform/platform.ts';
+import type { RoomWorkerPlatform } from '../platform/room-platform.ts';
 import { marksInState } from './marks.ts';
 import type { ReplicaState } from './replica-state.ts';
 
@@ -22,7 +22,7 @@ interface CachedDigest {
 export class Fingerprinter {
   readonly #digests = new WeakMap<KeyValueMachine, CachedDigest>();
 
-  constructor(private readonly platform: Pick<WorkerPlatform, 'inShortTasks' | 'sha256'>) {}
+  constructor(private readonly platform: Pick<RoomWorkerPlatform, 'inShortTasks' | 'sha256'>) {}
 
   /** The state may change once this has returned its promise. */
   async take(state: ReplicaState): Promise<Fingerprint> {

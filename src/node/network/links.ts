@@ -5,16 +5,24 @@ import type { Carrier } from '../../transport/link.ts';
 import { PortCarrier } from '../../transport/port.ts';
 import { MemberLink } from '../../transport/member-link.ts';
 import type { LinkStamps } from '../../transport/stamps.ts';
-import type {
-  DepartureHint,
-  LinkCommand,
-  LinkEvent,
-  LinkView,
-  Capabilities,
-  SeenWrite,
-} from '../contract/contract.ts';
-import type { CopyGuard } from '../copies/copy-guard.ts';
+import type { LinkCommand, LinkEvent, LinkView, Capabilities } from '../contract/contract.ts';
 import type { LocalLinks, WorkerPlatform } from '../platform/platform.ts';
+
+/** Decides which links may carry messages. The guards at both ends exchange summaries, which the link does not read. */
+export interface LinkGuard {
+  onOpen(link: string, member: MemberId, send: (summary: Uint8Array) => boolean): void;
+  /** Records whether the node at the other end has a guard too. */
+  setCompares(link: string, compares: boolean): void;
+  onSummary(link: string, summary: Uint8Array): void;
+  /** Whether the link carries only summaries. */
+  isApart(link: string): boolean;
+  /** Called before each outgoing message. False: the message is dropped. */
+  maySend(link: string): boolean;
+  /** Called for each incoming message. It calls `deliver` now, later or never. */
+  receive(link: string, message: Message, deliver: () => void): void;
+  onClosed(link: string): void;
+  close(): void;
+}
 
 export interface LinkTableHandlers<S> {
   /** `stamp` is null if the sender attached none. */
@@ -30,8 +38,7 @@ export interface LinkTableHandlers<S> {
   /** Bulk data has been queued, received in part, or acknowledged. */
   onTransfer?(): void;
   onFrame?(bytes: number): void;
-  onHint?(hint: DepartureHint): void;
-  onSeen?(member: MemberId, write: SeenWrite): void;
+  onHint?(hint: unknown): void;
   onRejected(reason: string): void;
 }
 
@@ -53,8 +60,8 @@ type Received<S> = readonly [Message, S | null];
  * other page knows. Otherwise a tab that returns behind a partition would be heard across it.
  */
 export class LinkTable<S = never> {
-  /** Set before the first link opens. Null: this node compares no copies. */
-  guard: CopyGuard | null = null;
+  /** Set before the first link opens. Null: all links carry messages. */
+  guard: LinkGuard | null = null;
   readonly #sessions = new Map<string, MemberLink<S>>();
   /** Messages that arrived over links that are not in use yet. */
   readonly #withheld = new Map<string, Received<S>[]>();
@@ -155,13 +162,8 @@ export class LinkTable<S = never> {
         this.#capabilities.delete(command.link);
         this.#sessions.get(command.link)?.close();
         return;
-      case 'seen':
-        this.handlers.onSeen?.(command.member as MemberId, command);
-        return;
-      case 'presence':
-      case 'disconnected':
-      case 'goodbye':
-        this.handlers.onHint?.(command);
+      case 'hint':
+        this.handlers.onHint?.(command.hint);
     }
   }
 

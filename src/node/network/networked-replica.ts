@@ -1,5 +1,4 @@
 import type { NodeConfig } from '../../config/node-config.ts';
-import { ANCESTORS_KEY, GUEST_KEYS_KEY } from '../../core/kv/reserved.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { FULL_DISK_VERSION } from '../../core/common/cluster-version.ts';
 import type { Message } from '../../core/message.ts';
@@ -8,35 +7,22 @@ import { joinRejection } from '../../core/raft/membership.ts';
 import { versionInForce, versionOf } from '../../core/raft/cluster-versions.ts';
 import { timeoutsFor } from '../../core/raft/pace.ts';
 import { hearsQuorum } from '../../core/raft/replication.ts';
-import { configurationInForce, isFull, snapshotIndex, type Raft } from '../../core/raft/state.ts';
+import { configurationInForce, isFull, snapshotIndex } from '../../core/raft/state.ts';
 import { createRandom } from '../../core/common/random.ts';
 import type { DriverEvent } from '../../runtime/driver/driver.ts';
 import { Comeback } from '../../runtime/driver/comeback.ts';
 import { FullDisks } from '../../runtime/driver/full-disks.ts';
-import type { createRest, Rest } from '../../runtime/rest/rest.ts';
 import { Pinger } from '../../runtime/round-trips/pinger.ts';
 import { slowestRoundTripMs, writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
 import type { Storage, StorageError } from '../../storage/common/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../../transport/stamps.ts';
-import type { CopyCalls, NodeApi, NodeNotice, NodeStatus, Role } from '../contract/contract.ts';
-import { createCopyCalls } from '../copies/copy-calls.ts';
-import { CopyGuard } from '../copies/copy-guard.ts';
-import { firstEntryOf } from '../copies/marks.ts';
-import { StoredCopies } from '../copies/stored-copies.ts';
-import { Departures } from './departures.ts';
-import {
-  createReplica,
-  createState,
-  type Replica,
-  type CreateMachine,
-  type NodeHooks,
-  type NodeParts,
-} from '../replica/replica.ts';
+import type { NodeNotice, NodeStatus, Role } from '../contract/contract.ts';
+import { createReplica, createState, type Replica, type NodeHooks } from '../replica/replica.ts';
 import { Download } from './download.ts';
+import type { ExtensionHooks, Instrumentation, NodeExtension } from './extensions.ts';
 import { LinkTable } from './links.ts';
 import { loadState, type Loaded } from '../replica/load-state.ts';
 import { NodeOperations } from '../operations/node-operations.ts';
-import type { Follow } from '../operations/page-write.ts';
 import { raftOptions } from '../replica/options.ts';
 import { takeBootstrapState, type BootstrapState } from '../replica/bootstrap-state.ts';
 import type { QuotaState } from '../space/space.ts';
@@ -59,31 +45,9 @@ export interface RunningParts {
   readonly links: MessagePort;
   /** As in `StartOptions`. */
   readonly shownIndex?: number;
-  /** Absent: this node never becomes quiescent. The lab's worker leaves that code out. */
-  readonly createRest?: typeof createRest;
   /** Something in `status` may have changed. */
   onChange(): void;
   onNotice?(notice: NodeNotice): void;
-}
-
-/**
- * Extends the lab's nodes with faults, traces and registers. An app's node has no extension, so nothing outside it
- * can disturb or read it. `S` is the type of the stamp on each message.
- */
-export interface NodeExtension<S> extends Pick<NodeParts, 'registers' | 'rules'> {
-  readonly createMachine?: CreateMachine;
-  /** The seed of the core's randomness. Each member mixes its own id into it. */
-  readonly seed: number;
-  readonly createStamps: () => LinkStamps<S>;
-  /** Called once the core exists. `deliver` puts a message on its link. It returns false if it cannot. */
-  observe(raft: Raft, deliver: (message: Message, stamp: S | null) => boolean): NodeHooks;
-  readonly follow: Follow | null;
-  /** Receives every message that the node sends, and is responsible for its delivery. */
-  send(message: Message): void;
-  onReceived(message: Message, stamp: S | null): void;
-  onLinks(linked: readonly MemberId[]): void;
-  /** A frame or message from another tab was dropped. `isFirst`: it is the first of its kind. */
-  onRejected(what: 'frames' | 'messages', reason: string, isFirst: boolean): void;
 }
 
 /** A node with real links, and its status. */
@@ -98,12 +62,7 @@ export class NetworkedReplica<S = never> {
   readonly #download: Download;
   readonly #fullDisks: FullDisks;
   readonly #comeback: Comeback;
-  /** Null: this node treats its members as servers. */
-  readonly #departures: Departures | null = null;
-  /** Null whenever `#departures` is null. */
-  readonly copyCalls: CopyCalls | null = null;
-  readonly #rest: Rest | undefined;
-  readonly #copies: StoredCopies | null = null;
+  readonly #hooks: ExtensionHooks | null = null;
   readonly #counters = new Map<string, number>();
   /** When a leader was last heard from (`deviceNow`). */
   #ledAt: number;
@@ -114,25 +73,28 @@ export class NetworkedReplica<S = never> {
 
   static async start<S = never>(
     parts: RunningParts,
-    extension: NodeExtension<S> | null = null,
+    instruments: Instrumentation<S> | null = null,
+    extension: NodeExtension | null = null,
   ): Promise<NetworkedReplica<S>> {
     const { limits, inShortTasks } = parts.platform;
-    const state = createState(extension?.createMachine, limits.historyChanges);
-    return new NetworkedReplica(parts, await loadState(parts.storage, state, inShortTasks), extension);
+    const state = createState(instruments?.createMachine, limits.historyChanges);
+    const loaded = await loadState(parts.storage, state, inShortTasks);
+    return new NetworkedReplica(parts, loaded, instruments, extension);
   }
 
   private constructor(
     private readonly parts: RunningParts,
     loaded: Loaded,
-    private readonly extension: NodeExtension<S> | null,
+    private readonly instruments: Instrumentation<S> | null,
+    private readonly extension: NodeExtension | null,
   ) {
-    const { memberId, clusterId, config, platform } = parts;
+    const { memberId, platform } = parts;
     const { clock } = platform;
     this.#ledAt = clock.deviceNow();
     this.#links = this.#createLinks();
     const send = (message: Message): void => {
-      if (extension === null) this.#links.send(message, null);
-      else extension.send(message);
+      if (instruments === null) this.#links.send(message, null);
+      else instruments.send(message);
     };
     const run = platform.randomSeed();
     this.core = this.#createCore(loaded, run, send);
@@ -158,43 +120,29 @@ export class NetworkedReplica<S = never> {
     });
     this.#download = new Download(clock, core.raft);
     this.pinger.onEstimate = () => this.#followRoundTrips();
-    if (config.voting !== undefined) {
-      const guard = new CopyGuard({ ...core, clock, run, onChange: () => this.#links.review() });
-      const copies = new StoredCopies(platform, clusterId, config.storage.kind);
-      this.#copies = copies;
-      this.#links.guard = guard;
-      this.copyCalls = createCopyCalls(this, guard, copies, platform);
-      this.#departures = new Departures({ ...parts, core, pinger, copies, history: guard.own });
-      this.#rest = parts.createRest?.({
-        ...core,
-        clock,
-        pinger,
-        send,
-        canRest: (member) => this.#links.capabilitiesOf(member)?.rests === true,
-        isNeeded: () =>
-          !this.#transfers.isIdle ||
-          !this.#admission.isIdle ||
-          this.#fullDisks.isAnyFull ||
-          this.#departures?.isFlaky === true,
-      });
+    if (extension !== null) {
+      const isBusy = (): boolean =>
+        !this.#transfers.isIdle || !this.#admission.isIdle || this.#fullDisks.isAnyFull;
+      this.#hooks = extension.attach({ core, pinger, links: this.#links, run, send, isBusy });
+      this.#links.guard = this.#hooks.guard;
     }
     const isBehind = (): boolean => core.raft.appliedIndex < (parts.shownIndex ?? 0);
     this.operations = new NodeOperations({
       ...this.core,
       clock,
-      follow: extension?.follow ?? null,
+      follow: instruments?.follow ?? null,
       isBehind,
     });
     this.subscriptions = new Subscriptions(
       this.core,
       clock,
       () => this.#role() === 'joining' || isBehind(),
-      (revision) => this.#links.guard?.own.runAt(revision),
+      (revision) => this.#hooks?.markAt(revision),
     );
   }
 
   #createCore(loaded: Loaded, run: number, send: (message: Message) => void): Replica {
-    const { extension } = this;
+    const { instruments, extension } = this;
     const { memberId, config, storage, platform } = this.parts;
     const { clock, limits } = platform;
     const { maxMembers, maxChildren } = limits;
@@ -208,51 +156,44 @@ export class NetworkedReplica<S = never> {
       maxPausedMessages: MAX_PAUSED_MESSAGES,
       roundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger),
       provenRoundTripMs: () => writeRoundTripMs(this.core.raft, this.pinger, 'provenMs'),
-      options: { ...raftOptions(memberId, config, extension?.seed ?? 1), maxMembers, maxChildren },
+      options: {
+        ...raftOptions(memberId, config, instruments?.seed ?? 1, extension?.profile),
+        maxMembers,
+        maxChildren,
+      },
       limits,
       random: createRandom(run),
-      ...(extension?.registers && { registers: extension.registers }),
-      rules: (raft) => ({
-        ...(config.voting !== undefined && { firstEntry: () => firstEntryOf(raft(), run) }),
-        allowedAbsenceTicks: (usual) => this.#departures?.keepers.allowedAbsenceTicks(usual) ?? usual,
-        ...extension?.rules?.(raft),
-      }),
+      ...(instruments?.registers && { registers: instruments.registers }),
+      rules: (raft) => ({ ...extension?.rules(raft, run), ...instruments?.rules?.(raft) }),
       observe: (raft) =>
-        this.#observe(extension?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
+        this.#observe(instruments?.observe(raft, (...sent) => this.#links.send(...sent)) ?? {}),
     });
   }
 
   #createLinks(): LinkTable<S> {
-    const { extension } = this;
+    const { instruments } = this;
     const { platform, clusterId, memberId, links } = this.parts;
-    // A stamp of type `never` cannot exist, so a node without an extension never writes or reads one.
-    const createStamps = extension?.createStamps ?? ((): LinkStamps<S> => WITHOUT_STAMPS);
+    // A stamp of type `never` cannot exist, so a node without instruments never writes or reads one.
+    const createStamps = instruments?.createStamps ?? ((): LinkStamps<S> => WITHOUT_STAMPS);
     return new LinkTable<S>(platform, clusterId, memberId, links, createStamps, {
       onMessage: (message, stamp) => this.#onMessage(message, stamp),
       onLinks: (linked) => {
-        this.#rest?.wake();
+        this.#hooks?.onNetworkChange();
         this.pinger.setLinks(linked);
         this.core.driver.setLinks(linked);
-        this.#departures?.onLinks(linked);
-        extension?.onLinks(linked);
+        this.#hooks?.onLinks(linked);
+        instruments?.onLinks(linked);
       },
       onFrame: (bytes) => this.#download.onFrame(bytes),
       onTransfer: () => {
         this.#transfers.start();
         if (!this.#admission.isIdle) platform.clock.soon(() => this.#admission.review());
       },
-      onHint: (hint) => {
-        this.#rest?.wake();
-        this.#departures?.onHint(hint);
-      },
-      onSeen: (member, write) => {
-        if (member === memberId) this.#links.guard?.own.setSeen(write);
-        else this.#copies?.seen.set(member, write);
-      },
+      onHint: (hint) => this.#hooks?.onHint(hint),
       onCapabilities: (member, { level, observers = false, batches }) =>
         this.core.driver.setMemberVersion(member, level, observers, batches),
       onProbe: (member) => {
-        this.#rest?.wake();
+        this.#hooks?.onNetworkChange();
         void this.pinger.ping(member, SILENCE_MS);
       },
       roundTripMs: (member) => this.pinger.typicalMs(member),
@@ -271,11 +212,7 @@ export class NetworkedReplica<S = never> {
     const { parent } = raft.observers;
     const { index } = configurationInForce(raft);
     const { isPaused, stoppedReason } = driver;
-    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null} ${this.#departures?.version}${this.#hasGuestKeys ? ' door' : ''}`;
-  }
-
-  get #hasGuestKeys(): boolean {
-    return this.core.values.item(GUEST_KEYS_KEY) !== null;
+    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null}`;
   }
 
   status(): NodeStatus {
@@ -283,10 +220,7 @@ export class NetworkedReplica<S = never> {
     const { memberId } = this.parts;
     const members = allMembers(configurationInForce(raft).configuration);
     const fullMembers = this.#fullDisks.others.flatMap((id) => this.nameOf(id) ?? []);
-    const copies = this.#links.guard?.status ?? null;
-    const ancestors = this.core.values.get(ANCESTORS_KEY);
-    // Raft treats a node with an abandoned replica as removed, although the cluster has not removed it.
-    const removed = raft.membership.isRemoved && copies?.isOutdated !== true;
+    const removed = raft.membership.isRemoved && this.#hooks?.isOutdated !== true;
     return {
       memberId,
       name: this.nameOf(memberId),
@@ -305,8 +239,7 @@ export class NetworkedReplica<S = never> {
       links: this.#links.views((member) => this.pinger.roundTripMs(member)),
       paused: driver.isPaused,
       removed,
-      // With a voting policy, the cluster removes members automatically, and users cannot.
-      removedWhileAway: removed && (this.#wasAway || this.#departures !== null),
+      removedWhileAway: removed && this.#wasAway,
       joinRefusal: joinRejection(raft),
       ...this.#arrival(),
       isFull: isFull(raft),
@@ -316,13 +249,7 @@ export class NetworkedReplica<S = never> {
       canRestart: driver.canRestart && !removed,
       ...(this.#quota !== null && { room: this.#quota }),
       ...(fullMembers.length > 0 && { fullMembers }),
-      ...(this.#departures !== null && { voting: this.#departures.status() }),
-      ...(this.extension === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
-      ...(copies !== null && { copies }),
-      ...this.#departures?.partedSiblings,
-      ...(ancestors !== null && { ancestors }),
-      ...(this.#links.guard?.own.hasLostWrite === true && { hasLostWrite: true }),
-      ...(this.#hasGuestKeys && { hasGuestKeys: true }),
+      ...(this.instruments === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
       level: versionInForce(raft),
       counters: Object.fromEntries(this.#counters),
     };
@@ -331,8 +258,6 @@ export class NetworkedReplica<S = never> {
   bootstrapState(): BootstrapState | null {
     return takeBootstrapState(this.core);
   }
-
-  readonly handOver: NodeApi['handOver'] = async (...given) => this.#departures?.handOver(...given) ?? null;
 
   nameOf(id: MemberId): string | null {
     return findMember(configurationInForce(this.core.raft).configuration, id)?.name ?? null;
@@ -372,22 +297,20 @@ export class NetworkedReplica<S = never> {
 
   /** Resolves once links and storage are released. */
   async close(): Promise<void> {
-    this.#rest?.close();
-    this.#departures?.close();
+    this.#hooks?.close();
     this.pinger.close();
     this.#fullDisks.close();
     this.#links.close();
     this.#transfers.close();
     this.subscriptions.close();
     this.core.lease.close();
-    // Without its commit index, this copy would let a restored leader overwrite its last writes.
-    if (this.#departures !== null) await this.core.driver.flush();
+    if (this.extension?.flushesOnClose === true) await this.core.driver.flush();
     await this.core.driver.close('The tab has ended this node.');
   }
 
   #onMessage(message: Message, stamp: S | null): void {
-    this.extension?.onReceived(message, stamp);
-    if (this.#rest?.receive(message) === true) return;
+    this.instruments?.onReceived(message, stamp);
+    if (this.#hooks?.intercept(message) === true) return;
     if (message.type === 'ping' || message.type === 'pong') {
       this.pinger.receive(message);
       // The full disk of an observer, or of a tab that waits to be added, blocks no writes.
@@ -420,7 +343,7 @@ export class NetworkedReplica<S = never> {
     else if (type === 'heartbeat' || type === 'appendRequest') this.#ledAt = now;
   }
 
-  /** Adds this node's own handlers to the extension's hooks. */
+  /** Adds this node's own handlers to the hooks of the instruments. */
   #observe(hooks: NodeHooks): NodeHooks {
     return {
       storage: (storage) => hooks.storage?.(storage) ?? storage,
@@ -431,11 +354,10 @@ export class NetworkedReplica<S = never> {
         this.#onEvent(event);
       },
       onTurn: () => {
-        const write = this.#links.guard?.own.takeNewWrite();
+        const write = this.#hooks?.takeNewWrite();
         if (write) this.subscriptions.postSeen(write);
         this.#admission.onTurn();
-        this.#departures?.onTurn();
-        this.#rest?.onTurn();
+        this.#hooks?.onTurn();
         this.subscriptions.showEarlyCopy();
         this.parts.onChange();
       },
@@ -452,10 +374,10 @@ export class NetworkedReplica<S = never> {
     if (event.kind === 'overflow') this.count('overflows');
   }
 
-  /** Counts every rejection. The extension reports only the first, because a broken peer would flood the notices. */
+  /** Counts every rejection. The instruments report only the first, because a broken peer would flood the notices. */
   #rejected(what: 'frames' | 'messages', reason: string): void {
     const isFirst = this.count(`refused-${what}`) === 1;
-    this.extension?.onRejected(what, reason, isFirst);
+    this.instruments?.onRejected(what, reason, isFirst);
     this.parts.onChange();
   }
 
@@ -477,7 +399,7 @@ export class NetworkedReplica<S = never> {
 
   #role(): Role {
     const { raft, driver } = this.core;
-    if (this.#links.guard?.isAbandoned === true) return 'joining';
+    if (this.#hooks?.isAbandoned === true) return 'joining';
     const role = driver.stoppedReason === null ? roleOf(raft) : 'stopped';
     if (role === 'stopped' || raft.role !== 'follower' || raft.observers.parent === null) return role;
     return raft.appliedIndex >= (this.#joinedAt ?? Infinity) ? 'observer' : 'joining';

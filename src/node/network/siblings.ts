@@ -4,7 +4,8 @@ import { findMember } from '../../core/raft/configuration.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
 import type { TabAnnouncement } from '../../runtime/departures/roster.ts';
 import { writeRoundTripMs } from '../../runtime/round-trips/round-trips.ts';
-import type { NodeNotice, NodeStatus } from '../contract/contract.ts';
+import type { NodeNotice } from '../contract/contract.ts';
+import type { RoomStatus } from '../contract/room-contract.ts';
 import { memberLock } from '../platform/claim.ts';
 import type { Pinger } from '../../runtime/round-trips/pinger.ts';
 import { differenceOf, hasWrittenSince, haveParted } from '../copies/comparison.ts';
@@ -77,7 +78,7 @@ export class Siblings {
     this.#hadLeader = hasLeader;
   }
 
-  get parted(): Pick<NodeStatus, 'forkedSiblings' | 'newerSibling'> {
+  get parted(): Pick<RoomStatus, 'forkedSiblings' | 'newerSibling'> {
     const members = [...this.#parted.keys()];
     const forkedSiblings = members.filter((id) => this.#parted.get(id) === 'forked');
     const newerSibling = members.find((id) => this.#parted.get(id) === 'newer');

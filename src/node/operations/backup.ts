@@ -4,11 +4,11 @@ import { ANCESTORS_KEY, GUESTS, ORIGIN_KEY, RESERVED, TRANSIENT } from '../../co
 import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { MAX_STATE_BYTES } from '../../core/raft/log-entry.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
 import { checkKey, checkValue } from '../../base/text-checks.ts';
 import { encodingOf } from '../../text/decode.ts';
 import { LineSplitter } from '../../text/lines.ts';
-import type { BootstrapState } from '../replica/bootstrap-state.ts';
+import type { RoomConfig } from '../contract/room-contract.ts';
+import { type BootstrapState, BackupError } from '../replica/bootstrap-state.ts';
 import type { Backup } from '../contract/contract.ts';
 import { checkInvitations, checksumOfInvitations } from './backup-invitations.ts';
 import type { Capture } from './node-operations.ts';
@@ -29,9 +29,6 @@ const RESERVED_PREFIX_BYTES = 64;
  * writes that are not applied yet (`size-limit.ts`). Its backup must still open.
  */
 const MAX_RESTORED_BYTES = (MAX_STATE_BYTES * 4) / 3;
-
-/** The message says what is wrong with the file. */
-export class BackupError extends Error {}
 
 /** Writes a captured state as a backup. The node keeps running meanwhile. */
 export async function writeBackup(
@@ -68,7 +65,7 @@ export async function writeBackup(
 /** Throws a `BackupError`. All keys of the app get revision 1. */
 export async function readBackup(
   { file, app }: Backup,
-  config: NodeConfig,
+  config: RoomConfig,
   createId: () => string,
 ): Promise<BootstrapState> {
   const reader = new BackupReader(app, config);
@@ -90,7 +87,7 @@ class BackupReader {
 
   constructor(
     private readonly app: string,
-    private readonly config: NodeConfig,
+    private readonly config: RoomConfig,
   ) {
     this.#machine.upgrade(CLUSTER_VERSION, 1);
     this.#machine.voting = config.voting ?? null;

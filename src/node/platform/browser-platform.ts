@@ -4,7 +4,6 @@ import { inShortTasks } from '../../storage/common/tasks.ts';
 import { BroadcastNetwork } from '../../transport/broadcast.ts';
 import type { WorkerPlatform } from './platform.ts';
 import { SharedSpace } from '../space/shared-space.ts';
-import { rollbackDatabase } from './rollback-database.ts';
 import { deleteMember, listMembers, openMember } from './stores.ts';
 import { WORKER_LIMITS } from './worker-limits.ts';
 
@@ -18,8 +17,6 @@ export const BROWSER_WORKER: WorkerPlatform = {
   listMembers,
   openMember,
   deleteMember,
-  rollbacks: rollbackDatabase,
-  sha256: (data) => crypto.subtle.digest('SHA-256', data),
   watchSpace: (deps) => new SharedSpace(deps),
   openLocalLinks: (name) => new BroadcastNetwork(new BroadcastChannel(name)),
   inShortTasks,

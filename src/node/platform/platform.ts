@@ -1,7 +1,6 @@
 import type { DeviceClock, InShortTasks } from '../../base/clock.ts';
 import type { BroadcastNetwork } from '../../transport/broadcast.ts';
 import type { SharedSpace } from '../space/shared-space.ts';
-import type { RollbackStore } from './rollbacks.ts';
 import type { deleteMember, listMembers, openMember } from './stores.ts';
 import type { WorkerLimits } from './worker-limits.ts';
 
@@ -26,8 +25,6 @@ export interface WorkerPlatform {
   readonly listMembers: typeof listMembers;
   readonly openMember: typeof openMember;
   readonly deleteMember: typeof deleteMember;
-  readonly rollbacks: RollbackStore;
-  readonly sha256: (data: Uint8Array<ArrayBuffer>) => Promise<ArrayBuffer>;
   watchSpace(...deps: ConstructorParameters<typeof SharedSpace>): WatchedSpace;
   /** Links to other workers that need no data channel. */
   openLocalLinks(name: string): LocalLinks;

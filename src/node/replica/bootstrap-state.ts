@@ -88,3 +88,6 @@ export function firstWrite(
     ...(number > 0 && { registers, replica: { ready: number, sealed: number - 1 } }),
   };
 }
+
+/** A backup cannot become a cluster's initial state. The message says what is wrong with the file. */
+export class BackupError extends Error {}

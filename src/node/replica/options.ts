@@ -1,13 +1,12 @@
 import type { NodeConfig } from '../../config/node-config.ts';
 import { ticksOf } from '../../config/ticks.ts';
 import type { MemberId } from '../../core/common/ids.ts';
-import { CLUSTER_VERSION, RANGE_VERSION } from '../../core/common/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { firstConfiguration } from '../../core/raft/configuration.ts';
 import type { RaftOptions } from '../../core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Payload } from '../../core/raft/log-entry.ts';
-import { PROFILES } from '../../core/raft/profiles.ts';
+import { PROFILES, type Profile } from '../../core/raft/profiles.ts';
 import { mixSeed } from '../../core/common/random.ts';
-import { encodeEnvelope } from '../../core/session/envelope.ts';
 import { CHUNK_BYTES } from '../../storage/common/chunks.ts';
 import type { Storage } from '../../storage/common/storage.ts';
 import { firstWrite, type BootstrapState } from './bootstrap-state.ts';
@@ -17,8 +16,9 @@ const JOIN_PERIOD_MS = 500;
 
 export function raftOptions(
   memberId: MemberId,
-  { timing, limits, servers, voting }: NodeConfig,
+  { timing, limits, servers }: NodeConfig,
   seed: number,
+  profile: Profile = PROFILES.lab,
 ): RaftOptions {
   const ticks = (ms: number): number => ticksOf(ms, timing.tickMs);
   const [min, max] = timing.electionTimeoutMs;
@@ -43,8 +43,7 @@ export function raftOptions(
     maxStateBytes: MAX_STATE_BYTES,
     maxPendingRequests: limits.pendingRequests,
     targetVoters: servers.length,
-    // Only apps have a voting policy.
-    ...(voting === undefined ? PROFILES.lab : PROFILES.room),
+    ...profile,
     level: CLUSTER_VERSION,
     memberNames: servers.map(({ name }) => name),
   };
@@ -53,13 +52,14 @@ export function raftOptions(
 /**
  * Creates a cluster, with this member as the only voter. Writes the first configuration into an empty store, and with
  * an `initialState` also the state that the cluster starts from. All of it is committed, because the only voter is a
- * quorum.
+ * quorum. Without an `initialState`, the `firstPayloads` follow the configuration.
  */
 export async function foundCluster(
   storage: Storage,
   memberId: MemberId,
-  { servers, voting }: Pick<NodeConfig, 'servers' | 'voting'>,
+  { servers }: Pick<NodeConfig, 'servers'>,
   initialState: BootstrapState | null = null,
+  firstPayloads: readonly Payload[] = [],
 ): Promise<void> {
   const names = servers.map(({ name }) => name);
   const { entries, snapshot } = await storage.load();
@@ -68,13 +68,8 @@ export async function foundCluster(
     await storage.write(firstWrite(initialState, memberId, names));
     return;
   }
-  const payloads: Payload[] = [{ kind: 'configuration', configuration: firstConfiguration(memberId, names) }];
-  // The first leader's mark needs this version.
-  if (voting !== undefined) payloads.push({ kind: 'level', level: RANGE_VERSION });
-  if (voting !== undefined && (voting.quorum !== 'fixed' || voting.voters !== servers.length)) {
-    const command = encodeEnvelope({ kind: 'voting', policy: voting });
-    payloads.push({ kind: 'command', command, timeMs: 0 });
-  }
+  const configuration = firstConfiguration(memberId, names);
+  const payloads: Payload[] = [{ kind: 'configuration', configuration }, ...firstPayloads];
   await storage.write({
     hardState: { term: 1, votedFor: null, commitIndex: 0 },
     snapshot: null,

@@ -67,7 +67,3 @@ export class Rest {
     else this.#rounds.onPong(message);
   }
 }
-
-export function createRest(deps: RoundsDeps): Rest {
-  return new Rest(deps);
-}

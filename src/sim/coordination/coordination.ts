@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../check/history/history.ts';
 import { Recorder } from '../../check/history/recorder.ts';
-import type { Lock } from '../../cluster/index.ts';
+import type { Lock } from '../../cluster/api/data-types.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import { nextTask } from '../../storage/common/tasks.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';

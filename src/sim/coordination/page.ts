@@ -1,5 +1,6 @@
+import type { Shared } from '../../cluster/api/data-types.ts';
 import { OperationCalls, SharedData, TEXT } from '../../cluster/platform.ts';
-import { ClusterError, type ErrorCode, type Shared } from '../../cluster/index.ts';
+import { ClusterError, type ErrorCode } from '../../cluster/index.ts';
 import { APP_DEFAULTS } from '../../config/node-config.ts';
 import { NodeOperations } from '../../node/operations/node-operations.ts';
 import { serveOperations } from '../../node/operations/operation-port.ts';

@@ -1,6 +1,7 @@
 import type { RecordedAnswer, RecordedRequest, Recorder } from '../../check/history/recorder.ts';
 import type { RequestedChange } from '../../check/history/store-request.ts';
-import { ClusterError, type Change, type Shared, type Transaction } from '../../cluster/index.ts';
+import type { Change, Shared, Transaction } from '../../cluster/api/data-types.ts';
+import { ClusterError } from '../../cluster/index.ts';
 import type { NodePage } from './page.ts';
 
 /** Adds a page's reads and writes to the history. Reads must not overlap. Writes may, so each call gets a new recorder. */

@@ -13,7 +13,7 @@ import {
   type NodeWorker,
   type PageEvent,
   type PageLimits,
-  type Platform,
+  type RoomPlatform,
   type TestHook,
   type WorkerFailure,
 } from '../../cluster/platform.ts';
@@ -32,11 +32,10 @@ import {
 } from '../../cluster/index.ts';
 import type { NodeConfig } from '../../config/node-config.ts';
 import type { NodeApi } from '../../node/contract/contract.ts';
-import type { WorkerPlatform } from '../../node/platform/platform.ts';
+import type { RoomWorkerPlatform } from '../../node/platform/room-platform.ts';
 import { WORKER_LIMITS, type WorkerLimits } from '../../node/platform/worker-limits.ts';
 import type { Replica } from '../../node/replica/replica.ts';
-import { APP_NODE, type AppKind } from '../../node/app-node.ts';
-import { WorkerMain } from '../../node/worker-main.ts';
+import { APP_NODE, type AppKind, createRoomWorker } from '../../node/app-node.ts';
 import { BroadcastNetwork } from '../../transport/broadcast.ts';
 import { hintStorage, type SimBrowser } from './device/browser.ts';
 import { createChannel } from './device/port.ts';
@@ -198,8 +197,8 @@ export class SimTab {
   }
 
   /** The calls that a new worker offers to its page. */
-  protected serve(platform: WorkerPlatform, kind: AppKind, _worker: Thread): Pick<NodeApi, 'claim'> {
-    return new WorkerMain(platform, kind, false).api;
+  protected serve(platform: RoomWorkerPlatform, kind: AppKind, _worker: Thread): Pick<NodeApi, 'claim'> {
+    return createRoomWorker(platform, kind);
   }
 
   dispatch(event: PageEvent): void {
@@ -284,7 +283,7 @@ export class SimTab {
     });
   }
 
-  #platform(page: Thread): Platform {
+  #platform(page: Thread): RoomPlatform {
     const { time, browser } = this;
     const { links, taps } = this.world;
     const web = links.webOf(page, browser);
@@ -391,7 +390,7 @@ export class SimTab {
     };
   }
 
-  #workerPlatform(thread: Thread): WorkerPlatform {
+  #workerPlatform(thread: Thread): RoomWorkerPlatform {
     const { time, browser } = this;
     return {
       ...browser.storage.platformOf(thread),

@@ -1,4 +1,5 @@
-import type { Channel, Cluster } from '../../cluster/index.ts';
+import type { Channel } from '../../cluster/api/data-types.ts';
+import type { Cluster } from '../../cluster/index.ts';
 import type { App } from './app.ts';
 
 /** Several such values fill the window of a path. */

@@ -1,4 +1,5 @@
-import { ClusterError, type Change, type TransactionResult } from '../../cluster/index.ts';
+import type { Change, TransactionResult } from '../../cluster/api/data-types.ts';
+import { ClusterError } from '../../cluster/index.ts';
 import type { App } from './app.ts';
 import { describeKeys, type Version } from './oracle.ts';
 

@@ -1,4 +1,5 @@
-import { ClusterError, type Lock, type LockOptions } from '../../cluster/index.ts';
+import type { Lock, LockOptions } from '../../cluster/api/data-types.ts';
+import { ClusterError } from '../../cluster/index.ts';
 import type { App } from './app.ts';
 import { STOLEN, type Tokens } from './tokens.ts';
 

@@ -1,5 +1,6 @@
+import type { Presence } from '../../cluster/api/data-types.ts';
 import type { Guest } from '../../cluster/guest.ts';
-import type { Cluster, Presence } from '../../cluster/index.ts';
+import type { Cluster } from '../../cluster/index.ts';
 import type { App } from './app.ts';
 import { describeKeys } from './oracle.ts';
 import type { Invariant } from './referee.ts';

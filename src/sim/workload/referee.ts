@@ -1,4 +1,4 @@
-import type { Entry } from '../../cluster/index.ts';
+import type { Entry } from '../../cluster/api/data-types.ts';
 import type { Replica } from '../../node/replica/replica.ts';
 import { TraceHash } from '../../trace/events/hash.ts';
 import { INVARIANTS } from '../common/invariant-names.ts';

@@ -1,4 +1,4 @@
-import type { PageMesh, Platform } from '../../cluster/platform.ts';
+import type { PageMesh, RoomPlatform } from '../../cluster/platform.ts';
 import { NO_FAULTS, type DirectBlock, type FaultView, type Uplink } from '../contract/contract.ts';
 
 /** Tells the meshes of one page, those of its stand-ins included, which direct paths the test has blocked. */
@@ -12,7 +12,7 @@ export class DirectBlocks {
   ) {}
 
   /** Returns a platform whose meshes obey the blocks. */
-  wrap(platform: Platform): Platform {
+  wrap(platform: RoomPlatform): RoomPlatform {
     return { ...platform, openMesh: (...parts) => this.#add(platform.openMesh(...parts)) };
   }
 

@@ -1,14 +1,11 @@
-import type { NodeConfig } from '../../config/node-config.ts';
 import { boundsOfPrefix } from '../../core/kv/range.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import { mixSeed } from '../../core/common/random.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
 import { APP_NODE, type AppKind } from '../../node/app-node.ts';
 import { itemView } from '../../node/contract/item-view.ts';
-import { NetworkedReplica } from '../../node/network/networked-replica.ts';
 import type { Replica } from '../../node/replica/replica.ts';
-import type { HostedParts } from '../../node/worker-main.ts';
-import { createRest } from '../../runtime/rest/rest.ts';
+import { RoomNode, type RoomParts } from '../../node/room/room-node.ts';
 import { Tracer } from '../../trace/log/tracer.ts';
 import {
   NO_FAULTS,
@@ -47,7 +44,7 @@ export class TestedNode implements NodeControl {
     this.#running?.tracer.log.flush();
   }
 
-  async #start(parts: HostedParts<NodeConfig>): Promise<NetworkedReplica<unknown>> {
+  async #start(parts: RoomParts): Promise<RoomNode> {
     const { uplink, now } = this;
     const { memberId: member, clusterId: cluster, platform } = parts;
     const { run, view } = await uplink.register(member);
@@ -74,7 +71,7 @@ export class TestedNode implements NodeControl {
         this.#hits.add(id);
       },
     });
-    const node = await NetworkedReplica.start({ ...parts, createRest }, plug);
+    const node = await RoomNode.start(parts, plug);
     this.#running = { core: node.core, plug, tracer };
     plug.setRules(this.#view.rules);
     if (parts.isFounder) uplink.report({ type: 'founded', cluster, items: itemsOf(node.core) });

@@ -1,6 +1,6 @@
 import { EXECUTOR_KEY } from '../../cluster/addon.ts';
+import type { Lock, LockOptions } from '../../cluster/api/data-types.ts';
 import type { SharedData } from '../../cluster/platform.ts';
-import type { Lock, LockOptions } from '../../cluster/index.ts';
 import type { WriteResult } from '../../base/results.ts';
 import type { Answer, Call } from '../contract/contract.ts';
 

@@ -1,7 +1,7 @@
 import { expose } from 'comlink';
-import { BROWSER_WORKER } from '../../node/platform/browser-platform.ts';
-import { WorkerMain } from '../../node/worker-main.ts';
 import { wallClock } from '../../base/clock.ts';
+import { createRoomWorker } from '../../node/app-node.ts';
+import { BROWSER_ROOM_WORKER } from '../../node/platform/room-platform.ts';
 import type { Registration } from '../contract/contract.ts';
 import { TestedNode } from '../page/node.ts';
 import type { WorkerCalls, WorkerMessage } from './bridge.ts';
@@ -30,4 +30,4 @@ const test: WorkerCalls['test'] = {
   flush: () => node.flush(),
 };
 
-expose({ ...new WorkerMain(BROWSER_WORKER, node.kind, false).api, test });
+expose({ ...createRoomWorker(BROWSER_ROOM_WORKER, node.kind), test });

@@ -7,7 +7,8 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
 import { withActions, type ActionScope } from '../../../src/actions/index.ts';
 import { ClusterProvider, useField } from '../../../src/bindings/react.ts';
-import type { Cluster, ClusterError, PredictingView } from '../../../src/cluster/index.ts';
+import type { PredictingView } from '../../../src/cluster/api/data-types.ts';
+import type { Cluster, ClusterError } from '../../../src/cluster/index.ts';
 import { createTestNetwork, type TestNetwork } from '../../../src/testing/index.ts';
 import { createScreen, probe } from './support.ts';
 

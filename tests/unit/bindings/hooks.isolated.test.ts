@@ -10,7 +10,8 @@ import {
   useCountdown,
   useNow,
 } from '../../../src/bindings/react.ts';
-import type { ChannelMessage, Cluster } from '../../../src/cluster/index.ts';
+import type { ChannelMessage } from '../../../src/cluster/api/data-types.ts';
+import type { Cluster } from '../../../src/cluster/index.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a', codec: 'json', schemas: { price: z.number() } } as const;

@@ -2,7 +2,7 @@ import type { Timeout } from '../../../base/deadline.ts';
 import { checkNames } from '../../../config/option-names.ts';
 import type { Consistency } from '../../../base/results.ts';
 import { invalid } from '../../api/cluster-error.ts';
-import type { CallOptions, ReadOptions } from '../../api/types.ts';
+import type { CallOptions, ReadOptions } from '../../api/data-types.ts';
 
 const MAX_TIMEOUT_MS = 3_600_000;
 

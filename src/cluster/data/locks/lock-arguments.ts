@@ -1,7 +1,7 @@
 import { LOCK_MODES } from '../../../core/kv/lock-mode.ts';
 import type { RequestOptions } from '../../../runtime/calls/held-locks.ts';
 import { invalid } from '../../api/cluster-error.ts';
-import type { Lock, LockOptions } from '../../api/types.ts';
+import type { Lock, LockOptions } from '../../api/data-types.ts';
 
 const MAX_NAME_LENGTH = 65_536;
 /**

@@ -1,7 +1,7 @@
 import type { DeviceClock } from '../../../base/clock.ts';
 import { afterTimeout, type Timeout } from '../../../base/deadline.ts';
 import { OUT_OF_TOUCH } from '../../../base/results.ts';
-import type { Lock } from '../../api/types.ts';
+import type { Lock } from '../../api/data-types.ts';
 import type { LeaseGuard } from './lease-guard.ts';
 import type { LockArguments } from './lock-arguments.ts';
 

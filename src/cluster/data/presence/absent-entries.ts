@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/clock.ts';
 import { leaseTtlOf } from '../../../runtime/session/lease.ts';
-import type { Entry } from '../../api/types.ts';
+import type { Entry } from '../../api/data-types.ts';
 
 /** After regaining its quorum, a cluster deletes the keys of absent tabs within one lease period plus this time. */
 const CLEAN_UP_MS = 5000;

@@ -1,6 +1,6 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
-import type { Change, Snapshot } from '../../api/types.ts';
+import type { Change, Snapshot } from '../../api/data-types.ts';
 import { instructionsOfChange, PENDING_OWNER } from '../writes/instructions.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 import { EntryWriter } from './entry-writer.ts';

@@ -1,6 +1,6 @@
 import { checkKey } from '../../../base/text-checks.ts';
 import { invalid } from '../../api/cluster-error.ts';
-import type { LiveView, Presence } from '../../api/types.ts';
+import type { LiveView, Presence } from '../../api/data-types.ts';
 import { AbsentEntries, type QuorumState } from './absent-entries.ts';
 import { createPresenceView } from '../reads/live.ts';
 import { OwnEntry } from './own-entry.ts';

@@ -1,7 +1,7 @@
 import { checkNames } from '../../../config/option-names.ts';
 import { boundsOfPrefix, type KeyRange } from '../../../core/kv/range.ts';
 import { invalid } from '../../api/cluster-error.ts';
-import type { Range } from '../../api/types.ts';
+import type { Range } from '../../api/data-types.ts';
 
 const NAMES = ['prefix', 'from', 'to', 'limit', 'reverse'];
 

@@ -2,7 +2,7 @@ import { checkNames } from '../../../config/option-names.ts';
 import type { WatchScope } from '../../../node/contract/contract.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { invalid } from '../../api/cluster-error.ts';
-import type { LiveOptions, LiveView, PredictedSnapshot } from '../../api/types.ts';
+import type { LiveOptions, LiveView, PredictedSnapshot } from '../../api/data-types.ts';
 import { Mirror } from './mirror.ts';
 import type { ReadableData } from './readable-data.ts';
 import type { ViewCache } from './view-cache.ts';

@@ -11,10 +11,6 @@ import { ScopeIndex } from '../../../node/contract/scope-index.ts';
 import { inMicrotask } from '../../../base/microtask.ts';
 import { checkKey } from '../../../base/text-checks.ts';
 import { ClusterError, invalid } from '../../api/cluster-error.ts';
-import type { Log } from '../../status/logger.ts';
-import { LongWaits } from '../../status/long-waits.ts';
-import { WORKER_GRACE_MS } from '../../supervisor/operation-calls.ts';
-import type { Platform } from '../../supervisor/platform.ts';
 import type {
   CallOptions,
   Entry,
@@ -22,9 +18,12 @@ import type {
   Range,
   ReadOptions,
   WatchBatch,
-  Watched,
   WatchOptions,
-} from '../../api/types.ts';
+  Watched,
+} from '../../api/data-types.ts';
+import { LongWaits } from '../../status/long-waits.ts';
+import { WORKER_GRACE_MS } from '../../supervisor/operation-calls.ts';
+import type { Platform } from '../../supervisor/platform.ts';
 import { check, checkOptions, timeoutOf } from '../calls/call-options.ts';
 import { OpenWrites } from '../calls/open-writes.ts';
 import type { Codec } from '../../api/codec.ts';
@@ -49,11 +48,20 @@ const LONG_TIMEOUT_MS = 30_000;
 /** Resolves once the view shows a write's revision, or after `withinMs`. Returns null if it already does. */
 export type UntilShown = (revision: number, withinMs: number) => Promise<void> | null;
 
+/** Passes a warning or a retry to the app's logger. */
+export type DataLog = (
+  level: 'debug' | 'warn',
+  message: string,
+  fields:
+    | { readonly type: 'notice' }
+    | { readonly type: 'retry'; readonly of: 'transaction'; readonly count: number },
+) => void;
+
 export interface ReadDeps<V> {
   readonly codec: Codec<V>;
   /** The schemas with which the room opens. */
   readonly schemas?: Schemas;
-  readonly log?: Log;
+  readonly log?: DataLog;
   /** Gets a member's warnings if there is no logger. The test kits collect them here. */
   readonly onNotice?: (notice: { readonly level: 'warning'; readonly text: string }) => void;
   readonly config: NodeConfig;

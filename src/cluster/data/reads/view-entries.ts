@@ -1,6 +1,6 @@
 import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
 import type { ClusterError } from '../../api/cluster-error.ts';
-import type { Entry, Snapshot } from '../../api/types.ts';
+import type { Entry, Snapshot } from '../../api/data-types.ts';
 import type { ReadableData } from './readable-data.ts';
 import { SortedList } from './sorted-list.ts';
 

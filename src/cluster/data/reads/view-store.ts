@@ -2,7 +2,7 @@ import type { Clock } from '../../../base/clock.ts';
 import { inMicrotask } from '../../../base/microtask.ts';
 import { notifyAll } from '../../../base/notify.ts';
 import type { ClusterError } from '../../api/cluster-error.ts';
-import type { Snapshot } from '../../api/types.ts';
+import type { Snapshot } from '../../api/data-types.ts';
 
 /** A controlled input needs its new value within its event handler. So the first writes of a burst notify synchronously. */
 const MAX_URGENT_NOTIFICATIONS = 4;

@@ -1,6 +1,6 @@
 import type { StoredChange } from '../../../core/kv/history.ts';
 import type { WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
-import type { KeyChange, WatchBatch, WatchOptions } from '../../api/types.ts';
+import type { KeyChange, WatchBatch, WatchOptions } from '../../api/data-types.ts';
 import type { Unpack } from './watch.ts';
 
 /** The two forms in which a reader gets the messages of a watch. */

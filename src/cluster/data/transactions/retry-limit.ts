@@ -8,7 +8,7 @@ import {
 } from '../../../base/deadline.ts';
 import { checkNames } from '../../../config/option-names.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
-import type { RetryOptions } from '../../api/types.ts';
+import type { RetryOptions } from '../../api/data-types.ts';
 import { check, timeoutOf } from '../calls/call-options.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 

@@ -2,7 +2,7 @@ import { checkNames } from '../../../config/option-names.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { checkKey } from '../../../base/text-checks.ts';
 import { invalid } from '../../api/cluster-error.ts';
-import type { Change, Entry, Range, TransactionScope } from '../../api/types.ts';
+import type { Change, Entry, Range, TransactionScope } from '../../api/data-types.ts';
 import { instructionsOfChange } from '../writes/instructions.ts';
 import { keyRangeOf } from '../reads/key-range.ts';
 import { EditedValue } from './edited-value.ts';

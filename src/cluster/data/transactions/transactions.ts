@@ -3,7 +3,7 @@ import type { KeyRange } from '../../../core/kv/range.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { checkKey, checkWrite } from '../../../base/text-checks.ts';
 import { ClusterError, invalid } from '../../api/cluster-error.ts';
-import type { RetryOptions, TransactionScope, Updated } from '../../api/types.ts';
+import type { RetryOptions, TransactionScope, Updated } from '../../api/data-types.ts';
 import { check } from '../calls/call-options.ts';
 import type { Claim } from '../calls/claims.ts';
 import type { QueuePlace } from '../calls/data-calls.ts';

@@ -1,4 +1,4 @@
-import type { MaybePromise } from '../../api/types.ts';
+import type { MaybePromise } from '../../api/data-types.ts';
 import { instructionsOfChange } from '../writes/instructions.ts';
 import type { PendingWrite, PredictedText } from '../writes/pending-writes.ts';
 import type { SharedData } from '../writes/shared-data.ts';

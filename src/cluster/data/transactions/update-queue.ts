@@ -3,7 +3,7 @@ import { afterTimeout, dueAt, timeoutUntil } from '../../../base/deadline.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { Consistency, Failure } from '../../../base/results.ts';
-import type { Updated } from '../../api/types.ts';
+import type { Updated } from '../../api/data-types.ts';
 import type { Claim } from '../calls/claims.ts';
 import type { SharedData } from '../writes/shared-data.ts';
 import { isRefusal } from './retry-limit.ts';

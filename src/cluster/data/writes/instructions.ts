@@ -4,7 +4,7 @@ import { RESERVED } from '../../../core/kv/reserved.ts';
 import { invalid } from '../../api/cluster-error.ts';
 import { BYTES, JSON_CODEC, TEXT, type Codec } from '../../api/codec.ts';
 import { checkWrite, type WriteLimits } from '../../../base/text-checks.ts';
-import type { Change, Condition, Transaction } from '../../api/types.ts';
+import type { Change, Condition, Transaction } from '../../api/data-types.ts';
 import { readValue, validate, type Schemas } from '../../api/schemas.ts';
 import { parseLockName, storedName } from '../locks/lock-arguments.ts';
 

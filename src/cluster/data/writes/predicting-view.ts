@@ -1,5 +1,5 @@
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
-import type { PredictedSnapshot, PredictingView } from '../../api/types.ts';
+import type { PredictedSnapshot, PredictingView } from '../../api/data-types.ts';
 import { Mirror } from '../reads/mirror.ts';
 import { PredictedItems } from '../reads/predicted-items.ts';
 import { ViewEntries } from '../reads/view-entries.ts';

@@ -7,9 +7,6 @@ import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import type { Failure, WriteResult } from '../../../base/results.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
-import type { Platform } from '../../supervisor/platform.ts';
-import type { OperationCalls } from '../../supervisor/operation-calls.ts';
-import type { Topics } from '../../topics/topics.ts';
 import type {
   CallOptions,
   Change,
@@ -18,7 +15,10 @@ import type {
   Transaction,
   TransactionResult,
   Written,
-} from '../../api/types.ts';
+} from '../../api/data-types.ts';
+import type { Platform } from '../../supervisor/platform.ts';
+import type { OperationCalls } from '../../supervisor/operation-calls.ts';
+import type { Topics } from '../../topics/topics.ts';
 import { check, checkOptions, consistencyOf, type OwnReadOptions } from '../calls/call-options.ts';
 import { DataCalls, type QueuePlace } from '../calls/data-calls.ts';
 import { instructionsOf, instructionsOfChange } from './instructions.ts';

@@ -1,6 +1,7 @@
 import type { DeviceClock } from '../../../base/clock.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
 import type { Guest, GuestStatus } from '../../api/guest-types.ts';
+import type * as Data from '../../api/data-types.ts';
 import type * as T from '../../api/types.ts';
 import { createLiveView } from '../../data/reads/live.ts';
 import type { ReadDeps } from '../../data/reads/readable-data.ts';
@@ -8,7 +9,7 @@ import { createCommonSeam, TAB_PARTS, type TabParts } from '../../seam/common-se
 import { remedyFor, remedyForHosts, type Remedy, type RemedyPlatform } from '../../status/remedy.ts';
 import { SEAM, type GuestSeam } from '../../seam/seam.ts';
 import { nextChange } from '../../status/next-change.ts';
-import type { Platform } from '../../supervisor/platform.ts';
+import type { RoomPlatform } from '../../supervisor/room-platform.ts';
 import { Channels } from '../../topics/channels.ts';
 import { SharedClock } from '../../topics/shared-clock.ts';
 import type { CacheStore } from '../cache/cache-store.ts';
@@ -35,7 +36,7 @@ import { GuestTopics, MEMBER } from './guest-topics.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
   readonly platform: RemedyPlatform &
-    Pick<Platform, 'limits' | 'createSecret' | 'onPageEvent' | 'announceDeletion' | 'onDeletion'>;
+    Pick<RoomPlatform, 'limits' | 'createSecret' | 'onPageEvent' | 'announceDeletion' | 'onDeletion'>;
   readonly app: string;
   readonly grant: Grant;
   /** The invitation's id is the digest of `token`, and the guest's id that of `secret`. */
@@ -157,37 +158,37 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     }
   }
 
-  async get(key: string, options?: T.ReadOptions): Promise<T.Entry<V> | null> {
+  async get(key: string, options?: Data.ReadOptions): Promise<Data.Entry<V> | null> {
     return this.#data.get(key, options);
   }
 
-  async entries(range?: T.Range, options?: T.ReadOptions): Promise<T.Entry<V>[]> {
+  async entries(range?: Data.Range, options?: Data.ReadOptions): Promise<Data.Entry<V>[]> {
     return this.#data.entries(range, options);
   }
 
   watch(
-    scope: T.Watched,
-    options: T.WatchOptions & { readonly batch: true },
-  ): AsyncIterableIterator<T.WatchBatch<V>>;
-  watch(scope: T.Watched, options?: T.WatchOptions): AsyncIterableIterator<T.KeyChange<V>>;
-  watch(scope: T.Watched, options?: T.WatchOptions): AsyncIterableIterator<unknown> {
+    scope: Data.Watched,
+    options: Data.WatchOptions & { readonly batch: true },
+  ): AsyncIterableIterator<Data.WatchBatch<V>>;
+  watch(scope: Data.Watched, options?: Data.WatchOptions): AsyncIterableIterator<Data.KeyChange<V>>;
+  watch(scope: Data.Watched, options?: Data.WatchOptions): AsyncIterableIterator<unknown> {
     return this.#data.watch(scope, options);
   }
 
-  live(options: T.LiveScope & { readonly predict: true }): T.PredictingView<V>;
-  live(options: T.LiveOptions): T.LiveView<V>;
-  live(options: T.LiveOptions): T.LiveView<V> {
+  live(options: Data.LiveScope & { readonly predict: true }): Data.PredictingView<V>;
+  live(options: Data.LiveOptions): Data.LiveView<V>;
+  live(options: Data.LiveOptions): Data.LiveView<V> {
     return createLiveView(this.#data, options, this.#cache);
   }
 
-  presence(name: string): T.Presence<V> {
+  presence(name: string): Data.Presence<V> {
     const forget = (): void => void this.#presences.delete(name);
     const presence = this.#presences.get(name) ?? new GuestPresence(this.#data, name, this.#tab, forget);
     this.#presences.set(name, presence);
     return presence.hold();
   }
 
-  channel<M>(name: string): T.Channel<M> {
+  channel<M>(name: string): Data.Channel<M> {
     return this.#channels.open(name);
   }
 

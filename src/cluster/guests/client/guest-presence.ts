@@ -1,6 +1,6 @@
 import { checkKey, checkValue } from '../../../base/text-checks.ts';
 import { ClusterError, invalid } from '../../api/cluster-error.ts';
-import type { LiveView, Presence } from '../../api/types.ts';
+import type { LiveView, Presence } from '../../api/data-types.ts';
 import { check } from '../../data/calls/call-options.ts';
 import { EntryWriter } from '../../data/presence/entry-writer.ts';
 import { createPresenceView } from '../../data/reads/live.ts';

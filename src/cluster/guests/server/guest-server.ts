@@ -1,5 +1,4 @@
 import type { Clock } from '../../../base/clock.ts';
-import type { NodeConfig } from '../../../config/node-config.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { GUEST_KEYS_KEY, GUESTS, ORIGIN_KEY } from '../../../core/kv/reserved.ts';
 import type { NodeNotice } from '../../../node/contract/contract.ts';
@@ -8,8 +7,7 @@ import { ClusterError } from '../../api/cluster-error.ts';
 import { Mirror } from '../../data/reads/mirror.ts';
 import type { Source } from '../../data/transactions/layer.ts';
 import type { SharedData } from '../../data/writes/shared-data.ts';
-import type { AppHandle } from '../../member/app-handle.ts';
-import type { MemberTab } from '../../member/member-tab.ts';
+import type { RoomTab } from '../../member/room-tab.ts';
 import type { PageLimits } from '../../supervisor/page-limits.ts';
 import type { InvitationAt } from '../../seam/seam.ts';
 import type { GuestsDiagnosis } from '../../status/diagnosis.ts';
@@ -89,7 +87,7 @@ export class GuestServer<V> implements ServingMember<V> {
   #problems: readonly RoomProblem[] = [];
 
   constructor(
-    readonly tab: MemberTab<AppHandle, NodeConfig, V>,
+    readonly tab: RoomTab<V>,
     private readonly setup: GuestServerSetup,
     readonly sharedClock: SharedClock,
     channels: Channels,

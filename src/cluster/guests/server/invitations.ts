@@ -5,14 +5,9 @@ import { rangeOfPrefix } from '../../../core/kv/range.ts';
 import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
 import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
 import { badInvitation, invalid } from '../../api/cluster-error.ts';
+import type { ReadOptions } from '../../api/data-types.ts';
 import { linkOf, parseGuestLink } from '../../api/guest-link.ts';
-import type {
-  Invitation,
-  InvitationsView,
-  InviteOptions,
-  ReadOptions,
-  RevokeOptions,
-} from '../../api/types.ts';
+import type { Invitation, InvitationsView, InviteOptions, RevokeOptions } from '../../api/types.ts';
 import { check, checkOptions } from '../../data/calls/call-options.ts';
 import {
   hasExpired,

@@ -1,4 +1,4 @@
-import type { Entry, KeyChange } from '../../../cluster/index.ts';
+import type { Entry, KeyChange } from '../../../cluster/api/data-types.ts';
 import { nextInteger } from '../../../core/common/random.ts';
 import type { Caller } from './caller.ts';
 

@@ -1,6 +1,7 @@
 import { withActions } from '../../../actions/index.ts';
+import type { Channel, Entry, LiveView, Range } from '../../../cluster/api/data-types.ts';
 import type { Guest } from '../../../cluster/guest.ts';
-import { ClusterError, type Channel, type Entry, type LiveView, type Range } from '../../../cluster/index.ts';
+import { ClusterError } from '../../../cluster/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { TABS_BUSY_MS } from '../../common/schedule.ts';
 import type { App, ErrorCauses } from '../../workload/app.ts';

@@ -3,7 +3,7 @@ import { TabRoom } from '../../../../src/cluster/app/tab-room.ts';
 import { TAKEN_LINK_KEY } from '../../../../src/cluster/api/taken-link.ts';
 import type { ClusterOptions, LogEvent } from '../../../../src/cluster/index.ts';
 import { createSecret, deriveKeys } from '../../../../src/cluster/net/secret.ts';
-import type { Platform } from '../../../../src/cluster/platform.ts';
+import type { RoomPlatform } from '../../../../src/cluster/platform.ts';
 import type { SimTab } from '../../../../src/sim/platform/tab.ts';
 import { roomIdOf } from '../../../../src/tools/keep/links.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
@@ -226,7 +226,7 @@ it('an id that two rooms have opens neither', async () => {
   const platform = {
     openCatalog: () => ({ list: () => Promise.resolve([{ secret: 'forged' }, { secret: 'real' }]) }),
     roomIdOf: () => Promise.resolve('00000000'),
-  } as unknown as Platform;
+  } as unknown as RoomPlatform;
   const chosen = new TabRoom(platform, 'test').choose({ secret: null, roomId: '00000000' });
   await expect(chosen).rejects.toMatchObject(UNKNOWN);
 });

@@ -1,10 +1,10 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { browserPlatform } from '../../../../src/cluster/browser/platform.ts';
+import { browserRoomPlatform } from '../../../../src/cluster/browser/browser-room-platform.ts';
 import type { HintStorage } from '../../../../src/cluster/supervisor/platform.ts';
 
 afterEach(() => void vi.unstubAllGlobals());
 
-const newPlatform = () => browserPlatform(() => expect.fail('no worker is needed'));
+const newPlatform = () => browserRoomPlatform(() => expect.fail('no worker is needed'));
 
 it('a page hears of its life cycle until it stops listening', () => {
   const window = new EventTarget();
@@ -89,7 +89,7 @@ it('a full or missing Web Storage warns once, and its older value does not hide 
     },
   });
   const warn = vi.fn();
-  const { tabStorage, browserStorage } = browserPlatform(() => expect.fail('no worker is needed'), warn);
+  const { tabStorage, browserStorage } = browserRoomPlatform(() => expect.fail('no worker is needed'), warn);
   const both: HintStorage<string>[] = [browserStorage, tabStorage];
   for (const storage of both) {
     storage.setItem('key', 'first');

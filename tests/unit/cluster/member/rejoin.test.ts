@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { withActions } from '../../../../src/actions/index.ts';
-import type { Cluster, ClusterError, TransactionScope } from '../../../../src/cluster/index.ts';
+import type { TransactionScope } from '../../../../src/cluster/api/data-types.ts';
+import type { Cluster, ClusterError } from '../../../../src/cluster/index.ts';
 import { APP_DEFAULTS } from '../../../../src/config/node-config.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { StandIns } from '../../../../src/cluster/member/stand-ins.ts';
-import type { VotingStatus } from '../../../../src/node/contract/contract.ts';
+import type { VotingStatus } from '../../../../src/node/contract/room-contract.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { nodeStatus } from '../../../support/node-status.ts';
 import { inTabs, SimTabs, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ChangeLog } from '../../../../src/cluster/status/change-log.ts';
 import { CLOSED, type ClusterStatus } from '../../../../src/cluster/status/status.ts';
-import type { NodeHandle } from '../../../../src/cluster/supervisor/node-handle.ts';
+import type { RoomRun } from '../../../../src/cluster/supervisor/room-run.ts';
 import { nodeStatus } from '../../../support/node-status.ts';
 
 const IDLE = { status: null, signaling: { state: 'none' }, peers: () => [], hasBadBackup: false };
@@ -13,7 +13,7 @@ function rig(): (changes: object, status?: Partial<ClusterStatus>, isNewRun?: bo
   let run = { ...IDLE };
   const update = (changes: object, status = {}, isNewRun = false): object[] => {
     run = Object.assign(isNewRun ? { ...IDLE } : run, changes);
-    log.update(run as unknown as NodeHandle, { ...CLOSED, ...status });
+    log.update(run as unknown as RoomRun, { ...CLOSED, ...status });
     return events.splice(0);
   };
   expect(update({})).toEqual([{ level: 'info', type: 'status', phase: 'closed' }]);

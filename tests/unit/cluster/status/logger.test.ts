@@ -3,7 +3,7 @@ import { ChangeLog } from '../../../../src/cluster/status/change-log.ts';
 import type { LogEvent, Logger } from '../../../../src/cluster/index.ts';
 import { parseLogger, redact } from '../../../../src/cluster/status/logger.ts';
 import { CLOSED } from '../../../../src/cluster/status/status.ts';
-import type { NodeHandle } from '../../../../src/cluster/supervisor/node-handle.ts';
+import type { RoomRun } from '../../../../src/cluster/supervisor/room-run.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 /** Opens three voters. The first one leads. */
@@ -168,7 +168,7 @@ it('each failed attempt to connect is logged once', () => {
   const events: LogEvent[] = [];
   const log = new ChangeLog(parseLogger((event: LogEvent) => events.push(event)));
   const peer = { page: 'p', memberId: null, state: 'failed', failures: 0 };
-  const run = { status: null, signaling: { state: 'none' }, peers: () => [peer] } as unknown as NodeHandle;
+  const run = { status: null, signaling: { state: 'none' }, peers: () => [peer] } as unknown as RoomRun;
   for (const failures of [1, 1, 2]) {
     peer.failures = failures;
     log.update(run, CLOSED);

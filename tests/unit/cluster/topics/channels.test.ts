@@ -1,8 +1,8 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
+import type { ChannelMessage } from '../../../../src/cluster/api/data-types.ts';
 import { Channels } from '../../../../src/cluster/topics/channels.ts';
-import type { ChannelMessage } from '../../../../src/cluster/index.ts';
 import { Topics } from '../../../../src/cluster/topics/topics.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';

@@ -3,7 +3,7 @@ import { sleep } from '../../../../base/clock.ts';
 import { checkValue } from '../../../../base/text-checks.ts';
 import type { Instruction } from '../../../../core/kv/instruction.ts';
 import { ClusterError } from '../../../api/cluster-error.ts';
-import type { TransactionResult } from '../../../api/types.ts';
+import type { TransactionResult } from '../../../api/data-types.ts';
 import { writeOfEntry } from '../../../data/presence/own-entry.ts';
 import { conditionsOfGrant } from '../../protocol/grants.ts';
 import {

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { TransferProgress } from '../../../../../src/base/deadline.ts';
+import type { LockOptions } from '../../../../../src/cluster/api/data-types.ts';
 import { NODE_DEFAULTS } from '../../../../../src/config/node-config.ts';
 import { ClusterError } from '../../../../../src/cluster/api/cluster-error.ts';
 import { DataCalls } from '../../../../../src/cluster/data/calls/data-calls.ts';
@@ -10,7 +11,6 @@ import {
 } from '../../../../../src/cluster/data/locks/lock-arguments.ts';
 import { LongWaits } from '../../../../../src/cluster/status/long-waits.ts';
 import { ClusterLocks } from '../../../../../src/cluster/data/locks/locks.ts';
-import type { LockOptions } from '../../../../../src/cluster/index.ts';
 import type { OperationCalls } from '../../../../../src/cluster/supervisor/operation-calls.ts';
 import type { PageRequest } from '../../../../../src/node/contract/contract.ts';
 import { settled } from '../../../../support/held-storage.ts';

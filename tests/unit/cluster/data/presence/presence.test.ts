@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Presence } from '../../../../../src/cluster/index.ts';
+import type { Presence } from '../../../../../src/cluster/api/data-types.ts';
 import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';
 
 const valuesOf = (people: Presence<string>) =>

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { systemClock } from '../../../../../src/base/clock.ts';
 import { expect, it } from 'vitest';
+import type { Range } from '../../../../../src/cluster/api/data-types.ts';
 import { keyRangeOf } from '../../../../../src/cluster/data/reads/key-range.ts';
-import type { Range } from '../../../../../src/cluster/api/types.ts';
 import { encoded, Reader } from '../../../../../src/core/common/bytes.ts';
 import { KeyValueMachine } from '../../../../../src/core/kv/machine.ts';
 import type { WatchMessage } from '../../../../../src/node/contract/contract.ts';

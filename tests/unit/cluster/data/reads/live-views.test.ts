@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LiveView, Snapshot } from '../../../../../src/cluster/index.ts';
+import type { LiveView, Snapshot } from '../../../../../src/cluster/api/data-types.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
 
 const keysOf = (view: LiveView<string>): string[] => view.getSnapshot().entries.map(({ key }) => key);

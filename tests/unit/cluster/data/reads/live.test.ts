@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import type { Snapshot } from '../../../../../src/cluster/index.ts';
+import type { Snapshot } from '../../../../../src/cluster/api/data-types.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
 
 describe('a live view', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
+import type { Watched } from '../../../../../src/cluster/api/data-types.ts';
 import { NODE_DEFAULTS } from '../../../../../src/config/node-config.ts';
 import { ClusterError } from '../../../../../src/cluster/api/cluster-error.ts';
 import { TEXT } from '../../../../../src/cluster/api/codec.ts';
 import { SharedData } from '../../../../../src/cluster/data/writes/shared-data.ts';
-import type { Watched } from '../../../../../src/cluster/index.ts';
 import type { OperationCalls } from '../../../../../src/cluster/supervisor/operation-calls.ts';
 import type { PageRequest, WatchMessage } from '../../../../../src/node/contract/contract.ts';
 import { settled } from '../../../../support/held-storage.ts';

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import type { KeyChange } from '../../../../../src/cluster/api/data-types.ts';
 import { Watch } from '../../../../../src/cluster/data/reads/watch.ts';
 import { KeyValueMachine } from '../../../../../src/core/kv/machine.ts';
 import { CLUSTER_VERSION } from '../../../../../src/core/common/cluster-version.ts';
@@ -8,7 +9,6 @@ import { systemClock } from '../../../../../src/base/clock.ts';
 import { entryAt } from '../../../../support/entry-context.ts';
 import { captured, restore } from '../../../../support/captured.ts';
 import { asChanges, reportingGaps } from '../../../../../src/cluster/data/reads/watch-formats.ts';
-import type { KeyChange } from '../../../../../src/cluster/index.ts';
 
 type Told = KeyChange<string>;
 type State = Readonly<Record<string, string>>;

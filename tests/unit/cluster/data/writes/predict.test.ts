@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { withActions, type ActionScope } from '../../../../../src/actions/index.ts';
-import type { PredictedSnapshot, PredictingView } from '../../../../../src/cluster/index.ts';
+import type { PredictedSnapshot, PredictingView } from '../../../../../src/cluster/api/data-types.ts';
 import { createTestNetwork } from '../../../../../src/testing/index.ts';
 
 const increment = (count = '0') => String(Number(count) + 1);

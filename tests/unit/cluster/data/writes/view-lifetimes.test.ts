@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Cluster, PredictingView } from '../../../../../src/cluster/index.ts';
+import type { PredictingView } from '../../../../../src/cluster/api/data-types.ts';
+import type { Cluster } from '../../../../../src/cluster/index.ts';
 import { SimTabs } from '../../../../support/sim-tabs.ts';
 
 const key = fc.constantFrom('a/1', 'a/2', 'b/1');

@@ -1,7 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { withActions } from '../../../../../src/actions/index.ts';
+import type { LiveScope } from '../../../../../src/cluster/api/data-types.ts';
 import type { Guest } from '../../../../../src/cluster/guest.ts';
-import type { Cluster, LiveScope } from '../../../../../src/cluster/index.ts';
+import type { Cluster } from '../../../../../src/cluster/index.ts';
 import type { SimTab } from '../../../../../src/sim/platform/tab.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

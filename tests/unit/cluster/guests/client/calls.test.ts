@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { withActions } from '../../../../../src/actions/index.ts';
-import type { ChannelMessage, LiveView } from '../../../../../src/cluster/index.ts';
+import type { ChannelMessage, LiveView } from '../../../../../src/cluster/api/data-types.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
 import { FORBIDDEN, visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
