@@ -95,10 +95,10 @@ export default tseslint.config(
   {
     files: [
       'signaling/**/*.ts',
-      '{src/tools/cli,scripts/tools}/**/*.ts',
+      '{src/cli/commands,scripts/tools}/**/*.ts',
       '{bench,exercise,explore,mutate,mutate/coverage}/main.ts',
       'scripts/screenshots/main.ts',
-      '{scripts,src/tools/common}/**/*.mjs',
+      '{scripts,src/cli/common}/**/*.mjs',
     ],
     languageOptions: { globals: { process: 'readonly', console: 'readonly', URL: 'readonly' } },
     rules: { 'no-console': 'off' },

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright';
-import { statusOf } from '../src/tools/drive/browser.ts';
+import { statusOf } from '../src/cli/drive/browser.ts';
 import { interleave, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { latencyRows, sum } from './latency.ts';
 import { load, replication, roundTrip, warm } from './loads.ts';

@@ -3,12 +3,15 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 import { ROOT } from '../scripts/setup/setup.mjs';
-import tabraft from '../src/bindings/vite.ts';
-import { LIBRARY_ENTRY } from './earlier.ts';
+import tabraft from '../src/library/bindings/vite.ts';
+import { ENTRY_PATHS } from './earlier.ts';
 
 const HERE = join(ROOT, 'bench');
-const ACTIONS_ENTRY = 'src/actions/index.ts';
-const GUEST_ENTRY = 'src/cluster/guest.ts';
+
+/** Undefined: the sources in `root` are too old to have this entry. */
+function findEntry(root: string, paths: readonly string[]): string | undefined {
+  return paths.map((path) => join(root, path)).find((file) => existsSync(file));
+}
 
 /** Builds the page from the sources in `root`, because dist/ may be older. */
 export async function buildProduct(root: string, outDir: string): Promise<void> {
@@ -23,15 +26,16 @@ export type BenchPage = 'baseline' | 'app' | 'kept' | 'newcomer' | 'newcomer wit
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
-  const entries = [LIBRARY_ENTRY, ACTIONS_ENTRY, GUEST_ENTRY].filter((entry) =>
-    existsSync(join(root, entry)),
-  );
+  const alias = Object.values(ENTRY_PATHS).flatMap((paths) => {
+    const replacement = findEntry(root, paths);
+    return replacement === undefined ? [] : { find: `../../${paths[0]}`, replacement };
+  });
   await build({
     root: join(HERE, page.replace(' without hints', '')),
     plugins: page === 'newcomer' ? [await pluginOf(root)] : [],
     configFile: false,
     logLevel: 'error',
-    resolve: { alias: Object.fromEntries(entries.map((entry) => [`../../${entry}`, join(root, entry)])) },
+    resolve: { alias },
     // An earlier library may lack calls that only other benchmarks use.
     build: {
       outDir,
@@ -46,7 +50,9 @@ export async function buildPage(root: string, page: BenchPage, outDir: string): 
 /** The Vite plugin of the sources in `root`. */
 export async function pluginOf(root: string): Promise<ReturnType<typeof tabraft>> {
   if (root === ROOT) return tabraft();
-  const url = pathToFileURL(join(root, 'src/bindings/vite.ts')).href;
+  const file = findEntry(root, ENTRY_PATHS.vite);
+  if (file === undefined) throw new Error('The commit to compare with has no Vite plugin.');
+  const url = pathToFileURL(file).href;
   return ((await import(url)) as { default: typeof tabraft }).default();
 }
 

@@ -1,6 +1,6 @@
-import { withActions, type ActionScope } from '../src/actions/index.ts';
-import type { Cluster } from '../src/cluster/index.ts';
-import { createTestNetwork } from '../src/testing/index.ts';
+import { withActions, type ActionScope } from '../src/library/actions/index.ts';
+import type { Cluster } from '../src/library/index.ts';
+import { createTestNetwork } from '../src/test-kits/index.ts';
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { cpuMs } from './cpu-time.ts';
 

@@ -1,4 +1,4 @@
-import { statusOf } from '../src/tools/drive/browser.ts';
+import { statusOf } from '../src/cli/drive/browser.ts';
 import { interleave, rowOf, type Benchmark } from './benchmark.ts';
 import type { ClusterTabs } from './cluster-tabs.ts';
 import { fill } from './loads.ts';

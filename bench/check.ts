@@ -1,6 +1,6 @@
-import type { HistoryEvent } from '../src/check/history/history.ts';
-import { checkOperations } from '../src/check/linearizability.ts';
-import { HistoryReader } from '../src/check/formats/read-history.ts';
+import type { HistoryEvent } from '../src/instruments/check/history/history.ts';
+import { checkOperations } from '../src/instruments/check/linearizability.ts';
+import { HistoryReader } from '../src/instruments/check/formats/read-history.ts';
 import { rowOf, type Benchmark, type Row } from './benchmark.ts';
 import { drawHistory, type Load } from './history.ts';
 import { cpuMs } from './cpu-time.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
-import { statusOf } from '../src/tools/drive/browser.ts';
+import { statusOf } from '../src/cli/drive/browser.ts';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
 import type { ClusterTabs } from './cluster-tabs.ts';
 import { load } from './loads.ts';

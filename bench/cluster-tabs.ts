@@ -1,7 +1,7 @@
 import type { Page } from 'playwright';
 import type { RunningServer } from '../signaling/http.ts';
-import type { Config } from '../src/config/schema.ts';
-import { statusOf, untilReady, type RealBrowser } from '../src/tools/drive/browser.ts';
+import type { Config } from '../src/shared/config/schema.ts';
+import { statusOf, untilReady, type RealBrowser } from '../src/cli/drive/browser.ts';
 import type { Load } from './load/load.ts';
 import type { LoadResult } from './samples.ts';
 import { durationOf, Tabs, type Opening } from './tabs.ts';

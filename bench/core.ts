@@ -4,7 +4,7 @@ import type { Effect, Input, RaftOptions } from '../src/core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Configuration } from '../src/core/raft/log-entry.ts';
 import { step } from '../src/core/raft/raft.ts';
 import { createRaft, type Raft } from '../src/core/raft/state.ts';
-import { StoredImage } from '../src/storage/memory.ts';
+import { StoredImage } from '../src/node/storage/memory.ts';
 import { rowOf, type Benchmark, type Row } from './benchmark.ts';
 
 interface Way {

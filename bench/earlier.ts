@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../scripts/setup/setup.mjs';
-import { UsageError } from '../src/tools/common/usage-error.mjs';
+import { UsageError } from '../src/cli/common/usage-error.mjs';
 
 /** A commit to compare this checkout with. */
 export interface Commit {
@@ -15,7 +15,13 @@ export interface Commit {
 /** The previous release, which is the baseline of idle rooms and keepers. */
 export const RELEASE = { name: 'release 0.7.0', commit: '72e2b249' };
 
-export const LIBRARY_ENTRY = 'src/cluster/index.ts';
+/** The paths of the library's entries: today's, and those of releases up to 0.7.0. */
+export const ENTRY_PATHS = {
+  library: ['src/library/index.ts', 'src/cluster/index.ts'],
+  guest: ['src/library/guest.ts', 'src/cluster/guest.ts'],
+  actions: ['src/library/actions/index.ts', 'src/actions/index.ts'],
+  vite: ['src/library/bindings/vite.ts', 'src/bindings/vite.ts'],
+} as const;
 export const SERVER_ENTRY = 'signaling/http.ts';
 /** The benchmark needs these files to build and serve the lab. */
 const LAB_FILES = ['config.json', 'vite.config.ts', SERVER_ENTRY];
@@ -34,7 +40,7 @@ export function findCommit(name: string): Commit {
   const missing = LAB_FILES.find((path) => !has(path));
   if (missing !== undefined)
     throw new UsageError(`--against: ${name} is too old, because it has no ${missing}`);
-  return { name, hash, hasLibrary: has(LIBRARY_ENTRY) };
+  return { name, hash, hasLibrary: ENTRY_PATHS.library.some(has) };
 }
 
 /** Writes the files of a commit to a new directory. They use the packages that this checkout has installed. */

@@ -1,4 +1,4 @@
-import type { Cluster } from '../src/cluster/index.ts';
+import type { Cluster } from '../src/library/index.ts';
 import { createRandom, drawOne, nextInteger } from '../src/core/common/random.ts';
 import type { Raft } from '../src/core/raft/state.ts';
 import { TabNetwork } from '../src/sim/platform/network.ts';

@@ -1,4 +1,4 @@
-import type { HistoryEvent, HistoryOperationName } from '../src/check/history/history.ts';
+import type { HistoryEvent, HistoryOperationName } from '../src/instruments/check/history/history.ts';
 import { createRandom, nextFraction, nextInteger } from '../src/core/common/random.ts';
 
 /** The behaviour of the clients. */

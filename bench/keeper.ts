@@ -216,7 +216,7 @@ async function withKeeper<T>(
 ): Promise<T> {
   const file = join(folder, 'links.txt');
   await writeFile(file, links.join('\n'), { mode: 0o600 });
-  const args = ['--import', 'tsx', 'src/tools/cli/keep.ts', '--profile', folder, '--links', file];
+  const args = ['--import', 'tsx', 'src/cli/commands/keep.ts', '--profile', folder, '--links', file];
   if (deployEvery !== undefined) args.push('--deploy-every', deployEvery);
   await using running = new KeeperProcess(args, { cwd: root });
   for (const at of links.keys()) await running.until('ready', at + 1);

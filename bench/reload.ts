@@ -1,5 +1,5 @@
 import type { Page } from 'playwright';
-import { statusOf } from '../src/tools/drive/browser.ts';
+import { statusOf } from '../src/cli/drive/browser.ts';
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import { watchReady, type ClusterOptions } from './cluster-tabs.ts';
 import { fill, WRITE_BYTES } from './loads.ts';

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright';
-import type { RealBrowser } from '../src/tools/drive/browser.ts';
+import type { RealBrowser } from '../src/cli/drive/browser.ts';
 import { countActivity, type Activity } from './activity.ts';
 import { AppTabs } from './app-tabs.ts';
 import type { Call } from './app/resting.ts';

@@ -1,5 +1,5 @@
-import { openGuest } from '../src/cluster/guest.ts';
-import type { Cluster } from '../src/cluster/index.ts';
+import { openGuest } from '../src/library/guest.ts';
+import type { Cluster } from '../src/library/index.ts';
 import { TabNetwork } from '../src/sim/platform/network.ts';
 import { WRITE_BYTES } from './loads.ts';
 

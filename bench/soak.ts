@@ -1,6 +1,6 @@
 import type { Page } from 'playwright';
-import type { Config } from '../src/config/schema.ts';
-import { statusOf } from '../src/tools/drive/browser.ts';
+import type { Config } from '../src/shared/config/schema.ts';
+import { statusOf } from '../src/cli/drive/browser.ts';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
 import type { ClusterTabs } from './cluster-tabs.ts';
 import type { BaselineTabs } from './baseline-tabs.ts';

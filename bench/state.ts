@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { statusOf, untilReady } from '../src/tools/drive/browser.ts';
+import { statusOf, untilReady } from '../src/cli/drive/browser.ts';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
 import { watchReady, type ClusterTabs } from './cluster-tabs.ts';
 import type { BaselineTabs } from './baseline-tabs.ts';

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright';
-import type { RealBrowser } from '../src/tools/drive/browser.ts';
+import type { RealBrowser } from '../src/cli/drive/browser.ts';
 
 /** When a page was requested and when it was ready, in milliseconds since the epoch. */
 export interface Opening {

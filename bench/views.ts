@@ -1,5 +1,5 @@
-import { withActions, type ActionScope } from '../src/actions/index.ts';
-import { createTestNetwork } from '../src/testing/index.ts';
+import { withActions, type ActionScope } from '../src/library/actions/index.ts';
+import { createTestNetwork } from '../src/test-kits/index.ts';
 import { interleave, rowOf, type Benchmark, type Row } from './benchmark.ts';
 
 const FEW = 300;

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { integerOf, UsageError } from '../src/tools/cli/usage.ts';
+import { integerOf, UsageError } from '../src/cli/commands/usage.ts';
 import { check, type Print } from './check.ts';
 import { createFile } from './solution/file.ts';
 import { STAGES, TASKS } from './tasks/stages.ts';

@@ -1,5 +1,5 @@
 import { ROOT } from '../scripts/setup/setup.mjs';
-import { exitStatusOf } from '../src/tools/cli/usage.ts';
+import { exitStatusOf } from '../src/cli/commands/usage.ts';
 import { run } from './command.ts';
 
 const environment = { root: ROOT, cwd: process.env['INIT_CWD'] ?? process.cwd(), print: console.log };

@@ -1,7 +1,7 @@
 // npm run exercise: installs packages if needed, because it can be the first command that a student runs.
 
 import { setUp } from '../scripts/setup/setup.mjs';
-import { endWithNpmShell } from '../src/tools/common/npm-shell.mjs';
+import { endWithNpmShell } from '../src/cli/common/npm-shell.mjs';
 
 endWithNpmShell('node exercise/start.mjs');
 setUp();

@@ -1,5 +1,5 @@
-import { ProgressLine } from '../src/tools/cli/output.ts';
-import { exitStatusOf } from '../src/tools/cli/usage.ts';
+import { ProgressLine } from '../src/cli/commands/output.ts';
+import { exitStatusOf } from '../src/cli/commands/usage.ts';
 import { parseOptions } from './options.ts';
 import { run } from './run.ts';
 

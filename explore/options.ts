@@ -1,7 +1,7 @@
 import { parseArgs } from 'node:util';
 import type { Mutant } from '../src/sim/common/mutant.ts';
 import { WORLD_MUTANTS } from '../src/sim/mutants/world-mutants.ts';
-import { durationOf, integerOf, UsageError } from '../src/tools/cli/usage.ts';
+import { durationOf, integerOf, UsageError } from '../src/cli/commands/usage.ts';
 import { operationsIn, PROTOCOLS, scenariosOf, type Bounds, type Protocol } from './explore.ts';
 import { DEEP, GATE } from './plans.ts';
 import { OPERATIONS, type OperationKind } from './search/model.ts';

@@ -1,5 +1,5 @@
 import type { Mutant } from '../src/sim/common/mutant.ts';
-import { plural } from '../src/text/plural.ts';
+import { plural } from '../src/shared/text/plural.ts';
 import { explore, scenariosOf, topologyOf, transitionsOf, type Bounds } from './explore.ts';
 import type { Options } from './options.ts';
 import { replay, shorten, type Replay } from './search/counterexample.ts';

@@ -4,25 +4,22 @@
 export type Area = readonly (string | readonly [string, RegExp])[];
 
 /** The default areas. Each is a folder of `src`. */
-export const LAYERS = [
-  'core',
-  'base',
-  'runtime',
-  'storage',
-  'transport',
-  'node',
-  'cluster',
-  'actions',
-  'testing',
-];
+export const LAYERS = ['core', 'shared', 'node', 'tab', 'library', 'test-kits'];
 
-const data = (...names: string[]): string[] => names.map((name) => `src/cluster/data/${name}.ts`);
+const data = (...names: string[]): string[] => names.map((name) => `src/tab/data/${name}.ts`);
 
 export const AREAS: Readonly<Record<string, Area>> = {
   ...Object.fromEntries(LAYERS.map((layer) => [layer, [`src/${layer}`]])),
+  base: ['src/shared/base'],
+  runtime: ['src/node/driver', 'src/node/session', 'src/node/calls', 'src/node/round-trips'],
+  storage: ['src/node/storage'],
+  transport: ['src/node/transport'],
+  cluster: ['src/tab', 'src/library'],
+  actions: ['src/library/actions'],
+  testing: ['src/test-kits'],
   locks: [
     'src/core/kv/locks.ts',
-    'src/runtime/calls/held-locks.ts',
+    'src/node/calls/held-locks.ts',
     ['src/node/operations/subscriptions.ts', /^(handle|#onLock)$/],
     ...data('locks/locks', 'locks/lock-request', 'locks/lock-arguments'),
   ],
@@ -30,12 +27,12 @@ export const AREAS: Readonly<Record<string, Area>> = {
     'src/core/kv/history.ts',
     'src/node/operations/watches.ts',
     ['src/node/operations/subscriptions.ts', /^#watch$/],
-    ['src/cluster/data/writes/shared-data.ts', /^(watch|open|scopeOf|#feed)$/],
+    ['src/tab/data/writes/shared-data.ts', /^(watch|open|scopeOf|#feed)$/],
     ...data('reads/watch', 'reads/watch-formats'),
   ],
   leases: [
-    'src/runtime/session/lease.ts',
-    'src/runtime/session/expiry.ts',
+    'src/node/session/lease.ts',
+    'src/node/session/expiry.ts',
     'src/core/kv/owner-index.ts',
     ...data('locks/lease-guard'),
   ],
@@ -45,12 +42,12 @@ export const AREAS: Readonly<Record<string, Area>> = {
     'src/core/raft/snapshots.ts',
     'src/core/raft/snapshot-sender.ts',
     'src/core/raft/snapshot-receiver.ts',
-    'src/runtime/driver/snapshot-taker.ts',
-    'src/runtime/driver/snapshot-decoder.ts',
-    'src/runtime/driver/snapshot-receiver.ts',
-    ['src/runtime/driver/driver.ts', /^(#sendChunk|snapshotDeps)$/],
-    'src/storage/common/chunks.ts',
-    ['src/storage/wal/log.ts', /^(stage|discard|read|#readChunk|snapshotOf)$/],
+    'src/node/driver/snapshot-taker.ts',
+    'src/node/driver/snapshot-decoder.ts',
+    'src/node/driver/snapshot-receiver.ts',
+    ['src/node/driver/driver.ts', /^(#sendChunk|snapshotDeps)$/],
+    'src/node/storage/common/chunks.ts',
+    ['src/node/storage/wal/log.ts', /^(stage|discard|read|#readChunk|snapshotOf)$/],
     'src/node/replica/load-state.ts',
   ],
 };

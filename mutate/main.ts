@@ -2,14 +2,14 @@ import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { plural } from '../src/text/plural.ts';
+import { plural } from '../src/shared/text/plural.ts';
 import { AREAS, LAYERS, type Area } from './areas.ts';
 import { typeCheckOf } from './compiler.ts';
 import { diffOf, editsOf, shuffled, type Edit } from './edits.ts';
 import { Sources, type Changes } from './sources.ts';
 import { defaultTestFiles, testFilesIn } from './suites.ts';
 import { Trials, type Verdict } from './trial.ts';
-import { exitStatusOf, integerOf, UsageError } from '../src/tools/cli/usage.ts';
+import { exitStatusOf, integerOf, UsageError } from '../src/cli/commands/usage.ts';
 
 const NAMES = Object.keys(AREAS);
 /** The product's source files. */

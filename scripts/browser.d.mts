@@ -3,6 +3,6 @@ export {
   findFirefox,
   findHeadlessShell,
   FIREFOX_PREFS,
-} from '../src/tools/common/system-browsers.mjs';
+} from '../src/cli/common/system-browsers.mjs';
 export declare function findBrowser(): string | undefined;
 export declare function findOrInstallBrowser(): string;

@@ -7,14 +7,14 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium } from 'playwright';
-import { findChromium, findFirefox } from '../src/tools/common/system-browsers.mjs';
+import { findChromium, findFirefox } from '../src/cli/common/system-browsers.mjs';
 
 export {
   BROWSER_ARGS,
   findFirefox,
   findHeadlessShell,
   FIREFOX_PREFS,
-} from '../src/tools/common/system-browsers.mjs';
+} from '../src/cli/common/system-browsers.mjs';
 
 /** Returns the path of the Chromium for the tests. Undefined if there is none. */
 export function findBrowser() {

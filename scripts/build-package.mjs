@@ -17,9 +17,9 @@ import { PEER_ALIASES } from './package/peer-aliases.mjs';
 
 /** The modules for Node. They share common code. */
 const MODULES = {
-  command: 'src/tools/cli/tabraft.ts',
+  command: 'src/cli/commands/tabraft.ts',
   signaling: 'signaling/index.ts',
-  vite: 'src/bindings/vite.ts',
+  vite: 'src/library/bindings/vite.ts',
 };
 const keepNames = { function: true, class: true };
 /** Shortens the code by a third. Line breaks and the names of functions and classes stay, for stack traces. */
@@ -29,15 +29,15 @@ const COMPACT = {
 };
 /** The modules that programs import get types. Those of the library stand alone, and the others import them. */
 const TYPED = {
-  index: 'src/cluster/index.ts',
-  guest: 'src/cluster/guest.ts',
-  actions: 'src/actions/index.ts',
-  react: 'src/bindings/react.ts',
-  'guest-react': 'src/bindings/guest-react.ts',
+  index: 'src/library/index.ts',
+  guest: 'src/library/guest.ts',
+  actions: 'src/library/actions/index.ts',
+  react: 'src/library/bindings/react.ts',
+  'guest-react': 'src/library/bindings/guest-react.ts',
   signaling: MODULES.signaling,
   vite: MODULES.vite,
-  testing: 'src/testing/index.ts',
-  playwright: 'src/testing/playwright/index.ts',
+  testing: 'src/test-kits/index.ts',
+  playwright: 'src/test-kits/playwright/index.ts',
 };
 /** The library's types use `Symbol.asyncDispose`, which TypeScript knows only with this reference. */
 const DISPOSABLE = '/// <reference lib="esnext.disposable" />\n';

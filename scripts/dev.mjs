@@ -1,6 +1,6 @@
 // npm run dev: like npm start, but with Vite's hot reload instead of a build (see vite.config.ts).
 
-import { endWithNpmShell } from '../src/tools/common/npm-shell.mjs';
+import { endWithNpmShell } from '../src/cli/common/npm-shell.mjs';
 import { ROOT, setUp } from './setup/setup.mjs';
 
 const HELP = `Usage: npm run dev

@@ -5,7 +5,7 @@ import { cpSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, setUp } from './setup/setup.mjs';
 import { buildUnlessCurrent } from './setup/up-to-date.mjs';
-import { USAGE_STATUS } from '../src/tools/common/usage-error.mjs';
+import { USAGE_STATUS } from '../src/cli/common/usage-error.mjs';
 
 const NAMES = readdirSync(join(ROOT, 'examples'));
 /** What `lib` is built from. Each build of the package empties that folder, and so deletes the stamp. */

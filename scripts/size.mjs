@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
 import { buildLibrary } from './package/build-library.mjs';
-import { reportUsageError, USAGE_STATUS } from '../src/tools/common/usage-error.mjs';
+import { reportUsageError, USAGE_STATUS } from '../src/cli/common/usage-error.mjs';
 
 const KB = 1024;
 /**

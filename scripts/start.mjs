@@ -1,9 +1,9 @@
 // npm start: installs packages if needed, builds the page and runs the server, all in this process.
 
 import { join } from 'node:path';
-import { endWithNpmShell } from '../src/tools/common/npm-shell.mjs';
+import { endWithNpmShell } from '../src/cli/common/npm-shell.mjs';
 import { build, ROOT, setUp } from './setup/setup.mjs';
-import { changedCommandLine, runCommand } from '../src/tools/common/start-options.mjs';
+import { changedCommandLine, runCommand } from '../src/cli/common/start-options.mjs';
 
 endWithNpmShell('node scripts/start.mjs');
 await runCommand('start', async (options) => {

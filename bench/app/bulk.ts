@@ -1,4 +1,4 @@
-import type { Cluster } from '../../src/cluster/index.ts';
+import type { Cluster } from '../../src/library/index.ts';
 import { runLoad, type Load } from '../load/load.ts';
 import { valueOf } from '../load/values.ts';
 import type { LoadResult } from '../samples.ts';

@@ -1,4 +1,4 @@
-import type { Cluster } from '../../src/cluster/index.ts';
+import type { Cluster } from '../../src/library/index.ts';
 
 /** The delays of the values that a tab has received, in milliseconds. */
 export interface Arrivals {

@@ -1,4 +1,4 @@
-import type { LogEvent } from '../../src/cluster/index.ts';
+import type { LogEvent } from '../../src/library/index.ts';
 
 export interface Elections {
   readonly term: number;

@@ -1,7 +1,7 @@
-import type { LiveView } from '../../src/cluster/api/data-types.ts';
-import { openGuest, type Guest } from '../../src/cluster/guest.ts';
-import { openCluster, type Cluster } from '../../src/cluster/index.ts';
-import { createId } from '../../src/base/base64url.ts';
+import type { LiveView } from '../../src/tab/api/types.ts';
+import { openGuest, type Guest } from '../../src/library/guest.ts';
+import { openCluster, type Cluster } from '../../src/library/index.ts';
+import { createId } from '../../src/shared/base/base64url.ts';
 
 /** Guests may read this prefix. It has a key that is written, and one that is not. */
 const PUBLIC = 'public/';

@@ -1,5 +1,5 @@
-import { withActions, type ActionScope } from '../../src/actions/index.ts';
-import type { Cluster } from '../../src/cluster/index.ts';
+import { withActions, type ActionScope } from '../../src/library/actions/index.ts';
+import type { Cluster } from '../../src/library/index.ts';
 import { openNewGuest, type Link } from './guests.ts';
 
 const FRAME_MS = 30;

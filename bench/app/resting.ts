@@ -1,6 +1,6 @@
-import { withActions, type ActionMap } from '../../src/actions/index.ts';
-import { openGuest } from '../../src/cluster/guest.ts';
-import type { Cluster } from '../../src/cluster/index.ts';
+import { withActions, type ActionMap } from '../../src/library/actions/index.ts';
+import { openGuest } from '../../src/library/guest.ts';
+import type { Cluster } from '../../src/library/index.ts';
 import { valueOf } from '../load/values.ts';
 import type { Link } from './guests.ts';
 

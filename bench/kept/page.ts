@@ -1,6 +1,6 @@
-import { withActions, type ActionMap } from '../../src/actions/index.ts';
-import { openGuest } from '../../src/cluster/guest.ts';
-import { isGuestLink, openCluster } from '../../src/cluster/index.ts';
+import { withActions, type ActionMap } from '../../src/library/actions/index.ts';
+import { openGuest } from '../../src/library/guest.ts';
+import { isGuestLink, openCluster } from '../../src/library/index.ts';
 
 // An app that opens the room of its link by itself, as `tabraft keep` needs it. It draws nothing.
 

@@ -1,5 +1,5 @@
 import type { MessageType } from '../../src/core/message.ts';
-import type { TraceEvent } from '../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../src/instruments/trace/events/event.ts';
 
 const PATIENCE_MS = 30_000;
 /** The messages that only a leader sends, and on its own initiative. */

@@ -1,6 +1,6 @@
 /** The smallest app: it opens the room of its link, or founds one, and writes. */
 
-import { openCluster } from '../../src/cluster/index.ts';
+import { openCluster } from '../../src/library/index.ts';
 
 export interface FirstWrite {
   /** The time from the arrival of the page's HTML. */

@@ -1,5 +1,5 @@
-import { operationsOf, type RegisterEvent } from '../../src/check/history/history.ts';
-import { checkOperations } from '../../src/check/linearizability.ts';
+import { operationsOf, type RegisterEvent } from '../../src/instruments/check/history/history.ts';
+import { checkOperations } from '../../src/instruments/check/linearizability.ts';
 import { majorityOf, type Epoch } from '../../src/core/abd/epochs.ts';
 import type { RegisterOperation, RegisterResult } from '../../src/core/abd/interface.ts';
 import { compareTags, type StoredRegisters, type Tag } from '../../src/core/abd/register.ts';

@@ -1,4 +1,4 @@
-import { APP_DEFAULTS, NODE_DEFAULTS } from '../../src/config/node-config.ts';
+import { APP_DEFAULTS, NODE_DEFAULTS } from '../../src/shared/config/node-config.ts';
 import { CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { voters as votersOf } from '../../src/core/raft/configuration.ts';

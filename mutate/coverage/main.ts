@@ -3,12 +3,12 @@ import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { normalizePath } from 'vite';
 import type * as Simulator from '../../src/sim/sweep.ts';
-import { exitStatusOf, integerOf, UsageError } from '../../src/tools/cli/usage.ts';
+import { exitStatusOf, integerOf, UsageError } from '../../src/cli/commands/usage.ts';
 import { SEED_RANGES, type SeedRange } from './seed-ranges.ts';
 import { measureBranches, type Branch } from './branches.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
-const FOLDERS = ['src/actions', 'src/cluster', 'src/runtime'];
+const FOLDERS = ['src/library', 'src/tab', 'src/node'];
 const ALGORITHMS = [...new Set(SEED_RANGES.map(({ algorithm }) => algorithm))];
 const HELP = `Usage: npm run coverage -- [--algorithm NAME]... [--seeds N] [PATH]...
 

@@ -8,15 +8,15 @@ import { rolldown } from 'rolldown';
 import { ROOT } from '../setup/setup.mjs';
 import { PEER_ALIASES } from './peer-aliases.mjs';
 
-/** The path of the worker in src/cluster/browser/find-worker.ts, and its path in the package. */
-const WORKER = { source: '../../node/worker.ts', built: './worker.js' };
+/** The path of the worker in src/library/browser/find-worker.ts, and its path in the package. */
+const WORKER = { source: '../worker/worker.ts', built: './worker.js' };
 
-/** How other folders of `src` import the package's entries. */
-const ENTRIES = {
-  tabraft: '../cluster/index.ts',
-  'tabraft/guest': '../cluster/guest.ts',
-  'tabraft/actions': '../actions/index.ts',
-};
+/** The package's entries that its other entries import, by source file. */
+const ENTRIES = new Map([
+  [join(ROOT, 'src/library/index.ts'), 'tabraft'],
+  [join(ROOT, 'src/library/guest.ts'), 'tabraft/guest'],
+  [join(ROOT, 'src/library/actions/index.ts'), 'tabraft/actions'],
+]);
 
 /**
  * The oldest browsers that README.md names. Safari parses static blocks only from 16.4, and the compiler writes such
@@ -25,10 +25,10 @@ const ENTRIES = {
 const FOR_BROWSERS = { target: ['chrome110', 'firefox126', 'safari16'] };
 
 const FILES = [
-  { file: 'index.js', source: 'src/cluster/index.ts', minify: false },
-  { file: 'guest.js', source: 'src/cluster/guest.ts', minify: false },
+  { file: 'index.js', source: 'src/library/index.ts', minify: false },
+  { file: 'guest.js', source: 'src/library/guest.ts', minify: false },
   // The worker is minified because many bundlers copy it unchanged.
-  { file: 'worker.js', source: 'src/node/worker.ts', minify: true },
+  { file: 'worker.js', source: 'src/library/worker/worker.ts', minify: true },
   // The worker loads this file only for a member that is stored in OPFS.
   { file: 'worker-opfs.js', source: 'src/node/platform/opfs-file.ts', minify: true },
 ];
@@ -62,7 +62,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
     for (const id of output[0].moduleIds) if (id.includes('node_modules')) packages.add(packageOf(id));
   }
   const actions = await rolldown({
-    input: join(ROOT, 'src/actions/index.ts'),
+    input: join(ROOT, 'src/library/actions/index.ts'),
     transform: FOR_BROWSERS,
     checks: { pluginTimings: false },
     // The add-on takes a few helpers from the seam, and must not get the library's other modules with them.
@@ -76,7 +76,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   });
   await actions.close();
   const react = await rolldown({
-    input: ['react.ts', 'guest-react.ts'].map((name) => join(ROOT, 'src/bindings', name)),
+    input: ['react.ts', 'guest-react.ts'].map((name) => join(ROOT, 'src/library/bindings', name)),
     external: 'react',
     transform: FOR_BROWSERS,
     plugins: [builtLibrary()],
@@ -100,8 +100,8 @@ export function builtLibrary() {
     name: 'built-library',
     resolveId: {
       order: 'pre',
-      handler(source) {
-        const [id] = Object.entries(ENTRIES).find(([, path]) => source.endsWith(path)) ?? [];
+      handler(source, importer) {
+        const id = importer === undefined ? undefined : ENTRIES.get(join(dirname(importer), source));
         return id === undefined ? null : { id, external: true };
       },
     },
@@ -112,7 +112,7 @@ function builtWorker() {
   return {
     name: 'built-worker',
     transform: {
-      filter: { id: /\/src\/cluster\/browser\/find-worker\.ts$/ },
+      filter: { id: /\/src\/library\/browser\/find-worker\.ts$/ },
       handler(code) {
         if (!code.includes(`'${WORKER.source}'`))
           throw new Error(`find-worker.ts does not name ${WORKER.source}`);

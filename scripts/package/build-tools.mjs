@@ -1,4 +1,4 @@
-// Prepares the tools of src/tools/cli for the installed package, which has no sources and no Vite.
+// Prepares the tools of src/cli/commands for the installed package, which has no sources and no Vite.
 
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ export function packageHome() {
     resolveId: {
       order: 'pre',
       handler: (source) =>
-        source === './home/checkout.ts' ? join(ROOT, 'src/tools/cli/home/package.ts') : null,
+        source === './home/checkout.ts' ? join(ROOT, 'src/cli/commands/home/package.ts') : null,
     },
   };
 }

@@ -1,5 +1,5 @@
 // simple-peer is written for Node, and polyfills make up three quarters of its prebuilt bundle. These aliases select its
-// unmodified source instead, and resolve its imports to src/peer-shims. The shims cover what `Connection` uses: events,
+// unmodified source instead, and resolve its imports to src/tab/webrtc/shims. The shims cover what `Connection` uses: events,
 // signals and `send`. A shim's export named 'module.exports' is the value that `require` returns.
 
 import { fileURLToPath } from 'node:url';
@@ -14,7 +14,7 @@ const SHIMS = [
   'readable-stream',
 ];
 
-const pathOf = (name) => fileURLToPath(new URL(`../../src/peer-shims/${name}.ts`, import.meta.url));
+const pathOf = (name) => fileURLToPath(new URL(`../../src/tab/webrtc/shims/${name}.ts`, import.meta.url));
 
 /** The `resolve.alias` option for Rolldown and Vite. */
 export const PEER_ALIASES = {

@@ -8,8 +8,8 @@ import { build, ROOT } from '../setup/setup.mjs';
 import { gifOf } from './gif.ts';
 import { filmTabs, untilSaid } from './tab-film.ts';
 import { startServer } from '../../signaling/http.ts';
-import { untilLoaded, untilReady } from '../../src/tools/drive/browser.ts';
-import { exitStatusOf } from '../../src/tools/cli/usage.ts';
+import { untilLoaded, untilReady } from '../../src/cli/drive/browser.ts';
+import { exitStatusOf } from '../../src/cli/commands/usage.ts';
 
 const HELP = `Usage: npm run screenshots [-- --output DIR]
 

@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Page } from 'playwright';
 import type { Still } from './gif.ts';
-import { untilLoaded } from '../../src/tools/drive/browser.ts';
+import { untilLoaded } from '../../src/cli/drive/browser.ts';
 
 const FILM_SIZE = { width: 1060, height: 660 };
 /** Frames that follow each other faster than this are merged. */

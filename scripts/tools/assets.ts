@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { ToolAssets } from '../../src/tools/cli/home/home.ts';
+import type { ToolAssets } from '../../src/cli/commands/home/home.ts';
 import { build, ROOT } from '../setup/setup.mjs';
 
 /** A checkout builds what a tool needs from the current sources. It loads Vite and Playwright only then. */

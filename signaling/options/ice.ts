@@ -1,4 +1,4 @@
-import { type Config, isTurnServer } from '../../src/config/schema.ts';
+import { type Config, isTurnServer } from '../../src/shared/config/schema.ts';
 import type { Ice } from '../protocol/messages.ts';
 import { createTurnCredentials } from './turn.ts';
 

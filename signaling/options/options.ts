@@ -1,9 +1,9 @@
 import { Server } from 'node:net';
-import { checkNames } from '../../src/config/option-names.ts';
-import { originOf } from '../../src/config/page-origin.ts';
-import { isRedisUrl } from '../../src/config/redis-url.ts';
-import { RELAY_RATES } from '../../src/config/relay-rates.ts';
-import { parseIceServers } from '../../src/config/schema.ts';
+import { checkNames } from '../../src/shared/config/option-names.ts';
+import { originOf } from '../../src/shared/config/page-origin.ts';
+import { isRedisUrl } from '../../src/shared/config/redis-url.ts';
+import { RELAY_RATES } from '../../src/shared/config/relay-rates.ts';
+import { parseIceServers } from '../../src/shared/config/schema.ts';
 import type { IceSettings } from './ice.ts';
 import { MAX_FRAME_BYTES, SIGNALING_PATH } from '../protocol/messages.ts';
 import { parseTrust, type ProxyTrust } from '../requests/proxies.ts';

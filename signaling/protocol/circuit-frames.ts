@@ -1,7 +1,7 @@
 /**
  * The binary frames of the relay: one byte with the length of a peer id, that id in ASCII, and a payload. A page names
  * the receiver, and the server replaces that id with the sender's. Only the two pages can read the payload
- * (`src/cluster/mesh/paths/circuit.ts`).
+ * (`src/tab/mesh/paths/circuit.ts`).
  *
  * An empty payload closes the circuit between the two pages. The server responds with one if it drops a frame.
  */

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import type * as Redis from '@redis/client';
-import { backoffMs } from '../../src/base/backoff.ts';
+import { backoffMs } from '../../src/shared/base/backoff.ts';
 
 const PING_MS = 5000;
 /** A connection is dead once this many pings have no reply. Unlike a deadline, a count survives a pause of this process. */

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
-import { originOf } from '../../src/config/page-origin.ts';
+import { originOf } from '../../src/shared/config/page-origin.ts';
 import type { ServerLog } from './log.ts';
 import type { RefusalCode } from '../protocol/messages.ts';
 import { parseTarget } from './request-target.ts';

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { basename } from 'node:path';
-import { NODE_DEFAULTS } from '../../src/config/node-config.ts';
-import { originOf } from '../../src/config/page-origin.ts';
-import { type Checked, type Config, parseConfig } from '../../src/config/schema.ts';
-import { decodeText } from '../../src/text/decode.ts';
-import { parseJson, repeatedKeys } from '../../src/text/json.ts';
-import { TextError } from '../../src/text/place.ts';
+import { NODE_DEFAULTS } from '../../src/shared/config/node-config.ts';
+import { originOf } from '../../src/shared/config/page-origin.ts';
+import { type Checked, type Config, parseConfig } from '../../src/shared/config/schema.ts';
+import { decodeText } from '../../src/shared/text/decode.ts';
+import { parseJson, repeatedKeys } from '../../src/shared/text/json.ts';
+import { TextError } from '../../src/shared/text/place.ts';
 import { Admission } from '../requests/admission.ts';
 import { type IceSettings, withCredentials } from '../options/ice.ts';
 import { type ServerLog, messageOf, textLog } from '../requests/log.ts';

@@ -1,4 +1,4 @@
-import type { FaultRule } from '../faults/rule.ts';
+import type { FaultRule } from '../shared/config/fault-rule.ts';
 import { unreachable } from '../core/common/assert.ts';
 import type { MemberId } from '../core/common/ids.ts';
 import type { Message } from '../core/message.ts';
@@ -6,14 +6,14 @@ import { findMember } from '../core/raft/configuration.ts';
 import type { Effect, RaftEvent } from '../core/raft/interface.ts';
 import type { Configuration, LogEntry } from '../core/raft/log-entry.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../core/raft/state.ts';
-import type { FaultCount } from '../faults/proxy.ts';
-import { concerns } from '../faults/rules.ts';
-import type { DriverEvent } from '../runtime/driver/driver.ts';
-import type { Storage, WriteBatch } from '../storage/common/storage.ts';
-import { payloadDigest } from '../trace/events/digest.ts';
-import { millis } from '../trace/events/fields.ts';
-import type { OperationTrace } from '../trace/events/operations.ts';
-import type { Stamp, Tracer } from '../trace/log/tracer.ts';
+import type { FaultCount } from './proxy/proxy.ts';
+import { concerns } from './proxy/rules.ts';
+import type { DriverEvent } from '../node/driver/driver.ts';
+import type { Storage, WriteBatch } from '../node/storage/common/storage.ts';
+import { payloadDigest } from './trace/events/digest.ts';
+import { millis } from './trace/events/fields.ts';
+import type { OperationTrace } from './trace/events/operations.ts';
+import type { Stamp, Tracer } from './trace/log/tracer.ts';
 import { actOf } from './proxy-acts.ts';
 
 /** More entries are split into several events, so that the line of each fits into one message to another tab. */

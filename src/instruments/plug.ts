@@ -1,12 +1,12 @@
 import type { MemberId } from '../core/common/ids.ts';
 import type { Message } from '../core/message.ts';
 import type { Raft } from '../core/raft/state.ts';
-import type { FaultRule } from '../faults/rule.ts';
+import type { FaultRule } from '../shared/config/fault-rule.ts';
 import type { Instrumentation } from '../node/network/extensions.ts';
 import type { Follow } from '../node/operations/page-write.ts';
 import type { NodeHooks } from '../node/replica/replica.ts';
-import { traceStamps } from '../trace/log/stamps.ts';
-import type { Stamp } from '../trace/log/tracer.ts';
+import { traceStamps } from './trace/log/stamps.ts';
+import type { Stamp } from './trace/log/tracer.ts';
 import { Instruments, type InstrumentParts } from './instruments.ts';
 import { createMachine, raftRules } from './rules.ts';
 

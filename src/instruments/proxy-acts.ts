@@ -1,5 +1,5 @@
-import type { FaultCount } from '../faults/proxy.ts';
-import type { ProxyAct } from '../trace/events/event.ts';
+import type { FaultCount } from './proxy/proxy.ts';
+import type { ProxyAct } from './trace/events/event.ts';
 
 /** Maps each of the proxy's counters to its trace event. */
 export function actOf(what: FaultCount): ProxyAct {

@@ -1,4 +1,4 @@
-import { scriptOf } from '../base/script-keys.ts';
+import { scriptOf } from '../shared/base/script-keys.ts';
 import type { RegisterEffect, RegisterInput, RegisterResult } from '../core/abd/interface.ts';
 import type { Found, Register } from '../core/abd/register.ts';
 import type { MemberId, RequestId } from '../core/common/ids.ts';

@@ -1,5 +1,5 @@
-import type { PageConfig } from '../config/schema.ts';
-import { findMissingNeed, type MissingNeed, type Fragment } from '../cluster/lab.ts';
+import type { PageConfig } from '../shared/config/schema.ts';
+import { findMissingNeed, type MissingNeed, type Fragment } from '../tab/index.ts';
 import { SIGNALING_PATH } from '../../signaling/protocol/messages.ts';
 import { addressedView, followHistory, pushView, replaceView } from './site/address-bar.ts';
 import { classLinkIn } from './real/viewers/link.ts';

@@ -1,9 +1,9 @@
-import type { NodeConfig } from '../config/node-config.ts';
+import type { NodeConfig } from '../shared/config/node-config.ts';
 import { assert } from '../core/common/assert.ts';
 import type { MemberId } from '../core/common/ids.ts';
 import type { Payload } from '../core/raft/log-entry.ts';
-import { stopCodeOf } from '../runtime/driver/stop-code.ts';
-import { StorageError, type Storage } from '../storage/common/storage.ts';
+import { stopCodeOf } from './driver/stop-code.ts';
+import { StorageError, type Storage } from './storage/common/storage.ts';
 import { claimMember, memberLock, type MemberClaim } from './platform/claim.ts';
 import type {
   Backup,

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Catalog } from '../../src/cluster/supervisor/platform.ts';
+import type { Catalog } from '../../src/tab/supervisor/platform.ts';
 
 export interface CatalogSubject {
   /** Runs a test with an empty catalogue. `reopen` opens it as another page of the browser would. */

@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { ClusterCatalog } from '../../src/cluster/browser/catalog.ts';
+import { ClusterCatalog } from '../../src/tab/browser/catalog.ts';
 import { catalogSuite } from './catalog-suite.ts';
 
 describe('the catalogue in IndexedDB', () => {

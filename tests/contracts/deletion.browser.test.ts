@@ -1,12 +1,12 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { erase, hasReplica } from '../../src/cluster/browser/deletion.ts';
+import { erase, hasReplica } from '../../src/library/browser/deletion.ts';
 import {
   deleteStoredMember,
   listStoredMembers,
   openIndexedDbStorage,
-} from '../../src/storage/indexeddb/indexeddb.ts';
-import { deleteOpfsMember, ROOT } from '../../src/storage/opfs.ts';
+} from '../../src/node/storage/indexeddb/indexeddb.ts';
+import { deleteOpfsMember, ROOT } from '../../src/node/storage/opfs.ts';
 
 const MEMBER = 'member-000000001';
 const keyOf = (clusterId: string): string => `tabraft/${clusterId}/note`;

@@ -1,4 +1,4 @@
-import { DataChannelCarrier } from '../../src/transport/data-channel.ts';
+import { DataChannelCarrier } from '../../src/node/transport/data-channel.ts';
 
 // Owns the channel that it is handed, as a node's worker does, and sends every frame back.
 self.onmessage = ({ data }: MessageEvent<RTCDataChannel>) => {

@@ -1,14 +1,14 @@
 import { deleteDB } from 'idb';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { KeyChange } from '../../src/cluster/api/data-types.ts';
-import { ClusterError, openCluster, type Cluster, type LogEvent } from '../../src/cluster/index.ts';
-import { Mesh } from '../../src/cluster/mesh/mesh.ts';
-import { deriveKeys } from '../../src/cluster/net/secret.ts';
-import type { FaultRule } from '../../src/faults/rule.ts';
+import type { KeyChange } from '../../src/tab/api/types.ts';
+import { ClusterError, openCluster, type Cluster, type LogEvent } from '../../src/library/index.ts';
+import { Mesh } from '../../src/tab/mesh/mesh.ts';
+import { deriveKeys } from '../../src/tab/net/secret.ts';
+import type { FaultRule } from '../../src/shared/config/fault-rule.ts';
 import type { LabMessage } from '../../src/lab/real/tabs/messages.ts';
-import { createId } from '../../src/base/base64url.ts';
+import { createId } from '../../src/shared/base/base64url.ts';
 import { trackResources } from './support/resources.ts';
-import { browserMeshWeb } from '../../src/cluster/browser/mesh-web.ts';
+import { browserMeshWeb } from '../../src/tab/browser/mesh-web.ts';
 
 // The library in a real browser, from its sources. The members of a cluster are in one page here: they find each other
 // and talk as those of several tabs do.

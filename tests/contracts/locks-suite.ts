@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Lock, LockManager, LockOptions } from '../../src/cluster/api/data-types.ts';
+import type { Lock, LockManager, LockOptions } from '../../src/tab/api/types.ts';
 import { Holder } from '../support/lock-holder.ts';
 
 // The Web Locks specification, as claims. `navigator.locks` passes the same suite, so the claims are its behaviour.

@@ -1,6 +1,6 @@
 import { deleteDB } from 'idb';
 import { expect, it } from 'vitest';
-import { databaseName, openDatabase } from '../../src/storage/indexeddb/member-database.ts';
+import { databaseName, openDatabase } from '../../src/node/storage/indexeddb/member-database.ts';
 
 it('does not create the database of a new member again that was deleted while it was closed for an upgrade', async () => {
   const identity = { clusterId: crypto.randomUUID(), memberId: 'new' };

@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
-import { FRAME_VERSIONS } from '../../src/transport/framing.ts';
-import { Mesh } from '../../src/cluster/mesh/mesh.ts';
+import { FRAME_VERSIONS } from '../../src/node/transport/framing.ts';
+import { Mesh } from '../../src/tab/mesh/mesh.ts';
 import { Pairing } from '../../src/lab/real/pairing/pairing.ts';
-import type { LinkHost } from '../../src/cluster/mesh/remote/remote-context.ts';
-import { createSecret, deriveKeys, type ClusterKeys } from '../../src/cluster/net/secret.ts';
-import { createId } from '../../src/base/base64url.ts';
-import { browserMeshWeb } from '../../src/cluster/browser/mesh-web.ts';
+import type { LinkHost } from '../../src/tab/mesh/remote/remote-context.ts';
+import { createSecret, deriveKeys, type ClusterKeys } from '../../src/tab/net/secret.ts';
+import { createId } from '../../src/shared/base/base64url.ts';
+import { browserMeshWeb } from '../../src/tab/browser/mesh-web.ts';
 
 /** Finding a path takes some seconds, and machines are slow and shared. */
 const PATIENCE = { timeout: 45_000 };

@@ -1,8 +1,8 @@
 import * as Comlink from 'comlink';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { MemberId } from '../../src/core/common/ids.ts';
-import { CHUNKED_FORMAT_VERSION, LOG_VERSION, encodeHead } from '../../src/storage/wal/format.ts';
-import { StorageError, type Storage, type StoreIdentity } from '../../src/storage/common/storage.ts';
+import { CHUNKED_FORMAT_VERSION, LOG_VERSION, encodeHead } from '../../src/node/storage/wal/format.ts';
+import { StorageError, type Storage, type StoreIdentity } from '../../src/node/storage/common/storage.ts';
 import { listMembers, openMember } from '../../src/node/platform/stores.ts';
 import type { OpfsWorker, Outcome } from './opfs-worker.ts';
 import { batch, entries, snapshotAt, storageContract } from './storage-suite.ts';

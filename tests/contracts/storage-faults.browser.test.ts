@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, vi } from 'vitest';
-import { openIndexedDbStorage } from '../../src/storage/indexeddb/indexeddb.ts';
+import { openIndexedDbStorage } from '../../src/node/storage/indexeddb/indexeddb.ts';
 import { storageFaults, type FaultyDisk } from './storage-faults-suite.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;

@@ -1,5 +1,5 @@
 import { Countdown, crashedFiles, fakeFiles } from '../../src/sim/disk/fake-files.ts';
-import { openLogStorage } from '../../src/storage/wal/storage.ts';
+import { openLogStorage } from '../../src/node/storage/wal/storage.ts';
 import { storageFaults, type FaultyDisk } from './storage-faults-suite.ts';
 
 const identity = { clusterId: 'cluster-of-tests', memberId: 'member-000000001' };

@@ -7,23 +7,23 @@ import {
   deleteStoredMember,
   listStoredMembers,
   openIndexedDbStorage,
-} from '../../src/storage/indexeddb/indexeddb.ts';
-import { DATABASE_VERSION, databaseName } from '../../src/storage/indexeddb/member-database.ts';
-import { CHUNK_BYTES } from '../../src/storage/common/chunks.ts';
-import { MemoryStorage } from '../../src/storage/memory.ts';
+} from '../../src/node/storage/indexeddb/indexeddb.ts';
+import { DATABASE_VERSION, databaseName } from '../../src/node/storage/indexeddb/member-database.ts';
+import { CHUNK_BYTES } from '../../src/node/storage/common/chunks.ts';
+import { MemoryStorage } from '../../src/node/storage/memory.ts';
 import {
   fillReserve,
   isReserveSpent,
   releaseReserve,
   reserveBytes,
-} from '../../src/storage/common/reserve.ts';
+} from '../../src/node/storage/common/reserve.ts';
 import type {
   Storage,
   StorageError,
   StoredState,
   StoreIdentity,
   WriteBatch,
-} from '../../src/storage/common/storage.ts';
+} from '../../src/node/storage/common/storage.ts';
 import firstDatabase from '../fixtures/0.0.1/indexeddb.json';
 import * as v0_2_0 from '../fixtures/0.2.0/node.js';
 import * as v0_3_0 from '../fixtures/0.3.0/node.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TraceChunk } from '../../src/trace/log/store.ts';
+import type { TraceChunk } from '../../src/instruments/trace/log/store.ts';
 
 /** A store, wherever it is: what takes it a while to say is awaited. */
 export interface StoreUnderTest {

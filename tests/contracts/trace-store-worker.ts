@@ -1,7 +1,7 @@
 import * as Comlink from 'comlink';
 import type { MemberId } from '../../src/core/common/ids.ts';
-import { deleteStoredTrace, openOpfsTrace } from '../../src/trace/log/opfs-store.ts';
-import type { TraceChunk, TraceStore } from '../../src/trace/log/store.ts';
+import { deleteStoredTrace, openOpfsTrace } from '../../src/instruments/trace/log/opfs-store.ts';
+import type { TraceChunk, TraceStore } from '../../src/instruments/trace/log/store.ts';
 
 /** Only workers may open files for themselves. */
 const CLUSTER = 'cluster-of-tests';

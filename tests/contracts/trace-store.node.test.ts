@@ -1,4 +1,4 @@
-import { MemoryTrace } from '../../src/trace/log/store.ts';
+import { MemoryTrace } from '../../src/instruments/trace/log/store.ts';
 import { traceStoreContract } from './trace-store-suite.ts';
 
 traceStoreContract('memory', () => {

@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { systemClock } from '../../src/base/clock.ts';
+import { systemClock } from '../../src/shared/base/clock.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import type { Message } from '../../src/core/message.ts';
-import { MAX_FRAME_BYTES, type Carrier } from '../../src/transport/link.ts';
-import { MemberLink } from '../../src/transport/member-link.ts';
-import { WITHOUT_STAMPS } from '../../src/transport/stamps.ts';
+import { MAX_FRAME_BYTES, type Carrier } from '../../src/node/transport/link.ts';
+import { MemberLink } from '../../src/node/transport/member-link.ts';
+import { WITHOUT_STAMPS } from '../../src/node/transport/stamps.ts';
 
 /** The two ends of one link, opening, and what releases whatever lies below. */
 export interface LinkUnderTest {

@@ -2,14 +2,14 @@ import { expect, it, vi } from 'vitest';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { decodeTransaction, encodeTransaction } from '../../src/core/kv/instruction.ts';
 import type { Message } from '../../src/core/message.ts';
-import { systemClock } from '../../src/base/clock.ts';
-import { BroadcastNetwork } from '../../src/transport/broadcast.ts';
-import { DataChannelCarrier, MAX_BUFFERED_BYTES } from '../../src/transport/data-channel.ts';
-import { MAX_FRAME_BYTES, type Carrier } from '../../src/transport/link.ts';
+import { systemClock } from '../../src/shared/base/clock.ts';
+import { BroadcastNetwork } from '../../src/node/transport/broadcast.ts';
+import { DataChannelCarrier, MAX_BUFFERED_BYTES } from '../../src/node/transport/data-channel.ts';
+import { MAX_FRAME_BYTES, type Carrier } from '../../src/node/transport/link.ts';
 import { createMemoryLink } from '../support/memory-carrier.ts';
-import { PortCarrier, relay } from '../../src/transport/port.ts';
-import { MemberLink } from '../../src/transport/member-link.ts';
-import { WITHOUT_STAMPS } from '../../src/transport/stamps.ts';
+import { PortCarrier, relay } from '../../src/node/transport/port.ts';
+import { MemberLink } from '../../src/node/transport/member-link.ts';
+import { WITHOUT_STAMPS } from '../../src/node/transport/stamps.ts';
 import { carrierContract, type LinkUnderTest } from './transport-suite.ts';
 
 interface Connected {

@@ -3,9 +3,13 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { raftImage, raftOf } from '../../src/core/raft/image.ts';
 import { RULES } from '../../src/core/raft/rules.ts';
-import { fromJson, toJson } from '../../src/trace/recording/plain.ts';
-import { RECORDING_VERSION } from '../../src/trace/recording/recording.ts';
-import { parseRecording, Replay, type ParsedRecording } from '../../src/trace/recording/replay.ts';
+import { fromJson, toJson } from '../../src/instruments/trace/recording/plain.ts';
+import { RECORDING_VERSION } from '../../src/instruments/trace/recording/recording.ts';
+import {
+  parseRecording,
+  Replay,
+  type ParsedRecording,
+} from '../../src/instruments/trace/recording/replay.ts';
 
 /** What nodes of real clusters were fed. Whatever is dropped into this folder is a test from then on. */
 const FILES = readdirSync(import.meta.dirname).filter((file) => file.endsWith('.recording.jsonl'));

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { HistoryEvent } from '../../src/check/history/history.ts';
+import type { HistoryEvent } from '../../src/instruments/check/history/history.ts';
 import { judgeHistory } from '../../src/sim/invariants/judge.ts';
 import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { drawFaults, drawMix, SAFETY_MS } from '../../src/sim/common/schedule.ts';

@@ -1,7 +1,7 @@
 import { assert, expect, it, onTestFinished } from 'vitest';
-import { withActions, type ActionScope } from '../../src/actions/index.ts';
-import { TRANSIENT_PREFIX } from '../../src/cluster/seam/action-protocol.ts';
-import type { Wire } from '../../src/cluster/platform.ts';
+import { withActions, type ActionScope } from '../../src/library/actions/index.ts';
+import { TRANSIENT_PREFIX } from '../../src/library/seam/action-protocol.ts';
+import type { Wire } from '../../src/library/platform.ts';
 import { GUEST_MUTANTS } from '../../src/sim/scenarios/guests/mutants.ts';
 import { createRawGuest, type RawGuest } from '../../src/sim/scenarios/guests/raw-guest.ts';
 import { Oracle } from '../../src/sim/workload/oracle.ts';

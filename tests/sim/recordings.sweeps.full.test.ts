@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { DurabilityChecker } from '../../src/check/traces/durability.ts';
-import { TraceInvariants, type TraceInvariant } from '../../src/check/traces/trace-invariants.ts';
+import { DurabilityChecker } from '../../src/instruments/check/traces/durability.ts';
+import { TraceInvariants, type TraceInvariant } from '../../src/instruments/check/traces/trace-invariants.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
-import type { TraceEvent } from '../../src/trace/events/event.ts';
-import { parseTrace } from '../../src/trace/events/lines.ts';
-import { mergeByCausality } from '../../src/trace/merging/merge.ts';
+import type { TraceEvent } from '../../src/instruments/trace/events/event.ts';
+import { parseTrace } from '../../src/instruments/trace/events/lines.ts';
+import { mergeByCausality } from '../../src/instruments/trace/merging/merge.ts';
 import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
 import { SimTraces } from '../../src/sim/common/traces.ts';
 import { nameOf } from '../../src/sim/world/world.ts';
-import { parseRecording, Replay } from '../../src/trace/recording/replay.ts';
+import { parseRecording, Replay } from '../../src/instruments/trace/recording/replay.ts';
 import type { SeedOptions, RunResult } from '../../src/sim/invariants/result.ts';
 
 interface Recorded {

@@ -4,11 +4,11 @@ import type {
   OperationValue,
   RegisterEvent as HistoryEvent,
   HistoryOperation,
-} from '../../src/check/history/history.ts';
+} from '../../src/instruments/check/history/history.ts';
 
 /**
  * An obviously correct checker for a few operations: every order that keeps real time, with every choice
- * of those whose outcome is unknown. It shares no code with src/check.
+ * of those whose outcome is unknown. It shares no code with src/instruments/check.
  */
 export function isLinearizableByBruteForce(operations: readonly HistoryOperation[]): boolean {
   const keys = [...new Set(operations.map(({ key }) => key))];
@@ -37,7 +37,7 @@ function canBeOrdered(remaining: readonly HistoryOperation[], value: string | nu
 
 /**
  * The same for some dozens of operations of one key, because it tries no configuration twice: the operations that are
- * left, and the value. It has none of the shortcuts of src/check.
+ * left, and the value. It has none of the shortcuts of src/instruments/check.
  */
 export function isLinearizableByMemory(operations: readonly HistoryOperation[]): boolean {
   const tried = new Set<string>();

@@ -1,15 +1,15 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import type { Clock } from '../../src/base/clock.ts';
-import { RoomBackups } from '../../src/tools/keep/backups.ts';
-import { Keeper } from '../../src/tools/keep-commands/keeper.ts';
-import { LinkFile } from '../../src/tools/keep-commands/link-file.ts';
-import type { LinkLimits, RoomLink } from '../../src/tools/keep/links.ts';
-import type { PageRollback } from '../../src/tools/keep/page/page-rollbacks.ts';
-import type { RoomPage } from '../../src/tools/keep/room-page.ts';
-import { serve } from '../../src/tools/keep-commands/serve.ts';
-import { TaskJournal } from '../../src/tools/keep-commands/task-journal.ts';
+import type { Clock } from '../../src/shared/base/clock.ts';
+import { RoomBackups } from '../../src/cli/keeper/backups.ts';
+import { Keeper } from '../../src/cli/keeper-commands/keeper.ts';
+import { LinkFile } from '../../src/cli/keeper-commands/link-file.ts';
+import type { LinkLimits, RoomLink } from '../../src/cli/keeper/links.ts';
+import type { PageRollback } from '../../src/cli/keeper/page/page-rollbacks.ts';
+import type { RoomPage } from '../../src/cli/keeper/room-page.ts';
+import { serve } from '../../src/cli/keeper-commands/serve.ts';
+import { TaskJournal } from '../../src/cli/keeper-commands/task-journal.ts';
 import { keepersFolder, keptRoomRig, openRoom } from './kept-room.ts';
 
 export const BACKUP = '{"format":"tabraft-backup"}\n{"key":"dish","value":"1"}\n{"end":true,"keys":1}\n';

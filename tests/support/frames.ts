@@ -1,6 +1,6 @@
 import { encoded } from '../../src/core/common/bytes.ts';
-import { beginFrame, FRAME_VERSIONS, FrameKind, writePartHeader } from '../../src/transport/framing.ts';
-import { MAX_FRAME_BYTES } from '../../src/transport/link.ts';
+import { beginFrame, FRAME_VERSIONS, FrameKind, writePartHeader } from '../../src/node/transport/framing.ts';
+import { MAX_FRAME_BYTES } from '../../src/node/transport/link.ts';
 
 function frame(kind: FrameKind, body: Uint8Array): Uint8Array<ArrayBuffer> {
   return encoded((writer) => {

@@ -1,4 +1,4 @@
-import type { Lock, LockManager, LockOptions } from '../../src/cluster/api/data-types.ts';
+import type { Lock, LockManager, LockOptions } from '../../src/tab/api/types.ts';
 
 /** Requests a lock, and keeps its callback running until `release`. */
 export class Holder {

@@ -1,4 +1,4 @@
-import { MAX_FRAME_BYTES, type Carrier } from '../../src/transport/link.ts';
+import { MAX_FRAME_BYTES, type Carrier } from '../../src/node/transport/link.ts';
 
 /** The two ends of a link within one process. `soon` decides when frames arrive; they keep their order. */
 export function createMemoryLink(soon: (callback: () => void) => void): [Carrier, Carrier] {

@@ -1,10 +1,10 @@
 import { onTestFinished } from 'vitest';
-import { Mesh, type MeshOptions } from '../../src/cluster/mesh/mesh.ts';
-import type { MeshWeb } from '../../src/cluster/mesh/paths/mesh-web.ts';
-import type { LinkHost } from '../../src/cluster/mesh/remote/remote-context.ts';
-import { deriveKeys, type ClusterKeys } from '../../src/cluster/net/secret.ts';
-import type { SignalingState } from '../../src/cluster/net/signaling-client.ts';
-import { PortCarrier } from '../../src/transport/port.ts';
+import { Mesh, type MeshOptions } from '../../src/tab/mesh/mesh.ts';
+import type { MeshWeb } from '../../src/tab/webrtc/mesh-web.ts';
+import type { LinkHost } from '../../src/tab/mesh/remote/remote-context.ts';
+import { deriveKeys, type ClusterKeys } from '../../src/tab/net/secret.ts';
+import type { SignalingState } from '../../src/tab/net/signaling-client.ts';
+import { PortCarrier } from '../../src/node/transport/port.ts';
 import { SteeredWeb, type SteeredConnection } from './mesh-web.ts';
 
 /** The page with the later letter dials. */

@@ -1,6 +1,6 @@
 import { readCircuitFrame } from '../../signaling/protocol/circuit-frames.ts';
 import type { ClientMessage, Ice, ServerMessage } from '../../signaling/protocol/messages.ts';
-import type { MeshWeb, WebCrypto } from '../../src/cluster/platform.ts';
+import type { MeshWeb, WebCrypto } from '../../src/library/platform.ts';
 import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
 import { Thread } from '../../src/sim/platform/device/thread.ts';
 import { VirtualTime } from '../../src/sim/platform/device/virtual-time.ts';

@@ -6,15 +6,15 @@ import type {
   WriteResult,
 } from '../../src/lab/model/api.ts';
 import type { ClusterPort, MemberAction } from '../../src/lab/model/cluster-port.ts';
-import { parseConfig, type PageConfig } from '../../src/config/schema.ts';
+import { parseConfig, type PageConfig } from '../../src/shared/config/schema.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
-import { OWN_CAPABILITIES } from '../../src/cluster/mesh/messages/messages.ts';
+import { OWN_CAPABILITIES } from '../../src/tab/mesh/messages/messages.ts';
 import { pageTime } from '../../src/lab/model/page-time.ts';
 import { linkCounters } from '../../src/lab/real/tabs/remote-nodes.ts';
 import type { ShownNodeState, PageView } from '../../src/lab/model/view.ts';
-import { MemoryStorage } from '../../src/storage/memory.ts';
-import type { Storage } from '../../src/storage/common/storage.ts';
+import { MemoryStorage } from '../../src/node/storage/memory.ts';
+import type { Storage } from '../../src/node/storage/common/storage.ts';
 import type { LabStatus } from '../../src/lab/node/contract.ts';
 import { LabNode } from '../../src/lab/node/lab-node.ts';
 import { liveRole } from '../../src/lab/node/live-role.ts';

@@ -5,7 +5,7 @@ import {
   type EventHeader,
   type TraceDetail,
   type TraceEvent,
-} from '../../src/trace/events/event.ts';
+} from '../../src/instruments/trace/events/event.ts';
 import { id } from './core-cluster.ts';
 
 export interface TraceShape {

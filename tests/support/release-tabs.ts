@@ -1,8 +1,8 @@
 import { build, type Plugin } from 'esbuild';
-import type { openGuest } from '../../src/cluster/guest.ts';
-import type { openCluster } from '../../src/cluster/index.ts';
-import type { Mesh } from '../../src/cluster/mesh/mesh.ts';
-import type { AppKind } from '../../src/node/app-node.ts';
+import type { openGuest } from '../../src/library/guest.ts';
+import type { openCluster } from '../../src/library/index.ts';
+import type { Mesh } from '../../src/tab/mesh/mesh.ts';
+import type { AppKind } from '../../src/library/worker/app-node.ts';
 import type { WorkerPlatform } from '../../src/node/platform/platform.ts';
 import type { WorkerMain } from '../../src/node/worker-main.ts';
 import { SimBrowser } from '../../src/sim/platform/device/browser.ts';

@@ -1,4 +1,4 @@
-import type { StoreIdentity } from '../../src/storage/common/storage.ts';
+import type { StoreIdentity } from '../../src/node/storage/common/storage.ts';
 
 /** The commit of each earlier release. All other code names a release by its version. */
 export const RELEASE_COMMITS = {

@@ -1,10 +1,10 @@
-import { afterTimeout } from '../../src/base/deadline.ts';
+import { afterTimeout } from '../../src/shared/base/deadline.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
 import { ORDER_VERSION } from '../../src/core/common/cluster-version.ts';
 import { commandsOf, joinReplies } from '../../src/core/raft/batch.ts';
 import type { FailureCode, OperationResult } from '../../src/core/raft/message.ts';
 import { createState } from '../../src/node/replica/replica.ts';
-import { NodeSession, SESSION_LIMITS, type Request } from '../../src/runtime/session/session.ts';
+import { NodeSession, SESSION_LIMITS, type Request } from '../../src/node/session/session.ts';
 import { ManualClock } from './manual-clock.ts';
 
 export interface Sent {

@@ -3,7 +3,7 @@ import {
   type ActionMap,
   type ActionScope,
   type ActionsOptions,
-} from '../../src/actions/index.ts';
+} from '../../src/library/actions/index.ts';
 import type { SimTab } from '../../src/sim/platform/tab.ts';
 import type { SimTabs } from './sim-tabs.ts';
 

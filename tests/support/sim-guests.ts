@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
-import { withActions, type ActionMap, type ActionsOptions } from '../../src/actions/index.ts';
-import { openGuest, type GuestOptions } from '../../src/cluster/guest.ts';
-import { IceServers } from '../../src/cluster/platform.ts';
-import { MessageStream } from '../../src/cluster/guests/protocol/message-stream.ts';
-import { parseGuestLink } from '../../src/cluster/api/guest-link.ts';
-import { GUEST_PROTOCOL, type MemberMessage } from '../../src/cluster/guests/protocol/messages.ts';
+import { withActions, type ActionMap, type ActionsOptions } from '../../src/library/actions/index.ts';
+import { openGuest, type GuestOptions } from '../../src/library/guest.ts';
+import { IceServers } from '../../src/library/platform.ts';
+import { MessageStream } from '../../src/library/guests/protocol/message-stream.ts';
+import { parseGuestLink } from '../../src/library/api/guest-link.ts';
+import { GUEST_PROTOCOL, type MemberMessage } from '../../src/library/guests/protocol/messages.ts';
 import type { SimTab } from '../../src/sim/platform/tab.ts';
 import type { SimTabs } from './sim-tabs.ts';
 

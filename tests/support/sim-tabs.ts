@@ -1,4 +1,4 @@
-import type { Cluster, ClusterOptions } from '../../src/cluster/index.ts';
+import type { Cluster, ClusterOptions } from '../../src/library/index.ts';
 import { TabNetwork, type SimNetworkOptions } from '../../src/sim/platform/network.ts';
 import type { SimTab } from '../../src/sim/platform/tab.ts';
 

@@ -1,6 +1,6 @@
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { createRandom, nextFraction } from '../../src/core/common/random.ts';
-import { RUN_LENGTH, type TraceDetail, type TraceEvent } from '../../src/trace/events/event.ts';
+import { RUN_LENGTH, type TraceDetail, type TraceEvent } from '../../src/instruments/trace/events/event.ts';
 import { id } from './core-cluster.ts';
 
 export interface SleepyNode {

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect } from 'vitest';
-import type { Cluster } from '../../src/cluster/index.ts';
+import type { Cluster } from '../../src/library/index.ts';
 import { bytesPerMs, type UplinkLimit } from '../../src/sim/platform/device/uplink.ts';
 import type { SimTab } from '../../src/sim/platform/tab.ts';
 import { inTabs, type OpenTab, type SimTabs } from './sim-tabs.ts';

@@ -1,8 +1,8 @@
-import type { HistoryOperation } from '../../src/check/history/history.ts';
-import type { RequestedChange, StoreCondition } from '../../src/check/history/store-request.ts';
+import type { HistoryOperation } from '../../src/instruments/check/history/history.ts';
+import type { RequestedChange, StoreCondition } from '../../src/instruments/check/history/store-request.ts';
 
 /**
- * Keys and locks that do one operation at a time. Shares no code with src/check. `holders` without a token belong to
+ * Keys and locks that do one operation at a time. Shares no code with src/instruments/check. `holders` without a token belong to
  * clients that do not know whether they have the lock.
  */
 export interface Store {

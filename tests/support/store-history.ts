@@ -1,12 +1,12 @@
 import { createRandom, nextFraction, nextInteger, type Random } from '../../src/core/common/random.ts';
-import type { HistoryEvent, HistoryOperation } from '../../src/check/history/history.ts';
+import type { HistoryEvent, HistoryOperation } from '../../src/instruments/check/history/history.ts';
 import type {
   RequestedChange,
   StoreCondition,
   StoreItem,
   StoreLockParameters,
   StoreTransaction,
-} from '../../src/check/history/store-request.ts';
+} from '../../src/instruments/check/history/store-request.ts';
 import { after, EMPTY, isMet, type Store } from './store-brute-force.ts';
 
 export interface StoreShape {

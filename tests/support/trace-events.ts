@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../src/instruments/trace/events/event.ts';
 import { id } from './core-cluster.ts';
 
 export const A = id('A');

@@ -1,7 +1,7 @@
-import { withActions } from '../../src/actions/index.ts';
-import type { LiveScope, LiveView, Snapshot } from '../../src/cluster/api/data-types.ts';
-import type { Guest } from '../../src/cluster/guest.ts';
-import type { Cluster } from '../../src/cluster/index.ts';
+import { withActions } from '../../src/library/actions/index.ts';
+import type { LiveScope, LiveView, Snapshot } from '../../src/tab/api/types.ts';
+import type { Guest } from '../../src/library/guest.ts';
+import type { Cluster } from '../../src/library/index.ts';
 
 type OpenView = <V>(client: Cluster<V> | Guest<V>, scope: LiveScope) => LiveView<unknown>;
 

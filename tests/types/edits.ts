@@ -3,11 +3,16 @@
 import * as v from 'valibot';
 import { expectTypeOf } from 'vitest';
 import { z } from 'zod';
-import { withActions, type Actions, type ActionScope, type ActionsOptions } from '../../src/actions/index.ts';
-import { createHooks, useField } from '../../src/bindings/react.ts';
-import type { Entry } from '../../src/cluster/api/data-types.ts';
-import type { AnyRoom, Guest } from '../../src/cluster/guest.ts';
-import type { Advice, Cluster, Json, KeyUnder } from '../../src/cluster/index.ts';
+import {
+  withActions,
+  type Actions,
+  type ActionScope,
+  type ActionsOptions,
+} from '../../src/library/actions/index.ts';
+import { createHooks, useField } from '../../src/library/bindings/react.ts';
+import type { Entry } from '../../src/tab/api/types.ts';
+import type { AnyRoom, Guest } from '../../src/library/guest.ts';
+import type { Advice, Cluster, Json, KeyUnder } from '../../src/library/index.ts';
 
 const card = z.object({
   title: z.string(),

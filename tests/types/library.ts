@@ -11,7 +11,7 @@ import {
   type Diagnosis,
   type Json,
   type Phase,
-} from '../../src/cluster/index.ts';
+} from '../../src/library/index.ts';
 
 interface Seat {
   guest: string;

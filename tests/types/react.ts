@@ -2,12 +2,12 @@
 
 import { expectTypeOf } from 'vitest';
 import { z } from 'zod';
-import { withActions } from '../../src/actions/index.ts';
-import * as forGuests from '../../src/bindings/guest-react.ts';
-import { ClusterProvider, createHooks, useChannel, useKey } from '../../src/bindings/react.ts';
-import type { Entry } from '../../src/cluster/api/data-types.ts';
-import type { Guest, GuestStatus } from '../../src/cluster/guest.ts';
-import type { Cluster, ClusterStatus, Json } from '../../src/cluster/index.ts';
+import { withActions } from '../../src/library/actions/index.ts';
+import * as forGuests from '../../src/library/bindings/guest-react.ts';
+import { ClusterProvider, createHooks, useChannel, useKey } from '../../src/library/bindings/react.ts';
+import type { Entry } from '../../src/tab/api/types.ts';
+import type { Guest, GuestStatus } from '../../src/library/guest.ts';
+import type { Cluster, ClusterStatus, Json } from '../../src/library/index.ts';
 
 const schemas = { lot: z.object({ price: z.number() }), 'bid/': z.number(), 'people/': z.string() };
 const hooks = createHooks({
@@ -86,7 +86,7 @@ export function plainHooksTakeTypeArguments(cluster: Cluster<number>): void {
 export function guestsAndMembersShareTheHooks(guest: Guest<Json>): void {
   const either = forGuests.createHooks({
     options: { app: 'a', codec: 'json', schemas },
-    members: () => import('../../src/cluster/index.ts'),
+    members: () => import('../../src/library/index.ts'),
     actions: (client) => {
       expectTypeOf<Extract<keyof typeof client, 'put' | 'get'>>().toEqualTypeOf<'get'>();
       return withActions(client, {
@@ -103,5 +103,5 @@ export function guestsAndMembersShareTheHooks(guest: Guest<Json>): void {
   expectTypeOf(hooks.useStatus()).toEqualTypeOf<ClusterStatus>();
   void ClusterProvider({ cluster: guest });
   // @ts-expect-error This entry always has the library.
-  createHooks({ options: { app: 'a' }, members: () => import('../../src/cluster/index.ts') });
+  createHooks({ options: { app: 'a' }, members: () => import('../../src/library/index.ts') });
 }

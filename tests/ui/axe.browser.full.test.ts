@@ -1,8 +1,8 @@
 import axe from 'axe-core';
 import { afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
-import { formatEvent, RUN_LENGTH } from '../../src/trace/events/event.ts';
+import { TraceInvariants } from '../../src/instruments/check/traces/trace-invariants.ts';
+import { formatEvent, RUN_LENGTH } from '../../src/instruments/trace/events/event.ts';
 import './all-views.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
 import { CHALLENGES } from '../../src/lab/simulated/challenges/catalog.ts';

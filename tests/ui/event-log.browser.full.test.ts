@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { describeTraceEvent, Names } from '../../src/trace/events/describe.ts';
-import type { TraceEvent } from '../../src/trace/events/event.ts';
+import { describeTraceEvent, Names } from '../../src/instruments/trace/events/describe.ts';
+import type { TraceEvent } from '../../src/instruments/trace/events/event.ts';
 import '../../src/lab/shell/app.ts';
 import type { LabApp } from '../../src/lab/shell/app.ts';
 import './all-views.ts';

@@ -1,4 +1,4 @@
-import type { Lock } from '../../src/cluster/api/data-types.ts';
+import type { Lock } from '../../src/tab/api/types.ts';
 import type {
   FaultRule,
   LabInstruction,
@@ -10,14 +10,14 @@ import type {
   TestReport,
   WriteResult,
 } from '../../src/lab/model/api.ts';
-import { ClusterError } from '../../src/cluster/api/cluster-error.ts';
-import { operationsOf, type HistoryEvent } from '../../src/check/history/history.ts';
+import { ClusterError } from '../../src/tab/api/cluster-error.ts';
+import { operationsOf, type HistoryEvent } from '../../src/instruments/check/history/history.ts';
 import type { PageController } from '../../src/lab/model/page-controller.ts';
 import type { Entered, ShownCode } from '../../src/lab/model/pairing.ts';
-import { formatEvent } from '../../src/trace/events/event.ts';
-import { TraceInvariants } from '../../src/check/traces/trace-invariants.ts';
+import { formatEvent } from '../../src/instruments/trace/events/event.ts';
+import { TraceInvariants } from '../../src/instruments/check/traces/trace-invariants.ts';
 import { runChartOf } from '../../src/lab/model/run-chart.ts';
-import { checkOperations } from '../../src/check/linearizability.ts';
+import { checkOperations } from '../../src/instruments/check/linearizability.ts';
 import type {
   LessonAct,
   LessonMoment,

@@ -6,7 +6,7 @@ import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/common/look/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/shell/simulated-page.ts';
-import type { TraceEvent } from '../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../src/instruments/trace/events/event.ts';
 import { id } from '../support/core-cluster.ts';
 import { clusterOf } from './cluster-of.ts';
 import { FakeController, readyView } from './fake-controller.ts';

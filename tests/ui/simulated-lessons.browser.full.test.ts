@@ -7,7 +7,7 @@ import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/common/look/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/shell/simulated-page.ts';
-import { nextTask } from '../../src/storage/common/tasks.ts';
+import { nextTask } from '../../src/node/storage/common/tasks.ts';
 import { expectInSight } from './reachable.ts';
 
 let app: LabApp;

@@ -3,7 +3,7 @@ import { cdp, page } from 'vitest/browser';
 import { isCalm } from '../../src/lab/common/look/reduced-motion.ts';
 import { pageTime } from '../../src/lab/model/page-time.ts';
 import type { ClientCall } from '../../src/lab/model/view.ts';
-import type { TraceEvent } from '../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../src/instruments/trace/events/event.ts';
 import { id } from '../support/core-cluster.ts';
 import {
   clusterOf,

@@ -72,11 +72,11 @@ test('code that listens for a new status also reads the first one', async () => 
 });
 
 test.each([
-  ['code', 'src/cluster/api/cluster-error.ts', 'type ErrorCode ='],
-  ['status.phase', 'src/cluster/status/status.ts', 'type Phase ='],
-  ['status.outage.cause', 'src/cluster/status/outage.ts', 'readonly cause:'],
-  ['ice.problem', 'src/cluster/net/ice-report.ts', 'type IceProblem ='],
-  ['status.code', 'src/cluster/api/guest-types.ts', 'type GuestCode ='],
+  ['code', 'src/tab/api/cluster-error.ts', 'type ErrorCode ='],
+  ['status.phase', 'src/library/status/status.ts', 'type Phase ='],
+  ['status.outage.cause', 'src/library/status/outage.ts', 'readonly cause:'],
+  ['ice.problem', 'src/tab/webrtc/ice-report.ts', 'type IceProblem ='],
+  ['status.code', 'src/library/api/guest-types.ts', 'type GuestCode ='],
 ])('troubleshooting has a row for each %s, and for nothing else', (heading, file, start) => {
   const between = (path: string, from: string, to: string) => textOf(path).split(from)[1]?.split(to)[0] ?? '';
   const namesIn = (text: string, pattern: RegExp) =>
@@ -105,16 +105,16 @@ function declarationsIn(file: string, interfaces: string[] = []) {
 
 test('each public call has a comment for editors, and one entry in the reference', () => {
   const calls = [
-    ...['src/cluster/index.ts', 'src/cluster/guest.ts', 'src/actions/index.ts'].flatMap((file) =>
+    ...['src/library/index.ts', 'src/library/guest.ts', 'src/library/actions/index.ts'].flatMap((file) =>
       declarationsIn(file),
     ),
-    ...declarationsIn('src/cluster/api/guest-link.ts').filter(({ name }) => name === 'isGuestLink'),
-    ...declarationsIn('src/cluster/api/taken-link.ts').filter(({ name }) => name === 'takeLink'),
-    ...declarationsIn('src/cluster/api/link-text.ts').filter(({ name }) => name === 'redactLinks'),
-    ...declarationsIn('src/actions/common/types.ts', ['Actions']),
-    ...declarationsIn('src/cluster/api/data-types.ts', ['Shared']).filter(({ name }) => name !== 'locks'),
-    ...declarationsIn('src/cluster/api/types.ts', ['Cluster']),
-    ...declarationsIn('src/cluster/api/data-types.ts', ['LockManager']).map((call) => ({
+    ...declarationsIn('src/library/api/guest-link.ts').filter(({ name }) => name === 'isGuestLink'),
+    ...declarationsIn('src/library/api/taken-link.ts').filter(({ name }) => name === 'takeLink'),
+    ...declarationsIn('src/library/api/link-text.ts').filter(({ name }) => name === 'redactLinks'),
+    ...declarationsIn('src/library/actions/common/types.ts', ['Actions']),
+    ...declarationsIn('src/tab/api/types.ts', ['Shared']).filter(({ name }) => name !== 'locks'),
+    ...declarationsIn('src/library/api/types.ts', ['Cluster']),
+    ...declarationsIn('src/tab/api/types.ts', ['LockManager']).map((call) => ({
       ...call,
       name: `locks.${call.name}`,
     })),

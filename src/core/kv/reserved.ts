@@ -4,7 +4,7 @@ export const RESERVED = '\ufffftabraft/';
 /** The reserved keys that have a meaning only in their own cluster. A backup omits them, but may have the invitations. */
 export const TRANSIENT = `${RESERVED}transient/`;
 
-/** The keys of invitations (`src/cluster/guests/protocol/grants.ts`). */
+/** The keys of invitations (`src/library/guests/protocol/grants.ts`). */
 export const GUESTS = `${TRANSIENT}guests/`;
 /** The cluster's `GuestKeys`. The first invitation creates them. */
 export const GUEST_KEYS_KEY = `${GUESTS}door`;
@@ -14,9 +14,9 @@ export const NAMES_PREFIX = `${GUESTS}names/`;
 /** A random id that a cluster gets when it is restored with invitations. Its successors keep it, and no backup has it. */
 export const ORIGIN_KEY = `${GUESTS}origin`;
 
-/** The marks of the last leaders (`src/node/copies/marks.ts`). */
+/** The marks of the last leaders (`src/library/worker/copies/marks.ts`). */
 export const MARKS = `${TRANSIENT}marks/`;
-/** The members in the browsers of keepers (`src/runtime/departures/keepers.ts`). */
+/** The members in the browsers of keepers (`src/library/worker/voters/keepers.ts`). */
 export const KEEPERS_KEY = `${TRANSIENT}keepers`;
 /** The rooms from which this one was started anew. The room tells them its secret, so no backup may have this key. */
 export const ANCESTORS_KEY = `${TRANSIENT}ancestors`;

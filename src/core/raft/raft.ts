@@ -13,7 +13,7 @@ import { handleRoundTrip } from './pace.ts';
 import * as reads from './reads.ts';
 import * as replication from './replication.ts';
 import * as requests from './requests.ts';
-import { handleRested } from './rest.ts';
+import { handleRested } from './quiescence.ts';
 import { postponeRetries } from './retry.ts';
 import * as receiver from './snapshot-receiver.ts';
 import { snapshotsInTransfer } from './snapshot-sender.ts';

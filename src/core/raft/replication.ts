@@ -16,7 +16,7 @@ import type {
 import { headStartTicks, quietTicks } from './pace.ts';
 import * as progressOf from './progress.ts';
 import { createProgress, type Progress } from './progress.ts';
-import { msSinceRest } from './rest.ts';
+import { msSinceRest } from './quiescence.ts';
 import { retryTick } from './retry.ts';
 import { advanceSnapshot, offerSnapshot, resumeSnapshot, sendSnapshot } from './snapshot-sender.ts';
 import {

@@ -1,5 +1,5 @@
-import { fragmentOf, type Fragment } from '../../cluster/lab.ts';
-import type { PageConfig } from '../../config/schema.ts';
+import { fragmentOf, type Fragment } from '../../tab/index.ts';
+import type { PageConfig } from '../../shared/config/schema.ts';
 import './follow.ts';
 import { StartError } from '../site/start-error.ts';
 import * as text from './texts/follow.ts';

@@ -1,7 +1,7 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { isChange, isKnownOp } from '../../core/kv/ops.ts';
 import type { LogEntryView } from '../model/api.ts';
-import { LESSON_KEY, type ScriptRun } from '../../base/script-keys.ts';
+import { LESSON_KEY, type ScriptRun } from '../../shared/base/script-keys.ts';
 import type { KnownEntry } from '../node/contract.ts';
 import * as text from './texts/entry-label.ts';
 

@@ -1,4 +1,4 @@
-import { PRESETS, type PresetName } from '../../faults/presets.ts';
+import { PRESETS, type PresetName } from '../../instruments/proxy/presets.ts';
 import type { FaultRule } from '../model/api.ts';
 import type { Action } from './action.ts';
 

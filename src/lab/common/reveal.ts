@@ -1,5 +1,5 @@
-import type { HistoryOperation } from '../../check/history/history.ts';
-import type { TraceStory } from '../../trace/story/telling.ts';
+import type { HistoryOperation } from '../../instruments/check/history/history.ts';
+import type { TraceStory } from '../../instruments/trace/story/telling.ts';
 
 export interface EventPlace {
   readonly node: string;

@@ -1,5 +1,5 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
-import { STORAGE_KEYS } from '../../base/storage-keys.ts';
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { areInputsForgotten } from '../model/forget-inputs.ts';
 
 /** Leaves space for the member's identity, which is also in `sessionStorage`. */

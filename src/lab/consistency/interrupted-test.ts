@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { STORAGE_KEYS } from '../../base/storage-keys.ts';
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 
 const KEY = STORAGE_KEYS.labRunningTest.key();
 

@@ -1,6 +1,6 @@
 import * as Comlink from 'comlink';
 import type { TestReport, TestRunOptions, Tabraft } from '../model/api.ts';
-import type { HistoryEvent } from '../../check/history/history.ts';
+import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { ClusterCondition, ClusterPort, MemberAction } from '../model/cluster-port.ts';
 import type { InterruptedTest } from './interrupted-test.ts';
 import { reportsOf } from './report.ts';

@@ -1,9 +1,9 @@
 import type { TestObstacle, TestReport } from '../model/api.ts';
-import { operationsOf, type HistoryEvent } from '../../check/history/history.ts';
-import { checkOperations, type CheckResult } from '../../check/linearizability.ts';
+import { operationsOf, type HistoryEvent } from '../../instruments/check/history/history.ts';
+import { checkOperations, type CheckResult } from '../../instruments/check/linearizability.ts';
 import { createRandom } from '../../core/common/random.ts';
 import type { RunChart } from '../model/run-chart.ts';
-import { plural } from '../../text/plural.ts';
+import { plural } from '../../shared/text/plural.ts';
 import { describeObstacles } from './obstacles.ts';
 import type { OpenWrite } from '../model/open-write.ts';
 import {

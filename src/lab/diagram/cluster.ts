@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { STORAGE_KEYS } from '../../base/storage-keys.ts';
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import type { Moments } from '../playback/moments.ts';

@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import type { TraceEvent } from '../../trace/events/event.ts';
-import { firstAt } from '../../base/first-at.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import { firstAt } from '../../shared/base/first-at.ts';
 import { timeLabel } from '../common/time-labels.ts';
 import * as text from './texts/playback/bar.ts';
 import { reloadAll } from './texts/stage/summary.ts';

@@ -4,8 +4,8 @@ import {
   TRACE_INVARIANTS,
   type EventReference,
   type TraceVerdict,
-} from '../../check/traces/trace-invariants.ts';
-import { countOf, runOf } from '../../trace/events/event.ts';
+} from '../../instruments/check/traces/trace-invariants.ts';
+import { countOf, runOf } from '../../instruments/trace/events/event.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import { RevealEvent } from '../common/reveal.ts';

@@ -1,8 +1,8 @@
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { describeTraceEvent, Names } from '../../trace/events/describe.ts';
-import type { TraceEvent } from '../../trace/events/event.ts';
+import { describeTraceEvent, Names } from '../../instruments/trace/events/describe.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import { timeLabel } from '../common/time-labels.ts';
 import * as text from './texts/search.ts';
 import { controls } from '../common/look/controls.ts';

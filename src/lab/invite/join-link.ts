@@ -1,4 +1,4 @@
-import { parseUrl } from '../../config/parse-url.ts';
+import { parseUrl } from '../../shared/config/parse-url.ts';
 
 /** Whether the link has a localhost address, and so works only on this machine. */
 export function opensHereOnly(link: string): boolean {

@@ -1,4 +1,4 @@
-import { STORAGE_KEYS } from '../../base/storage-keys.ts';
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 
 /** Stores the lessons that the user has seen, shared by all tabs of this origin. */
 const KEY = STORAGE_KEYS.labLessons.key();

@@ -1,20 +1,26 @@
 /** The public types of `window.tabraft` (docs/lab-api.md). The package exports them as `tabraft/lab`. */
 
-import type { Shared } from '../../cluster/api/data-types.ts';
-import type { LinkChannel, PathKind } from '../../cluster/lab.ts';
-import type { HistoryEvent } from '../../check/history/history.ts';
-import type { FaultCounters, FaultRule } from '../../faults/rule.ts';
+import type { Shared } from '../../tab/api/types.ts';
+import type { LinkChannel, PathKind } from '../../tab/index.ts';
+import type { HistoryEvent } from '../../instruments/check/history/history.ts';
+import type { FaultCounters, FaultRule } from '../../shared/config/fault-rule.ts';
 import type { Role } from '../../node/contract/contract.ts';
-import type { Consistency, ReadResult, SessionResult, WriteResult } from '../../base/results.ts';
-import type { Span } from '../../trace/merging/export.ts';
-import type { TracePage } from '../../trace/log/log.ts';
+import type { Consistency, ReadResult, SessionResult, WriteResult } from '../../shared/base/results.ts';
+import type { Span } from '../../instruments/trace/merging/export.ts';
+import type { TracePage } from '../../instruments/trace/log/log.ts';
 import type { LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
 
-export type { FaultKind, FaultRule } from '../../faults/rule.ts';
+export type { FaultKind, FaultRule } from '../../shared/config/fault-rule.ts';
 export type { Role } from '../../node/contract/contract.ts';
-export type { Consistency, Failure, ReadResult, SessionResult, WriteResult } from '../../base/results.ts';
-export type { Span } from '../../trace/merging/export.ts';
-export type { TracePage } from '../../trace/log/log.ts';
+export type {
+  Consistency,
+  Failure,
+  ReadResult,
+  SessionResult,
+  WriteResult,
+} from '../../shared/base/results.ts';
+export type { Span } from '../../instruments/trace/merging/export.ts';
+export type { TracePage } from '../../instruments/trace/log/log.ts';
 export type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
 
 declare global {

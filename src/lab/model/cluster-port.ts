@@ -1,4 +1,4 @@
-import type { MemberAction } from '../../faults/kinds.ts';
+import type { MemberAction } from '../../instruments/proxy/kinds.ts';
 import type { FaultRule, LinkCounters, Status } from './api.ts';
 import { endpointOf, type Endpoint, type Method } from './endpoint.ts';
 

@@ -1,7 +1,7 @@
 import type { LabInstruction } from './api.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { encodeInSession, type SessionPlace } from '../../core/session/client.ts';
-import { payloadDigest } from '../../trace/events/digest.ts';
+import { payloadDigest } from '../../instruments/trace/events/digest.ts';
 
 /** A client's attempt at one member. Times are in milliseconds on the test history's clock. */
 export interface Try {

@@ -1,5 +1,5 @@
-import type { Written } from '../../cluster/api/data-types.ts';
-import type { TraceStory } from '../../trace/story/telling.ts';
+import type { Written } from '../../tab/api/types.ts';
+import type { TraceStory } from '../../instruments/trace/story/telling.ts';
 import type { Algorithm, Consistency, LabInstruction, ReadResult, WriteResult } from './api.ts';
 
 /** The operations of the key-value section. */

@@ -1,4 +1,4 @@
-import type { StopCode } from '../../runtime/driver/stop-code.ts';
+import type { StopCode } from '../../node/driver/stop-code.ts';
 import type {
   FaultRule,
   LinkCounters,
@@ -8,12 +8,12 @@ import type {
   TestReport,
   Algorithm,
 } from './api.ts';
-import { whyNotStartAnew } from '../../cluster/lab.ts';
-import type { CheckResult } from '../../check/linearizability.ts';
+import { whyNotStartAnew } from '../../tab/index.ts';
+import type { CheckResult } from '../../instruments/check/linearizability.ts';
 import type { RunChart } from './run-chart.ts';
 import type { OpenWrite } from './open-write.ts';
-import type { TraceVerdict } from '../../check/traces/trace-invariants.ts';
-import type { TraceEvent } from '../../trace/events/event.ts';
+import type { TraceVerdict } from '../../instruments/check/traces/trace-invariants.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { SimulatedView } from './simulation.ts';
 import { pageTime } from './page-time.ts';
 import type { LiveRole } from '../node/live-role.ts';

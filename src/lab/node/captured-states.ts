@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '../../shared/base/clock.ts';
 import type { StatesPage } from './contract.ts';
 
 /** Limits the work for one page to a few milliseconds, so that a large state does not block the node. */

@@ -1,10 +1,10 @@
-import type { PageConfig } from '../../config/schema.ts';
-import type { FaultCounters, FaultRule } from '../../faults/rule.ts';
+import type { PageConfig } from '../../shared/config/schema.ts';
+import type { FaultCounters, FaultRule } from '../../shared/config/fault-rule.ts';
 import type { NodeApi, NodeStatus } from '../../node/contract/contract.ts';
-import type { Consistency, Failure, SessionResult, WriteResult } from '../../base/results.ts';
-import type { TraceEvent } from '../../trace/events/event.ts';
-import type { TracePage } from '../../trace/log/log.ts';
-import type { ScriptRun } from '../../base/script-keys.ts';
+import type { Consistency, Failure, SessionResult, WriteResult } from '../../shared/base/results.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import type { TracePage } from '../../instruments/trace/log/log.ts';
+import type { ScriptRun } from '../../shared/base/script-keys.ts';
 import type { LiveRole } from './live-role.ts';
 
 /** The interface between the lab's page and its worker, which extends the standard node API. */

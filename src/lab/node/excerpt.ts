@@ -1,6 +1,6 @@
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
-import { nextTask } from '../../storage/common/tasks.ts';
-import { firstAt } from '../../base/first-at.ts';
+import { nextTask } from '../../node/storage/common/tasks.ts';
+import { firstAt } from '../../shared/base/first-at.ts';
 import type { StatesExcerpt, StatesRow } from './contract.ts';
 
 /** A search yields after this many keys (a few milliseconds), so that it does not block the node. */

@@ -1,5 +1,5 @@
 import type { MessageType } from '../../core/message.ts';
-import type { TraceEvent } from '../../trace/events/event.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { NodeDetail } from './contract.ts';
 
 const IDLE_MESSAGES: readonly MessageType[] = ['heartbeat', 'heartbeatResponse', 'ping', 'pong'];

@@ -1,5 +1,5 @@
-import type { PageConfig } from '../../config/schema.ts';
-import { ticksOf } from '../../config/ticks.ts';
+import type { PageConfig } from '../../shared/config/schema.ts';
+import { ticksOf } from '../../shared/config/ticks.ts';
 import type { RegisterOptions } from '../../core/abd/interface.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { Message } from '../../core/message.ts';
@@ -7,7 +7,7 @@ import { allMembers, findMember } from '../../core/raft/configuration.ts';
 import { MAX_STATE_BYTES } from '../../core/raft/log-entry.ts';
 import type { Operation, OperationResult } from '../../core/raft/message.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/state.ts';
-import type { FaultRule } from '../../faults/rule.ts';
+import type { FaultRule } from '../../shared/config/fault-rule.ts';
 import type { ItemsResult, NodeNotice } from '../../node/contract/contract.ts';
 import type { Instrumentation } from '../../node/network/extensions.ts';
 import type { NodeHooks } from '../../node/replica/replica.ts';
@@ -17,11 +17,11 @@ import { mixSeed } from '../../core/common/random.ts';
 import { withRegisters } from '../../node/replica/registers.ts';
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import type { QuotaState } from '../../node/space/space.ts';
-import { systemClock, wallClock } from '../../base/clock.ts';
-import type { DriverEvent } from '../../runtime/driver/driver.ts';
-import type { Consistency, Failure, SessionResult, WriteResult } from '../../base/results.ts';
-import type { StorageError } from '../../storage/common/storage.ts';
-import type { Stamp, Tracer } from '../../trace/log/tracer.ts';
+import { systemClock, wallClock } from '../../shared/base/clock.ts';
+import type { DriverEvent } from '../../node/driver/driver.ts';
+import type { Consistency, Failure, SessionResult, WriteResult } from '../../shared/base/results.ts';
+import type { StorageError } from '../../node/storage/common/storage.ts';
+import type { Stamp, Tracer } from '../../instruments/trace/log/tracer.ts';
 import { CapturedStates } from './captured-states.ts';
 import type {
   KnownContent,

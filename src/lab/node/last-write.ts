@@ -5,7 +5,7 @@ import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { snapshotIndex, type Raft } from '../../core/raft/state.ts';
-import { scriptOf } from '../../base/script-keys.ts';
+import { scriptOf } from '../../shared/base/script-keys.ts';
 import { newestEntries } from './brief-entries.ts';
 import type { Copy, LastWrite } from './contract.ts';
 import { ignoredAmong, isTooLongToDecode } from './ignored-entries.ts';

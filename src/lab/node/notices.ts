@@ -1,5 +1,5 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import type { DriverEvent } from '../../runtime/driver/driver.ts';
+import type { DriverEvent } from '../../node/driver/driver.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 
 /** A joining node hears from the leader before it knows any names. "A member" could be misread as member A. */

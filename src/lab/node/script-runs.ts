@@ -3,7 +3,7 @@ import { isChange, OPS } from '../../core/kv/ops.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import type { RaftLog } from '../../core/raft/log.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
-import { scriptOf, type ScriptKind, type ScriptRun } from '../../base/script-keys.ts';
+import { scriptOf, type ScriptKind, type ScriptRun } from '../../shared/base/script-keys.ts';
 import { isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
 

@@ -1,6 +1,6 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import type { FaultCount } from '../../faults/proxy.ts';
-import { faultCounters } from '../../faults/rule.ts';
+import type { FaultCount } from '../../instruments/proxy/proxy.ts';
+import { faultCounters } from '../../shared/config/fault-rule.ts';
 import { actOf } from '../../instruments/proxy-acts.ts';
 import type { LinkTraffic } from './contract.ts';
 

@@ -1,4 +1,4 @@
-import { isolation } from '../../faults/presets.ts';
+import { isolation } from '../../instruments/proxy/presets.ts';
 import type { Act } from '../../sim/steered/script.ts';
 import { isolationRules } from '../common/action.ts';
 import { stateOf, type PageView } from '../model/view.ts';

@@ -1,5 +1,5 @@
-import type { TraceEvent } from '../../trace/events/event.ts';
-import { firstAt } from '../../base/first-at.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import { firstAt } from '../../shared/base/first-at.ts';
 import type { TimelineSpan } from '../model/view.ts';
 
 /** How far before a win to search for the start of the election. */

@@ -1,7 +1,7 @@
 import type { MessageType } from '../../core/message.ts';
-import { wasBlocked } from '../../faults/rule.ts';
-import type { MessageFacts, TraceEvent } from '../../trace/events/event.ts';
-import { firstAt } from '../../base/first-at.ts';
+import { wasBlocked } from '../../shared/config/fault-rule.ts';
+import type { MessageFacts, TraceEvent } from '../../instruments/trace/events/event.ts';
+import { firstAt } from '../../shared/base/first-at.ts';
 import type { Algorithm } from '../model/api.ts';
 
 /** A message as it is drawn. `end`: what happens to it. */

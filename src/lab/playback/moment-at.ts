@@ -1,5 +1,5 @@
-import type { TraceEvent } from '../../trace/events/event.ts';
-import { firstAt } from '../../base/first-at.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import { firstAt } from '../../shared/base/first-at.ts';
 import { isAway, stateOf } from '../model/view.ts';
 import type { Moment, Moments } from './moments.ts';
 import { stateAfter } from './state-after.ts';

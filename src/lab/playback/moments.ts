@@ -1,5 +1,5 @@
 import type { FaultRule, MemberStatus } from '../model/api.ts';
-import { firstAt } from '../../base/first-at.ts';
+import { firstAt } from '../../shared/base/first-at.ts';
 import type { LiveNode, PageView, Picture } from '../model/view.ts';
 
 /** The state of the cluster, as this page knew it. */

@@ -1,5 +1,5 @@
 import { pageTime } from '../model/page-time.ts';
-import type { TraceEvent } from '../../trace/events/event.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import { flightsAt, type Flight, type InFlight } from './flights.ts';
 import type { TimelineSpan } from '../model/view.ts';
 

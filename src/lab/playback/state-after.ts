@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../trace/events/event.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { Campaign, LogSummary } from '../node/contract.ts';
 import type { LiveRole } from '../node/live-role.ts';
 import { stopped, type LiveNode } from '../model/view.ts';

@@ -1,4 +1,4 @@
-import { LOG_LEVELS, type ConfigLogLevel } from '../../config/schema.ts';
+import { LOG_LEVELS, type ConfigLogLevel } from '../../shared/config/schema.ts';
 
 const CONSOLE_LEVELS = { info: 'info', warning: 'warn', error: 'error' } as const;
 

@@ -1,4 +1,4 @@
-import { STORAGE_KEYS } from '../../base/storage-keys.ts';
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { Classroom } from '../model/classroom.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { pathTo, replaceFragment, replaceView } from '../site/address-bar.ts';
@@ -11,8 +11,8 @@ import {
   browserPlatform,
   MemberTab,
   TEXT,
-} from '../../cluster/lab.ts';
-import type { PageConfig } from '../../config/schema.ts';
+} from '../../tab/index.ts';
+import type { PageConfig } from '../../shared/config/schema.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { Tabraft } from '../model/api.ts';
 import { invoke } from './api/cluster-port.ts';

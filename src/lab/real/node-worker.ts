@@ -1,4 +1,4 @@
-import { watchWorker, type NodeWorker } from '../../cluster/lab.ts';
+import { watchWorker, type NodeWorker } from '../../tab/index.ts';
 
 function startWorker(): NodeWorker {
   // Bundlers recognise the worker only in exactly this form.

@@ -1,4 +1,4 @@
-import type { PageConfig } from '../../config/schema.ts';
+import type { PageConfig } from '../../shared/config/schema.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import { logToConsole } from './console.ts';
 import { FaultNotices, type PresentFaults, type NewNotice } from '../model/fault-notices.ts';

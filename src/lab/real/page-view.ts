@@ -1,4 +1,4 @@
-import { hasWebRtc, missingPermission, phaseOf } from '../../cluster/lab.ts';
+import { hasWebRtc, missingPermission, phaseOf } from '../../tab/index.ts';
 import type { PeerStatus, Status } from '../model/api.ts';
 import type { LabHandle } from './tabs/lab-handle.ts';
 import type { LabStatus } from '../node/contract.ts';

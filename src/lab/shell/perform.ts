@@ -99,7 +99,7 @@ async function bringBack({ api, view }: PageController): Promise<void> {
 
 /** Saves the history as a file for `npm run check`. */
 async function saveHistory({ api, view }: PageController): Promise<string> {
-  const { formatHistory } = await import('../../check/history/history.ts');
+  const { formatHistory } = await import('../../instruments/check/history/history.ts');
   const history = formatHistory(await api.tests.history());
   const name = `history-${view.test?.algorithm ?? 'raft'}-${view.test?.name ?? 'test'}-${view.test?.seed ?? 0}.jsonl`;
   saveText(history, name);

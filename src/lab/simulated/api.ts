@@ -1,10 +1,10 @@
-import { ClusterError } from '../../cluster/index.ts';
-import type { PageConfig } from '../../config/schema.ts';
+import { ClusterError } from '../../library/index.ts';
+import type { PageConfig } from '../../shared/config/schema.ts';
 import type { OperationResponse, OperationCall } from '../../node/contract/contract.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import type { Act } from '../../sim/steered/script.ts';
-import { formatEvent } from '../../trace/events/event.ts';
-import { EVER, exportRange } from '../../trace/merging/export.ts';
+import { formatEvent } from '../../instruments/trace/events/event.ts';
+import { EVER, exportRange } from '../../instruments/trace/merging/export.ts';
 import type { LabInstruction, LogEntryView, NodeAction, Tabraft } from '../model/api.ts';
 import { createOperations, type OperationDeps } from '../real/api/operations.ts';
 import { describeEntry } from '../node/log-view.ts';

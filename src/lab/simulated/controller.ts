@@ -1,4 +1,4 @@
-import { applyUrlOverrides, parseConfig, type PageConfig } from '../../config/schema.ts';
+import { applyUrlOverrides, parseConfig, type PageConfig } from '../../shared/config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import { linkOf } from '../../sim/steered/link.ts';

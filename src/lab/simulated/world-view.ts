@@ -1,5 +1,5 @@
-import { TraceInvariants } from '../../check/traces/trace-invariants.ts';
-import { faultCounters, wasBlocked } from '../../faults/rule.ts';
+import { TraceInvariants } from '../../instruments/check/traces/trace-invariants.ts';
+import { faultCounters, wasBlocked } from '../../shared/config/fault-rule.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { configurationInForce, createRaft, snapshotIndex, type Raft } from '../../core/raft/state.ts';
@@ -9,8 +9,8 @@ import type { SimNode } from '../../sim/nodes/node.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import { KEPT_ENTRIES, type SteeredRun } from '../../sim/steered/steered-run.ts';
 import { MEMBER_ID, withNames, nameOf } from '../../sim/world/world.ts';
-import type { TraceEvent } from '../../trace/events/event.ts';
-import { messageFacts } from '../../trace/events/facts.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import { messageFacts } from '../../instruments/trace/events/facts.ts';
 import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../model/api.ts';
 import { momentOf, Moments } from '../playback/moments.ts';
 import { factsAt, flightsOf, type Flight, type Transit } from '../playback/flights.ts';

@@ -1,5 +1,5 @@
-import { IceServers } from '../../cluster/lab.ts';
-import type { PageConfig } from '../../config/schema.ts';
+import { IceServers } from '../../tab/index.ts';
+import type { PageConfig } from '../../shared/config/schema.ts';
 import { loadConfig } from './load-config.ts';
 
 /** The host may put new credentials into config.json before the old ones expire. */

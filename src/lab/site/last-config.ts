@@ -1,4 +1,4 @@
-import { parseConfig, type Config } from '../../config/schema.ts';
+import { parseConfig, type Config } from '../../shared/config/schema.ts';
 import { UnreachableError } from './start-error.ts';
 import { pageCache } from './offline-contract.ts';
 import { newestBuild, patienceMs, within } from './server.ts';

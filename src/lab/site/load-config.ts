@@ -1,6 +1,6 @@
-import { applyUrlOverrides, parseConfig, type Config, type PageConfig } from '../../config/schema.ts';
+import { applyUrlOverrides, parseConfig, type Config, type PageConfig } from '../../shared/config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import { decodeText, indexOfInvalid, INVALID_REASON } from '../../text/decode.ts';
+import { decodeText, indexOfInvalid, INVALID_REASON } from '../../shared/text/decode.ts';
 import { freshOrLast } from './last-config.ts';
 import { isGatewayError } from './server.ts';
 import { StartError, UnreachableError } from './start-error.ts';
@@ -45,7 +45,7 @@ async function parseAnswer({ ok, status, statusText }: Response, text: string): 
   } catch (error) {
     if (ok) {
       // Loaded on demand, because it only describes errors.
-      const { jsonError } = await import('../../text/json.ts');
+      const { jsonError } = await import('../../shared/text/json.ts');
       const problem = `It is not JSON: ${messageOf(jsonError(text) ?? error)}`;
       throw new StartError('config.json is not valid', [problem]);
     }
@@ -69,7 +69,7 @@ async function warnOfRepeatedKeys(text: string, json: unknown): Promise<void> {
   const keyEnd = /"\s*:/;
   if (text.split(keyEnd).length === JSON.stringify(json).split(keyEnd).length) return;
   // The page starts even if the parser does not load.
-  const parser = await import('../../text/json.ts').catch(() => null);
+  const parser = await import('../../shared/text/json.ts').catch(() => null);
   // eslint-disable-next-line no-console -- it is for the host's operator, and the page has no log yet
   for (const key of parser?.repeatedKeys(text) ?? []) console.warn(`config.json: ${key}`);
 }

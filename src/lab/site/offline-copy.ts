@@ -1,4 +1,4 @@
-import type { PageConfig } from '../../config/schema.ts';
+import type { PageConfig } from '../../shared/config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { loadConfig } from './load-config.ts';
 import type { OfflineView } from '../model/view.ts';

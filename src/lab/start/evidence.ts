@@ -1,7 +1,7 @@
 /** Detects from the page view which tour steps have been completed. */
 import type { LogEntryView, TestReport } from '../model/api.ts';
 import { changesOneKey, isKnownOp } from '../../core/kv/ops.ts';
-import { scriptOf } from '../../base/script-keys.ts';
+import { scriptOf } from '../../shared/base/script-keys.ts';
 import { countOf } from '../consistency/report.ts';
 import { RULE_PREFIX } from '../consistency/common/catalog.ts';
 import { cellAt } from '../model/cells.ts';

@@ -1,4 +1,4 @@
-import { STORAGE_KEYS } from '../../base/storage-keys.ts';
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { EvidenceVerdict } from './evidence.ts';
 
 export const STEPS = ['tabs', 'write', 'fault', 'reload', 'check'] as const;

@@ -1,10 +1,10 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import { parseTrace } from '../../trace/events/lines.ts';
-import type { HistoryOperation } from '../../check/history/history.ts';
-import type { TraceEvent } from '../../trace/events/event.ts';
-import { storyOf } from '../../trace/story/story.ts';
-import type { TraceStory, Telling } from '../../trace/story/telling.ts';
-import { storyOfTries } from '../../trace/story/tried-story.ts';
+import { parseTrace } from '../../instruments/trace/events/lines.ts';
+import type { HistoryOperation } from '../../instruments/check/history/history.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import { storyOf } from '../../instruments/trace/story/story.ts';
+import type { TraceStory, Telling } from '../../instruments/trace/story/telling.ts';
+import { storyOfTries } from '../../instruments/trace/story/tried-story.ts';
 import { timeOfDay } from '../common/time-labels.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import type { PageController } from '../model/page-controller.ts';

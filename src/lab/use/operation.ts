@@ -1,4 +1,4 @@
-import { ClusterError } from '../../cluster/lab.ts';
+import { ClusterError } from '../../tab/index.ts';
 import type { Algorithm, Tabraft } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { PageOperation, PageOutcome } from '../model/operation.ts';

@@ -1,20 +1,20 @@
-import type { Timeout } from '../../base/deadline.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
+import type { Timeout } from '../../shared/base/deadline.ts';
+import type { NodeConfig } from '../../shared/config/node-config.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Instruction } from '../../core/kv/instruction.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
 import type { KeyRange } from '../../core/kv/range.ts';
 import type { SessionPlace } from '../../core/session/client.ts';
-import type { Consistency, Failure, ReadResult, WriteResult } from '../../base/results.ts';
+import type { Consistency, Failure, ReadResult, WriteResult } from '../../shared/base/results.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { ItemView } from './item-view.ts';
 import type { KeyFilter } from './key-filter.ts';
 import type { KeyScope } from './key-scope.ts';
 import type { BootstrapState } from '../replica/bootstrap-state.ts';
-import type { StopCode } from '../../runtime/driver/stop-code.ts';
+import type { StopCode } from '../driver/stop-code.ts';
 import type { QuotaState } from '../space/space.ts';
-import type { LockMessage, RequestOptions } from '../../runtime/calls/held-locks.ts';
-import type { LeaseTerm } from '../../runtime/session/lease.ts';
+import type { LockMessage, RequestOptions } from '../calls/held-locks.ts';
+import type { LeaseTerm } from '../session/lease.ts';
 
 /**
  * The messages between a page and its node's worker. Both directions carry plain data. Expected failures are values,

@@ -1,7 +1,7 @@
 import type { Reader, Writer } from '../../core/common/bytes.ts';
 import type { KeyRange } from '../../core/kv/range.ts';
 import type { SessionPlace } from '../../core/session/client.ts';
-import type { Failure } from '../../base/results.ts';
+import type { Failure } from '../../shared/base/results.ts';
 import type { OperationCall, OperationResponse, LocksResult } from './contract.ts';
 import type { ItemView } from './item-view.ts';
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '../../shared/base/clock.ts';
 import type { Message } from '../../core/message.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { DownloadProgress } from '../contract/contract.ts';

@@ -1,10 +1,10 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { Message } from '../../core/message.ts';
-import { DataChannelCarrier } from '../../transport/data-channel.ts';
-import type { Carrier } from '../../transport/link.ts';
-import { PortCarrier } from '../../transport/port.ts';
-import { MemberLink } from '../../transport/member-link.ts';
-import type { LinkStamps } from '../../transport/stamps.ts';
+import { DataChannelCarrier } from '../transport/data-channel.ts';
+import type { Carrier } from '../transport/link.ts';
+import { PortCarrier } from '../transport/port.ts';
+import { MemberLink } from '../transport/member-link.ts';
+import type { LinkStamps } from '../transport/stamps.ts';
 import type { LinkCommand, LinkEvent, LinkView, Capabilities } from '../contract/contract.ts';
 import type { LocalLinks, WorkerPlatform } from '../platform/platform.ts';
 

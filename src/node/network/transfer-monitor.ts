@@ -1,10 +1,10 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '../../shared/base/clock.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { isVoter } from '../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
-import type { Driver } from '../../runtime/driver/driver.ts';
-import type { Pinger } from '../../runtime/round-trips/pinger.ts';
-import type { MemberLink } from '../../transport/member-link.ts';
+import type { Driver } from '../driver/driver.ts';
+import type { Pinger } from '../round-trips/pinger.ts';
+import type { MemberLink } from '../transport/member-link.ts';
 
 const PERIOD_MS = 200;
 /**

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '../../shared/base/clock.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { commandsOf } from '../../core/raft/batch.ts';
 import { allMembers, electorates, findMember, isQuorum } from '../../core/raft/configuration.ts';
@@ -7,9 +7,9 @@ import type { CommandOperation } from '../../core/raft/message.ts';
 import { isSpaceScarce } from '../../core/raft/size-limit.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import { isUrgent } from '../../core/session/proposal.ts';
-import type { Pinger } from '../../runtime/round-trips/pinger.ts';
-import type { MemberLink } from '../../transport/member-link.ts';
-import { Preload } from '../../transport/preloads.ts';
+import type { Pinger } from '../round-trips/pinger.ts';
+import type { MemberLink } from '../transport/member-link.ts';
+import { Preload } from '../transport/preloads.ts';
 
 /** The log may be this many windows ahead of a link. On a slow line, that is a little less than a second. */
 const MAX_BACKLOG_WINDOWS = 3;

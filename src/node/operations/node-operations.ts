@@ -1,9 +1,9 @@
-import { deadlineOf, leftMsOf, type Timeout } from '../../base/deadline.ts';
+import { deadlineOf, leftMsOf, type Timeout } from '../../shared/base/deadline.ts';
 import type { RegisterResult } from '../../core/abd/interface.ts';
 import { assert } from '../../core/common/assert.ts';
 import type { TableView } from '../../core/kv/item-table.ts';
 import type { KeyRange } from '../../core/kv/range.ts';
-import type { Consistency, Failure, WriteResult } from '../../base/results.ts';
+import type { Consistency, Failure, WriteResult } from '../../shared/base/results.ts';
 import type {
   CallOf,
   ItemsResult,
@@ -15,7 +15,7 @@ import type {
 import { itemView, type ItemView } from '../contract/item-view.ts';
 import { PageWrite, type Follow } from './page-write.ts';
 import type { Replica } from '../replica/replica.ts';
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '../../shared/base/clock.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 
 export interface NodeOperationDeps extends Replica {

@@ -1,6 +1,6 @@
-import type { Timeout } from '../../base/deadline.ts';
+import type { Timeout } from '../../shared/base/deadline.ts';
 import { Reader } from '../../core/common/bytes.ts';
-import { createBatchWriter } from '../../transport/batch-writer.ts';
+import { createBatchWriter } from '../transport/batch-writer.ts';
 import type { OperationHandlers, OperationResponse, PageRequest } from '../contract/contract.ts';
 import { readCall, SEEN_ID, writeResponse, writeBug } from '../contract/operation-codec.ts';
 import type { Subscriptions } from './subscriptions.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '../../shared/base/clock.ts';
 import { encodeTransaction, type Instruction } from '../../core/kv/instruction.ts';
 import type { Replica } from '../replica/replica.ts';
 

@@ -1,9 +1,9 @@
-import type { Deadline } from '../../base/deadline.ts';
+import type { Deadline } from '../../shared/base/deadline.ts';
 import { decodeResult, type Rejection } from '../../core/kv/transaction.ts';
-import type { HeldWrite } from '../../runtime/calls/applied-writes.ts';
-import type { Command, CommandResult } from '../../runtime/session/command-queue.ts';
-import type { WriteCall } from '../../runtime/calls/ordered-calls.ts';
-import type { Failure, WriteResult } from '../../base/results.ts';
+import type { HeldWrite } from '../calls/applied-writes.ts';
+import type { Command, CommandResult } from '../session/command-queue.ts';
+import type { WriteCall } from '../calls/ordered-calls.ts';
+import type { Failure, WriteResult } from '../../shared/base/results.ts';
 import type { CallOf, Respond } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
 

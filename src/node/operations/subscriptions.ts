@@ -1,6 +1,6 @@
-import type { Clock } from '../../base/clock.ts';
-import type { Timeout } from '../../base/deadline.ts';
-import type { LockMessage, Release } from '../../runtime/calls/held-locks.ts';
+import type { Clock } from '../../shared/base/clock.ts';
+import type { Timeout } from '../../shared/base/deadline.ts';
+import type { LockMessage, Release } from '../calls/held-locks.ts';
 import type { CopyStanding, NodeEvent, PageRequest, SeenWrite } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
 import { PageWatchdog } from './page-watchdog.ts';

@@ -1,7 +1,7 @@
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { KeyValueListener, KeyValueMachine } from '../../core/kv/machine.ts';
 import { rangeOfPrefix } from '../../core/kv/range.ts';
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '../../shared/base/clock.ts';
 import type { CopyStanding, WatchResponse, WatchMessage, WatchScope } from '../contract/contract.ts';
 import { itemView, type ItemView } from '../contract/item-view.ts';
 import { hidesKeysUnder, passes, type KeyFilter } from '../contract/key-filter.ts';

@@ -1,7 +1,7 @@
-import { createId } from '../../base/base64url.ts';
-import { deviceClock } from '../../base/clock.ts';
-import { inShortTasks } from '../../storage/common/tasks.ts';
-import { BroadcastNetwork } from '../../transport/broadcast.ts';
+import { createId } from '../../shared/base/base64url.ts';
+import { deviceClock } from '../../shared/base/clock.ts';
+import { inShortTasks } from '../storage/common/tasks.ts';
+import { BroadcastNetwork } from '../transport/broadcast.ts';
 import type { WorkerPlatform } from './platform.ts';
 import { SharedSpace } from '../space/shared-space.ts';
 import { deleteMember, listMembers, openMember } from './stores.ts';

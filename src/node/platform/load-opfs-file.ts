@@ -1,6 +1,6 @@
 import { messageOf } from '../../core/common/error-text.ts';
-import type * as Opfs from '../../storage/opfs-storage.ts';
-import { StorageError } from '../../storage/common/storage.ts';
+import type * as Opfs from '../storage/opfs-storage.ts';
+import { StorageError } from '../storage/common/storage.ts';
 
 /**
  * Replaces `load-opfs.ts` in the package's worker (scripts/package/build-library.mjs). The file that it loads imports

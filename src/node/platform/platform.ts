@@ -1,5 +1,5 @@
-import type { DeviceClock, InShortTasks } from '../../base/clock.ts';
-import type { BroadcastNetwork } from '../../transport/broadcast.ts';
+import type { DeviceClock, InShortTasks } from '../../shared/base/clock.ts';
+import type { BroadcastNetwork } from '../transport/broadcast.ts';
 import type { SharedSpace } from '../space/shared-space.ts';
 import type { deleteMember, listMembers, openMember } from './stores.ts';
 import type { WorkerLimits } from './worker-limits.ts';

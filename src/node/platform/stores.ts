@@ -3,11 +3,11 @@ import {
   deleteStoredMember,
   listStoredMembers,
   openIndexedDbStorage,
-} from '../../storage/indexeddb/indexeddb.ts';
-import { MemoryStorage } from '../../storage/memory.ts';
-import { deleteOpfsMember, explained, listOpfsMembers } from '../../storage/opfs.ts';
-import { whyNoPrivateFiles } from '../../storage/common/private-files.ts';
-import type { FreeSpace, Storage, StorageError } from '../../storage/common/storage.ts';
+} from '../storage/indexeddb/indexeddb.ts';
+import { MemoryStorage } from '../storage/memory.ts';
+import { deleteOpfsMember, explained, listOpfsMembers } from '../storage/opfs.ts';
+import { whyNoPrivateFiles } from '../storage/common/private-files.ts';
+import type { FreeSpace, Storage, StorageError } from '../storage/common/storage.ts';
 import type { StorageKind } from '../contract/contract.ts';
 import { loadOpfs } from './load-opfs.ts';
 

@@ -4,8 +4,8 @@ import { KeyValueMachine } from '../../core/kv/machine.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import { firstConfiguration } from '../../core/raft/configuration.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
-import { applyEntry } from '../../runtime/driver/state-machine.ts';
-import type { WriteBatch } from '../../storage/common/storage.ts';
+import { applyEntry } from '../driver/state-machine.ts';
+import type { WriteBatch } from '../storage/common/storage.ts';
 import type { Replica } from './replica.ts';
 
 /** The data of one node, as the initial state of a new cluster (docs/decisions/recovery.md). It is plain data. */

@@ -6,11 +6,11 @@ import {
 } from '../../core/common/cluster-version.ts';
 import { storedVersion } from '../../core/raft/cluster-versions.ts';
 import type { SnapshotMetadata } from '../../core/raft/log-entry.ts';
-import { applyEntry } from '../../runtime/driver/state-machine.ts';
-import { newerVersion } from '../../storage/common/errors.ts';
-import { CHUNK_BYTES } from '../../storage/common/chunks.ts';
-import type { StagingStorage, Storage } from '../../storage/common/storage.ts';
-import { inShortTasks } from '../../storage/common/tasks.ts';
+import { applyEntry } from '../driver/state-machine.ts';
+import { newerVersion } from '../storage/common/errors.ts';
+import { CHUNK_BYTES } from '../storage/common/chunks.ts';
+import type { StagingStorage, Storage } from '../storage/common/storage.ts';
+import { inShortTasks } from '../storage/common/tasks.ts';
 import { createState, type NodeParts, type NodeState } from './replica.ts';
 
 /** A database takes longer to begin a read than to read a chunk. */

@@ -1,5 +1,5 @@
-import type { NodeConfig } from '../../config/node-config.ts';
-import { ticksOf } from '../../config/ticks.ts';
+import type { NodeConfig } from '../../shared/config/node-config.ts';
+import { ticksOf } from '../../shared/config/ticks.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { firstConfiguration } from '../../core/raft/configuration.ts';
@@ -7,8 +7,8 @@ import type { RaftOptions } from '../../core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Payload } from '../../core/raft/log-entry.ts';
 import { PROFILES, type Profile } from '../../core/raft/profiles.ts';
 import { mixSeed } from '../../core/common/random.ts';
-import { CHUNK_BYTES } from '../../storage/common/chunks.ts';
-import type { Storage } from '../../storage/common/storage.ts';
+import { CHUNK_BYTES } from '../storage/common/chunks.ts';
+import type { Storage } from '../storage/common/storage.ts';
 import { firstWrite, type BootstrapState } from './bootstrap-state.ts';
 
 /** How often a member without a cluster asks to join. */

@@ -1,14 +1,14 @@
-import { TransferProgress } from '../../base/deadline.ts';
+import { TransferProgress } from '../../shared/base/deadline.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { SessionMachine } from '../../core/session/machine.ts';
-import { AppliedWrites } from '../../runtime/calls/applied-writes.ts';
-import type { Clock } from '../../base/clock.ts';
-import { HeldLocks, type LockRules } from '../../runtime/calls/held-locks.ts';
-import { Lease } from '../../runtime/session/lease.ts';
-import { OrderedCalls } from '../../runtime/calls/ordered-calls.ts';
-import { OrderedReads } from '../../runtime/calls/ordered-reads.ts';
-import type { NodeSession, Request } from '../../runtime/session/session.ts';
+import { AppliedWrites } from '../calls/applied-writes.ts';
+import type { Clock } from '../../shared/base/clock.ts';
+import { HeldLocks, type LockRules } from '../calls/held-locks.ts';
+import { Lease } from '../session/lease.ts';
+import { OrderedCalls } from '../calls/ordered-calls.ts';
+import { OrderedReads } from '../calls/ordered-reads.ts';
+import type { NodeSession, Request } from '../session/session.ts';
 
 interface OwnCallsDeps {
   readonly clock: Clock;

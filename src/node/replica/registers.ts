@@ -5,7 +5,7 @@ import { REGISTER_RULES, type RegisterRules } from '../../core/abd/rules.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { settledVoters } from '../../core/raft/membership.ts';
 import { nextInteger } from '../../core/common/random.ts';
-import { RegisterRouter } from '../../runtime/driver/register-router.ts';
+import { RegisterRouter } from '../driver/register-router.ts';
 import type { RegisterPart } from './replica.ts';
 
 export interface RegisterParts {

@@ -8,26 +8,16 @@ import { nextInteger, type Random } from '../../core/common/random.ts';
 import { SessionMachine, type InnerMachine } from '../../core/session/machine.ts';
 import { uncompressedLength } from '../../core/session/envelope.ts';
 import { proposalOf, whyUnreadable } from '../../core/session/proposal.ts';
-import { ClientSessions } from '../../runtime/session/client-sessions.ts';
-import type { Clock, InShortTasks } from '../../base/clock.ts';
-import {
-  Driver,
-  type DriverDeps,
-  type DriverEvent,
-  type DriverOptions,
-} from '../../runtime/driver/driver.ts';
-import { Expiry } from '../../runtime/session/expiry.ts';
-import { LOCK_RULES, type LockRules } from '../../runtime/calls/held-locks.ts';
-import type { RegisterRouter } from '../../runtime/driver/register-router.ts';
-import { ObserverProxy } from '../../runtime/session/observer-proxy.ts';
-import {
-  NodeSession,
-  SESSION_LIMITS,
-  type Request,
-  type SessionLimits,
-} from '../../runtime/session/session.ts';
-import type { StateMachine } from '../../runtime/driver/state-machine.ts';
-import type { Storage, StoredState } from '../../storage/common/storage.ts';
+import { ClientSessions } from '../session/client-sessions.ts';
+import type { Clock, InShortTasks } from '../../shared/base/clock.ts';
+import { Driver, type DriverDeps, type DriverEvent, type DriverOptions } from '../driver/driver.ts';
+import { Expiry } from '../session/expiry.ts';
+import { LOCK_RULES, type LockRules } from '../calls/held-locks.ts';
+import type { RegisterRouter } from '../driver/register-router.ts';
+import { ObserverProxy } from '../session/observer-proxy.ts';
+import { NodeSession, SESSION_LIMITS, type Request, type SessionLimits } from '../session/session.ts';
+import type { StateMachine } from '../driver/state-machine.ts';
+import type { Storage, StoredState } from '../storage/common/storage.ts';
 import { createOwnCalls, type OwnCalls } from './own-calls.ts';
 
 /** How long to wait for a new leader to open this node's session. */

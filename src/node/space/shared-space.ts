@@ -1,6 +1,6 @@
-import { systemClock } from '../../base/clock.ts';
-import { estimateStorage } from '../../base/estimate-storage.ts';
-import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../../storage/common/reserve.ts';
+import { systemClock } from '../../shared/base/clock.ts';
+import { estimateStorage } from '../../shared/base/estimate-storage.ts';
+import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../storage/common/reserve.ts';
 import { Space, type QuotaState, type SpaceDeps } from './space.ts';
 
 /**

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/clock.ts';
+import type { Clock } from '../../shared/base/clock.ts';
 
 /**
  * How much of this site's quota is left. `low`: more than four fifths are used. `short`: the browser accepts hardly any

@@ -1,6 +1,6 @@
-import { withActions, type ActionScope } from '../../actions/index.ts';
-import { SEAM, type MemberSeam } from '../../cluster/addon.ts';
-import { ClusterError, type Cluster } from '../../cluster/index.ts';
+import { withActions, type ActionScope } from '../../library/actions/index.ts';
+import { SEAM, type MemberSeam } from '../../library/addon.ts';
+import { ClusterError, type Cluster } from '../../library/index.ts';
 import { drawOne } from '../../core/common/random.ts';
 import type { App } from '../workload/app.ts';
 import { causesOfAction } from '../workload/error-causes.ts';

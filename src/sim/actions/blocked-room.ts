@@ -1,5 +1,5 @@
-import { withActions, type Actions, type ActionScope } from '../../actions/index.ts';
-import type { Cluster } from '../../cluster/index.ts';
+import { withActions, type Actions, type ActionScope } from '../../library/actions/index.ts';
+import type { Cluster } from '../../library/index.ts';
 import type { TabNetwork } from '../platform/network.ts';
 import type { SimTab } from '../platform/tab.ts';
 import type { Referee } from '../workload/referee.ts';

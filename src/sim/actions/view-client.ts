@@ -1,4 +1,4 @@
-import type { Actions } from '../../actions/index.ts';
+import type { Actions } from '../../library/actions/index.ts';
 import type { App } from '../workload/app.ts';
 
 /** Opens one view of the actions after another. Apart from its predictions, each snapshot must be a state of the log. */

@@ -1,4 +1,4 @@
-import { FaultsInForce } from '../../faults/faults-in-force.ts';
+import { FaultsInForce } from '../../instruments/proxy/faults-in-force.ts';
 import type { ScheduledFault } from './fault-kinds.ts';
 import type { Scheduler } from './scheduler.ts';
 

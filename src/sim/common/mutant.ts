@@ -3,11 +3,11 @@ import type { RegisterRules } from '../../core/abd/rules.ts';
 import type { Rules } from '../../core/raft/rules.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { InnerMachine, SessionMachine } from '../../core/session/machine.ts';
-import type { LockRules } from '../../runtime/calls/held-locks.ts';
-import type { Disk } from '../../runtime/driver/disk.ts';
-import type { StoredChunks } from '../../storage/common/chunks.ts';
-import type { Storage } from '../../storage/common/storage.ts';
-import type { LogFiles } from '../../storage/wal/log.ts';
+import type { LockRules } from '../../node/calls/held-locks.ts';
+import type { Disk } from '../../node/driver/disk.ts';
+import type { StoredChunks } from '../../node/storage/common/chunks.ts';
+import type { Storage } from '../../node/storage/common/storage.ts';
+import type { LogFiles } from '../../node/storage/wal/log.ts';
 import type { AssembledParts } from './assembled-parts.ts';
 import type { TabAlgorithm } from './schedule.ts';
 

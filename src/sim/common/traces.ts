@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import type { Recording } from '../../trace/recording/recording.ts';
-import { MemoryTrace } from '../../trace/log/store.ts';
-import { Tracer } from '../../trace/log/tracer.ts';
+import type { Recording } from '../../instruments/trace/recording/recording.ts';
+import { MemoryTrace } from '../../instruments/trace/log/store.ts';
+import { Tracer } from '../../instruments/trace/log/tracer.ts';
 import type { Process } from './scheduler.ts';
 
 /** The limit for recordings. No simulation reaches it. */

@@ -1,4 +1,4 @@
-import type { Recorder } from '../../check/history/recorder.ts';
+import type { Recorder } from '../../instruments/check/history/recorder.ts';
 import type { LockMode } from '../../core/kv/lock-mode.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';

@@ -2,7 +2,7 @@ import type { Reader } from '../../core/common/bytes.ts';
 import type { LockRequest } from '../../core/kv/locks.ts';
 import { decodeTransaction } from '../../core/kv/instruction.ts';
 import { decodeReply, encodeEnvelope } from '../../core/session/envelope.ts';
-import { resultOf } from '../../runtime/session/session.ts';
+import { resultOf } from '../../node/session/session.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';
 import type { Mutant } from '../common/mutant.ts';
 

@@ -1,7 +1,7 @@
-import type { Shared } from '../../cluster/api/data-types.ts';
-import { OperationCalls, SharedData, TEXT } from '../../cluster/platform.ts';
-import { ClusterError, type ErrorCode } from '../../cluster/index.ts';
-import { APP_DEFAULTS } from '../../config/node-config.ts';
+import type { Shared } from '../../tab/api/types.ts';
+import { OperationCalls, SharedData, TEXT } from '../../library/platform.ts';
+import { ClusterError, type ErrorCode } from '../../library/index.ts';
+import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { NodeOperations } from '../../node/operations/node-operations.ts';
 import { serveOperations } from '../../node/operations/operation-port.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';

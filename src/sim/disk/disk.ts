@@ -2,16 +2,16 @@ import type { StoredRegisters } from '../../core/abd/register.ts';
 import { createRandom, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import { totalBytes } from '../../core/raft/log.ts';
 import type { HeldSnapshot, RaftSnapshot } from '../../core/raft/log-entry.ts';
-import type { StateMachine } from '../../runtime/driver/state-machine.ts';
-import { StoredImage } from '../../storage/memory.ts';
+import type { StateMachine } from '../../node/driver/state-machine.ts';
+import { StoredImage } from '../../node/storage/memory.ts';
 import {
   StorageError,
   type StagingStorage,
   type Storage,
   type StoredState,
   type WriteBatch,
-} from '../../storage/common/storage.ts';
-import type { StoredChunks } from '../../storage/common/chunks.ts';
+} from '../../node/storage/common/storage.ts';
+import type { StoredChunks } from '../../node/storage/common/chunks.ts';
 import { SimLog, type SimLogOptions, type StagedChunk } from './log.ts';
 import { SimChunks } from './chunks.ts';
 import type { Process, Scheduler } from '../common/scheduler.ts';

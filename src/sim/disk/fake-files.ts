@@ -1,5 +1,5 @@
 import { createRandom, nextInteger, type Random } from '../../core/common/random.ts';
-import type { LogFile } from '../../storage/wal/file.ts';
+import type { LogFile } from '../../node/storage/wal/file.ts';
 
 /** Thrown by the first call after the process has died. */
 export class Crash extends Error {}

@@ -1,10 +1,10 @@
 import type { HeldSnapshot } from '../../core/raft/log-entry.ts';
 import { createRandom, nextInteger, type Random } from '../../core/common/random.ts';
-import type { StoredImage } from '../../storage/memory.ts';
-import { StorageError, type WriteBatch } from '../../storage/common/storage.ts';
-import { FileReader } from '../../storage/wal/file.ts';
-import { readHead } from '../../storage/wal/format.ts';
-import { WriteAheadLog, type LogFiles } from '../../storage/wal/log.ts';
+import type { StoredImage } from '../../node/storage/memory.ts';
+import { StorageError, type WriteBatch } from '../../node/storage/common/storage.ts';
+import { FileReader } from '../../node/storage/wal/file.ts';
+import { readHead } from '../../node/storage/wal/format.ts';
+import { WriteAheadLog, type LogFiles } from '../../node/storage/wal/log.ts';
 import { isDeepEqual } from './deep-equal.ts';
 import { Countdown, Crash, fakeFiles, type FakeFile } from './fake-files.ts';
 import { digestOf } from './chunks.ts';

@@ -1,6 +1,6 @@
-import { describeOperation } from '../../check/describe.ts';
-import { operationsOf, type HistoryEvent } from '../../check/history/history.ts';
-import { checkOperations, type KeyResult } from '../../check/linearizability.ts';
+import { describeOperation } from '../../instruments/check/describe.ts';
+import { operationsOf, type HistoryEvent } from '../../instruments/check/history/history.ts';
+import { checkOperations, type KeyResult } from '../../instruments/check/linearizability.ts';
 import type { Violation } from './invariants.ts';
 
 const TIME_LIMIT_MS = 20_000;

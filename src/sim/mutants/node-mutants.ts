@@ -11,11 +11,11 @@ import type { Restoring } from '../../core/session/restoring.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { majorityOf } from '../../core/abd/epochs.ts';
 import { REGISTER_RULES } from '../../core/abd/rules.ts';
-import type { Disk } from '../../runtime/driver/disk.ts';
-import { StoredChunks, type StoredChunk } from '../../storage/common/chunks.ts';
-import type { Storage } from '../../storage/common/storage.ts';
-import type { LogFile } from '../../storage/wal/file.ts';
-import type { LogFiles } from '../../storage/wal/log.ts';
+import type { Disk } from '../../node/driver/disk.ts';
+import { StoredChunks, type StoredChunk } from '../../node/storage/common/chunks.ts';
+import type { Storage } from '../../node/storage/common/storage.ts';
+import type { LogFile } from '../../node/storage/wal/file.ts';
+import type { LogFiles } from '../../node/storage/wal/log.ts';
 import type { Mutant } from '../common/mutant.ts';
 
 const isGranted = ({ granted }: Vote): boolean => granted;

@@ -1,6 +1,6 @@
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { drawOne, nextInteger, type Random } from '../../core/common/random.ts';
-import type { CommandResult } from '../../runtime/session/session.ts';
+import type { CommandResult } from '../../node/session/session.ts';
 import type { SimNode } from './node.ts';
 import type { Process, Scheduler } from '../common/scheduler.ts';
 import type { InvariantName } from '../common/invariant-names.ts';

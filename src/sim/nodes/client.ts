@@ -4,10 +4,10 @@ import type { Operation, OperationResult } from '../../core/raft/message.ts';
 import { drawOne, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import { ClientSession, encodeInSession, openingRequest } from '../../core/session/client.ts';
 import { decodeReply } from '../../core/session/envelope.ts';
-import type { HistoryEvent } from '../../check/history/history.ts';
+import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { SimNode } from './node.ts';
 import { askWithPatience } from '../common/patience.ts';
-import { Recorder } from '../../check/history/recorder.ts';
+import { Recorder } from '../../instruments/check/history/recorder.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 
 export interface ClientParts {

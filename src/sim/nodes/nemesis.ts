@@ -6,7 +6,7 @@ import { electorates, isQuorum } from '../../core/raft/configuration.ts';
 import type { Configuration } from '../../core/raft/log-entry.ts';
 import type { ConfigurationChange, Operation, OperationResult } from '../../core/raft/message.ts';
 import { encodeEnvelope } from '../../core/session/envelope.ts';
-import type { FaultRule } from '../../faults/rule.ts';
+import type { FaultRule } from '../../shared/config/fault-rule.ts';
 import type { CrashOutcome } from '../disk/disk.ts';
 import type { SimNetwork } from './network.ts';
 import type { SimNode } from './node.ts';

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { Message } from '../../core/message.ts';
 import { nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
-import type { Stamp } from '../../trace/log/tracer.ts';
+import type { Stamp } from '../../instruments/trace/log/tracer.ts';
 import { decodeMessage, encodeMessage } from '../../core/message-codec.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 

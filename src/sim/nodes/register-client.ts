@@ -1,10 +1,10 @@
-import type { HistoryEvent } from '../../check/history/history.ts';
+import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { RegisterOperation, RegisterResult } from '../../core/abd/interface.ts';
 import type { Tag } from '../../core/abd/register.ts';
 import { drawOne, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import type { SimNode } from './node.ts';
 import { askWithPatience } from '../common/patience.ts';
-import { Recorder, type RecordedRequest } from '../../check/history/recorder.ts';
+import { Recorder, type RecordedRequest } from '../../instruments/check/history/recorder.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 
 export interface RegisterClientParts {

@@ -1,6 +1,6 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import type { DriverEvent } from '../../runtime/driver/driver.ts';
-import type { Tracer } from '../../trace/log/tracer.ts';
+import type { DriverEvent } from '../../node/driver/driver.ts';
+import type { Tracer } from '../../instruments/trace/log/tracer.ts';
 import type { NetworkEvent, Parcel } from './network.ts';
 import type { SimNode } from './node.ts';
 import type { Process } from '../common/scheduler.ts';

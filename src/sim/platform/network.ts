@@ -1,4 +1,4 @@
-import { APP_DEFAULTS } from '../../config/node-config.ts';
+import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { SimBrowser } from './device/browser.ts';
 import { SimTab, type SimTabOptions } from './tab.ts';
 import { Taps } from './taps.ts';

@@ -1,5 +1,5 @@
 import { expose } from 'comlink';
-import { roomPrefix, STORAGE_KEYS } from '../../base/storage-keys.ts';
+import { roomPrefix, STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import {
   deriveKeys,
   roomIdOf,
@@ -16,8 +16,8 @@ import {
   type RoomPlatform,
   type TestHook,
   type WorkerFailure,
-} from '../../cluster/platform.ts';
-import { openGuest, type Guest, type GuestOptions } from '../../cluster/guest.ts';
+} from '../../library/platform.ts';
+import { openGuest, type Guest, type GuestOptions } from '../../library/guest.ts';
 import {
   createCluster,
   deleteCluster,
@@ -29,14 +29,14 @@ import {
   type KnownCluster,
   type NoSchemas,
   type Schemas,
-} from '../../cluster/index.ts';
-import type { NodeConfig } from '../../config/node-config.ts';
+} from '../../library/index.ts';
+import type { NodeConfig } from '../../shared/config/node-config.ts';
 import type { NodeApi } from '../../node/contract/contract.ts';
-import type { RoomWorkerPlatform } from '../../node/platform/room-platform.ts';
+import type { RoomWorkerPlatform } from '../../library/worker/platform/platform.ts';
 import { WORKER_LIMITS, type WorkerLimits } from '../../node/platform/worker-limits.ts';
 import type { Replica } from '../../node/replica/replica.ts';
-import { APP_NODE, type AppKind, createRoomWorker } from '../../node/app-node.ts';
-import { BroadcastNetwork } from '../../transport/broadcast.ts';
+import { APP_NODE, type AppKind, createRoomWorker } from '../../library/worker/app-node.ts';
+import { BroadcastNetwork } from '../../node/transport/broadcast.ts';
 import { hintStorage, type SimBrowser } from './device/browser.ts';
 import { createChannel } from './device/port.ts';
 import type { Taps } from './taps.ts';

@@ -5,7 +5,7 @@ import type {
   PageMesh,
   PathKind,
   Wire,
-} from '../../cluster/platform.ts';
+} from '../../library/platform.ts';
 import type { TabTransition } from '../common/fault-kinds.ts';
 import type { Thread } from './device/thread.ts';
 

@@ -1,4 +1,4 @@
-import type { RegisterEvent } from '../../check/history/history.ts';
+import type { RegisterEvent } from '../../instruments/check/history/history.ts';
 import type { OperationResponse } from '../../node/contract/contract.ts';
 import type { Process } from '../common/scheduler.ts';
 import type { Done } from './actor.ts';

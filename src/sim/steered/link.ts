@@ -1,7 +1,7 @@
 import { deflateSync, inflateSync } from 'fflate';
 import * as v from 'valibot';
 import { crc32 } from '../../core/raft/checksum.ts';
-import { fromBase64Url, toBase64Url } from '../../base/base64url.ts';
+import { fromBase64Url, toBase64Url } from '../../shared/base/base64url.ts';
 import { isBefore, MAX_ACTS, MAX_RUN_MS, ScriptSchema, type Script } from './script.ts';
 
 /** A link is `#s=`, a version letter, and in base64url a CRC-32 and the deflated JSON of a script. */

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { parseFaultRule } from '../../config/schema.ts';
-import type { FaultRule } from '../../faults/rule.ts';
+import { parseFaultRule } from '../../shared/config/schema.ts';
+import type { FaultRule } from '../../shared/config/fault-rule.ts';
 
 /** Everything that determines a steered run: its setup and the user's acts. A link encodes this. */
 

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { CLUSTER_VERSION, FIRST_CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
-import type { DriverEvent } from '../../runtime/driver/driver.ts';
-import type { ProxyAct, TraceEvent } from '../../trace/events/event.ts';
+import type { DriverEvent } from '../../node/driver/driver.ts';
+import type { ProxyAct, TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { Violation } from '../invariants/invariants.ts';
 import { findWorldMutant } from '../mutants/world-mutants.ts';
 import type { NetworkEvent, Parcel } from '../nodes/network.ts';

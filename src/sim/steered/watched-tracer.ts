@@ -1,8 +1,8 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { Message } from '../../core/message.ts';
-import type { ProxyAct, TraceDetail, TraceEvent } from '../../trace/events/event.ts';
-import { MemoryTrace } from '../../trace/log/store.ts';
-import { Tracer, type Stamp } from '../../trace/log/tracer.ts';
+import type { ProxyAct, TraceDetail, TraceEvent } from '../../instruments/trace/events/event.ts';
+import { MemoryTrace } from '../../instruments/trace/log/store.ts';
+import { Tracer, type Stamp } from '../../instruments/trace/log/tracer.ts';
 
 const NO_STAMP: Stamp = { seq: 0, time: 0, clock: { nodes: [], counts: [] } };
 

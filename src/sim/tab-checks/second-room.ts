@@ -1,5 +1,5 @@
-import { roomPrefix, STORAGE_KEYS } from '../../base/storage-keys.ts';
-import type { CatalogEntry } from '../../cluster/platform.ts';
+import { roomPrefix, STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
+import type { CatalogEntry } from '../../library/platform.ts';
 import { assert } from '../../core/common/assert.ts';
 import { isDeepEqual } from '../disk/deep-equal.ts';
 import type { SimBrowser, SimProfile } from '../platform/device/browser.ts';

@@ -1,5 +1,5 @@
-import type { Entry } from '../../cluster/api/data-types.ts';
-import { ClusterError, type Cluster } from '../../cluster/index.ts';
+import type { Entry } from '../../tab/api/types.ts';
+import { ClusterError, type Cluster } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { PresenceClient } from './presence-client.ts';
 import { checkViewStart } from './view-start.ts';

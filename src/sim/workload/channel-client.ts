@@ -1,5 +1,5 @@
-import type { Channel } from '../../cluster/api/data-types.ts';
-import type { Cluster } from '../../cluster/index.ts';
+import type { Channel } from '../../tab/api/types.ts';
+import type { Cluster } from '../../library/index.ts';
 import type { App } from './app.ts';
 
 /** Several such values fill the window of a path. */

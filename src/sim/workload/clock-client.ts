@@ -1,5 +1,5 @@
-import type { Cluster } from '../../cluster/index.ts';
-import { CLOCK_TOPIC, type TopicMessage } from '../../cluster/platform.ts';
+import type { Cluster } from '../../library/index.ts';
+import { CLOCK_TOPIC, type TopicMessage } from '../../library/platform.ts';
 import { partsOf } from './tab-parts.ts';
 import type { App } from './app.ts';
 import type { TrueTime } from './true-time.ts';

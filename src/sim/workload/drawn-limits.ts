@@ -1,4 +1,4 @@
-import type { NodeConfig } from '../../config/node-config.ts';
+import type { NodeConfig } from '../../shared/config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../core/common/random.ts';
 import { hasSeries } from '../common/schedule.ts';
 import type { PlatformLimits } from '../platform/tab.ts';

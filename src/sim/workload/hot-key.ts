@@ -1,4 +1,4 @@
-import type { Cluster } from '../../cluster/index.ts';
+import type { Cluster } from '../../library/index.ts';
 import type { App } from './app.ts';
 
 const HOT = 'hot';

@@ -1,4 +1,4 @@
-import { ClusterError, type Cluster } from '../../cluster/index.ts';
+import { ClusterError, type Cluster } from '../../library/index.ts';
 import { checkIdle, levelsIn, levelsOfReplica, type Level } from '../invariants/idle-levels.ts';
 import type { TabNetwork } from '../platform/network.ts';
 import type { SimTab } from '../platform/tab.ts';

@@ -1,5 +1,5 @@
-import type { Change, TransactionResult } from '../../cluster/api/data-types.ts';
-import { ClusterError } from '../../cluster/index.ts';
+import type { Change, TransactionResult } from '../../tab/api/types.ts';
+import { ClusterError } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { describeKeys, type Version } from './oracle.ts';
 

@@ -1,5 +1,5 @@
-import type { Lock, LockOptions } from '../../cluster/api/data-types.ts';
-import { ClusterError } from '../../cluster/index.ts';
+import type { Lock, LockOptions } from '../../tab/api/types.ts';
+import { ClusterError } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { STOLEN, type Tokens } from './tokens.ts';
 

@@ -1,6 +1,6 @@
-import type { Presence } from '../../cluster/api/data-types.ts';
-import type { Guest } from '../../cluster/guest.ts';
-import type { Cluster } from '../../cluster/index.ts';
+import type { Presence } from '../../tab/api/types.ts';
+import type { Guest } from '../../library/guest.ts';
+import type { Cluster } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { describeKeys } from './oracle.ts';
 import type { Invariant } from './referee.ts';

@@ -1,6 +1,6 @@
-import type { Entry } from '../../cluster/api/data-types.ts';
+import type { Entry } from '../../tab/api/types.ts';
 import type { Replica } from '../../node/replica/replica.ts';
-import { TraceHash } from '../../trace/events/hash.ts';
+import { TraceHash } from '../../instruments/trace/events/hash.ts';
 import { INVARIANTS } from '../common/invariant-names.ts';
 import type { Violation } from '../invariants/invariants.ts';
 import type { ScheduledFaultKind, TabTransition } from '../common/fault-kinds.ts';

@@ -1,4 +1,4 @@
-import type { Cluster, Diagnosis, LogEvent } from '../../cluster/index.ts';
+import type { Cluster, Diagnosis, LogEvent } from '../../library/index.ts';
 import type { App } from './app.ts';
 
 /** Checks what a tab reports about itself in its log, its status and `diagnose()`. */

@@ -1,4 +1,4 @@
-import { TAB_PARTS, type GuestData, type MemberParts } from '../../cluster/platform.ts';
+import { TAB_PARTS, type GuestData, type MemberParts } from '../../library/platform.ts';
 
 /** The objects inside an open cluster, to watch or disturb them. */
 export function partsOf(cluster: object): MemberParts<unknown> {

@@ -1,6 +1,6 @@
-import { EXECUTOR_KEY, RECEIPTS_PREFIX, RESERVED, type Instruction } from '../../cluster/addon.ts';
-import type { Cluster } from '../../cluster/index.ts';
-import { CLOCK_TOPIC } from '../../cluster/platform.ts';
+import { EXECUTOR_KEY, RECEIPTS_PREFIX, RESERVED, type Instruction } from '../../library/addon.ts';
+import type { Cluster } from '../../library/index.ts';
+import { CLOCK_TOPIC } from '../../library/platform.ts';
 import type { TabTransition } from '../common/fault-kinds.ts';
 import type { App } from './app.ts';
 import { partsOf } from './tab-parts.ts';

@@ -1,4 +1,4 @@
-import type { LiveView } from '../../cluster/api/data-types.ts';
+import type { LiveView } from '../../tab/api/types.ts';
 import type { App } from './app.ts';
 import { describeKeys } from './oracle.ts';
 

@@ -1,4 +1,4 @@
-import type { HistoryEvent } from '../../check/history/history.ts';
+import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { handoverQuorumOf, majorityOf, type Epoch } from '../../core/abd/epochs.ts';
 import type { RegisterOptions } from '../../core/abd/interface.ts';
@@ -13,7 +13,7 @@ import type { Operation, OperationResult } from '../../core/raft/message.ts';
 import { PROFILES } from '../../core/raft/profiles.ts';
 import { configurationInForce, configurationUpTo } from '../../core/raft/state.ts';
 import { createRandom, drawOne, nextInteger, type Random } from '../../core/common/random.ts';
-import type { DriverEvent } from '../../runtime/driver/driver.ts';
+import type { DriverEvent } from '../../node/driver/driver.ts';
 import { BurstClient } from '../nodes/burst-client.ts';
 import { SimClient } from '../nodes/client.ts';
 import { Coordination } from '../coordination/coordination.ts';
@@ -32,7 +32,7 @@ import type { Mix } from '../common/schedule.ts';
 import { Scheduler } from '../common/scheduler.ts';
 import { SizeInvariants } from '../invariants/size-invariants.ts';
 import type { Steering } from '../nodes/steering.ts';
-import { TraceHash } from '../../trace/events/hash.ts';
+import { TraceHash } from '../../instruments/trace/events/hash.ts';
 import type { SimTraces } from '../common/traces.ts';
 import { VoterLinks } from '../nodes/voter-links.ts';
 

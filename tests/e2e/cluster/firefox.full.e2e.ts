@@ -1,5 +1,5 @@
-import type { TraceEvent } from '../../../src/trace/events/event.ts';
-import { parseTrace } from '../../../src/trace/events/lines.ts';
+import type { TraceEvent } from '../../../src/instruments/trace/events/event.ts';
+import { parseTrace } from '../../../src/instruments/trace/events/lines.ts';
 import { agreedLeader, directTo, expect, openCluster, type ScriptedTab } from '../support/fixtures.ts';
 import { firefoxPath, FirefoxTab, openFirefoxCluster, test } from '../support/firefox.ts';
 import { missingWrites, Writer } from '../support/writer.ts';

@@ -1,4 +1,4 @@
-import { untilLoaded } from '../../../src/tools/drive/browser.ts';
+import { untilLoaded } from '../../../src/cli/drive/browser.ts';
 import { agreedLeader, directTo, expect, openCluster, Tab, MAIN, test } from '../support/fixtures.ts';
 
 test('three tabs of one profile form one cluster over WebRTC', MAIN, async ({ context, server }) => {

@@ -56,7 +56,7 @@ declare global {
 
 /** Runs in the page. */
 function watchConnections(): void {
-  const TAKEN_TIMEOUT_MS = 10_000; // as in src/cluster/mesh/remote/remote.ts
+  const TAKEN_TIMEOUT_MS = 10_000; // as in src/tab/mesh/remote/remote.ts
   const later = window.setTimeout.bind(window);
   window.channelChecks = [];
   window.setTimeout = ((handler: TimerHandler, delayMs?: number, ...given: unknown[]) => {

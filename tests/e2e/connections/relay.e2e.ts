@@ -6,7 +6,7 @@ import { gather, test, type AppTab, type Driven } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 import { WebKit, webKitPath } from '../support/webkit.ts';
 
-// tests/unit/cluster/mesh/paths/circuits.isolated.test.ts tests the decisions. These tests need real sockets, workers and page events.
+// tests/unit/tab/mesh/paths/circuits.isolated.test.ts tests the decisions. These tests need real sockets, workers and page events.
 
 async function withoutWebRtc<P extends Driven>(opening: Promise<P>): Promise<P> {
   const page = await opening;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from '@playwright/test';
 import { forceTurn } from '../../../bench/force-turn.ts';
-import { RealBrowser } from '../../../src/tools/drive/browser.ts';
+import { RealBrowser } from '../../../src/cli/drive/browser.ts';
 import { addActions, expectChannelAmong } from '../support/app-rules.ts';
 import { gather, test, type AppTab, type Driven } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';

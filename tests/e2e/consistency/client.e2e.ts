@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { operationsOf, type HistoryEvent } from '../../../src/check/history/history.ts';
+import { operationsOf, type HistoryEvent } from '../../../src/instruments/check/history/history.ts';
 import { runClient } from '../support/client-command.ts';
 import { expectConsistency } from '../support/consistency-tests.ts';
 import { expect, test } from '../support/fixtures.ts';

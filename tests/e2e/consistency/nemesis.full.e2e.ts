@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { PRESETS } from '../../../src/faults/presets.ts';
-import type { MonitorReport } from '../../../src/tools/cli/merge-files.ts';
+import { PRESETS } from '../../../src/instruments/proxy/presets.ts';
+import type { MonitorReport } from '../../../src/cli/commands/merge-files.ts';
 import { runClient, type ClientResult } from '../support/client-command.ts';
 import { runCommand } from '../support/command.ts';
 import { expect, test, TestServer } from '../support/fixtures.ts';

@@ -25,7 +25,7 @@ const BUGS = [
   },
   {
     bug: 'storage forgets the log',
-    file: 'src/storage/indexeddb/indexeddb.ts',
+    file: 'src/node/storage/indexeddb/indexeddb.ts',
     original: "transaction.objectStore('log').getAll(),",
     replacement: '[],',
     caughtBy: 'persistence',

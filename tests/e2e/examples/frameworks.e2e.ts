@@ -9,7 +9,7 @@ import { compile } from 'svelte/compiler';
 import * as vite8 from 'vite';
 import { installPackage, type InstalledPackage } from '../../../scripts/testing/install-package.mjs';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
-import type plugin from '../../../src/bindings/vite.ts';
+import type plugin from '../../../src/library/bindings/vite.ts';
 import { placeExample } from '../support/example-builds.ts';
 import { expect, ROOT } from '../support/fixtures.ts';
 import { test } from '../support/kit.ts';

@@ -1,6 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { RealBrowser } from '../../../src/tools/drive/browser.ts';
+import { RealBrowser } from '../../../src/cli/drive/browser.ts';
 import { expect, openCluster, openTabs, Tab, MAIN, test } from '../support/fixtures.ts';
 import { LAUNCH } from '../support/launch.ts';
 import { expectToWork, kept } from '../support/offline.ts';

@@ -1,7 +1,7 @@
 import { readdir, rm, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { chromium } from '@playwright/test';
-import { findChromium } from '../../../src/tools/common/system-browsers.mjs';
+import { findChromium } from '../../../src/cli/common/system-browsers.mjs';
 import { expect, test } from '../support/fixtures.ts';
 import { keptSite } from '../support/kept-site.ts';
 

@@ -4,7 +4,7 @@ import type { Page } from '@playwright/test';
 import { KeeperProcess } from '../../../bench/keeper-process.ts';
 import type { ProcessUse } from '../../../bench/processes.ts';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
-import { killTreeOf } from '../../../src/tools/drive/process-tree.ts';
+import { killTreeOf } from '../../../src/cli/drive/process-tree.ts';
 import { runNode } from '../support/command.ts';
 import { expect, ROOT, test } from '../support/fixtures.ts';
 import { PotluckSite } from '../support/potluck-site.ts';

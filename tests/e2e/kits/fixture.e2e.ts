@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
-import type * as GuestLibrary from '../../../src/cluster/guest.ts';
-import type * as Library from '../../../src/cluster/index.ts';
+import type * as GuestLibrary from '../../../src/library/guest.ts';
+import type * as Library from '../../../src/library/index.ts';
 import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 

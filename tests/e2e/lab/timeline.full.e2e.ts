@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from '@playwright/test';
-import { parseTrace } from '../../../src/trace/events/lines.ts';
+import { parseTrace } from '../../../src/instruments/trace/events/lines.ts';
 import { agreedLeader, expect, test, type Tab, goTo, showDetails } from '../support/fixtures.ts';
 import { shareCluster } from '../support/shared-cluster.ts';
 

@@ -1,5 +1,5 @@
 import type { BrowserContext, Locator, Page } from '@playwright/test';
-import { untilLoaded } from '../../../src/tools/drive/browser.ts';
+import { untilLoaded } from '../../../src/cli/drive/browser.ts';
 import { agreedLeader, expect, Tab, test } from '../support/fixtures.ts';
 import { kept } from '../support/offline.ts';
 

@@ -1,8 +1,8 @@
-import type * as AddOn from '../../../src/actions/index.ts';
+import type * as AddOn from '../../../src/library/actions/index.ts';
 import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 
-// tests/unit/actions/blocked-pages.test.ts has the rules. This test shows that a worker gets the last message of a page that never yields again.
+// tests/unit/library/actions/blocked-pages.test.ts has the rules. This test shows that a worker gets the last message of a page that never yields again.
 
 declare global {
   var runAction: (name: 'add' | 'loop') => Promise<unknown>;

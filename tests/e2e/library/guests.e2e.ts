@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
 import { forceTurn } from '../../../bench/force-turn.ts';
 import { createSignalingServer } from '../../../signaling/index.ts';
-import type * as AddOn from '../../../src/actions/index.ts';
-import type * as GuestLibrary from '../../../src/cluster/guest.ts';
-import type { Guest, GuestOptions, GuestStatus } from '../../../src/cluster/guest.ts';
-import type * as Library from '../../../src/cluster/index.ts';
+import type * as AddOn from '../../../src/library/actions/index.ts';
+import type * as GuestLibrary from '../../../src/library/guest.ts';
+import type { Guest, GuestOptions, GuestStatus } from '../../../src/library/guest.ts';
+import type * as Library from '../../../src/library/index.ts';
 import { findFreePort } from '../../support/free-port.ts';
 import { startTurnServer, TURN_SERVER } from '../../support/turn-server.ts';
 import { addActions } from '../support/app-rules.ts';
@@ -17,7 +17,7 @@ import { firefoxPath } from '../support/firefox.ts';
 import { expect } from '../support/fixtures.ts';
 import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 
-// tests/unit/cluster/guests tests the decisions. These tests need a browser's WebCrypto, WebRTC, channels and locks.
+// tests/unit/library/guests tests the decisions. These tests need a browser's WebCrypto, WebRTC, channels and locks.
 
 declare global {
   var appGuest: Guest;

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type * as Library from '../../../src/cluster/index.ts';
+import type * as Library from '../../../src/library/index.ts';
 import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';

@@ -1,6 +1,6 @@
 import { expect, openTabs, test } from '../support/fixtures.ts';
 import { LAUNCH } from '../support/launch.ts';
-import { RealBrowser } from '../../../src/tools/drive/browser.ts';
+import { RealBrowser } from '../../../src/cli/drive/browser.ts';
 import { missingWrites, Writer } from '../support/writer.ts';
 
 test('the browser is killed in the middle of writes, and its profile opened again', async ({

@@ -1,4 +1,4 @@
-import { RealBrowser, untilLoaded } from '../../../src/tools/drive/browser.ts';
+import { RealBrowser, untilLoaded } from '../../../src/cli/drive/browser.ts';
 import { expect, openCluster, openTabs, test, type Tab } from '../support/fixtures.ts';
 import { LAUNCH } from '../support/launch.ts';
 import { missingWrites, Writer } from '../support/writer.ts';

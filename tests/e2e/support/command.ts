@@ -20,7 +20,7 @@ export interface CommandResult {
 /** The source file of `npm run NAME`. */
 function entryOf(name: string): string {
   if (['bench', 'mutate'].includes(name)) return `${name}/main.ts`;
-  return ['client', 'monitor'].includes(name) ? `scripts/tools/${name}.ts` : `src/tools/cli/${name}.ts`;
+  return ['client', 'monitor'].includes(name) ? `scripts/tools/${name}.ts` : `src/cli/commands/${name}.ts`;
 }
 
 /** The arguments with which Node runs what `npm run NAME` does. */

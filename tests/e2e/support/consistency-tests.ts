@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SCENARIOS } from '../../../src/lab/consistency/common/catalog.ts';
 import type { TestReport, TestRunOptions } from '../../../src/lab/model/api.ts';
-import type { RealBrowser } from '../../../src/tools/drive/browser.ts';
+import type { RealBrowser } from '../../../src/cli/drive/browser.ts';
 import { expect, openTabs, ROOT, test, TestServer, type Tab } from './fixtures.ts';
 
 const run = (tab: Tab, name: string, options: TestRunOptions): Promise<TestReport> =>

@@ -6,7 +6,7 @@ import { LAUNCH } from './launch.ts';
 import { keepBehind, openWindow, show } from './window.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import type { Status, Tabraft } from '../../../src/lab/model/api.ts';
-import { RealBrowser, untilLoaded } from '../../../src/tools/drive/browser.ts';
+import { RealBrowser, untilLoaded } from '../../../src/cli/drive/browser.ts';
 
 /** Marks the tests of `npm test`: a cluster forms, survives faults and reloads, is consistent, and works offline. */
 export const MAIN = { tag: '@main' };

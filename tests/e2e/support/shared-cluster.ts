@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BrowserContext } from '@playwright/test';
-import { RealBrowser } from '../../../src/tools/drive/browser.ts';
+import { RealBrowser } from '../../../src/cli/drive/browser.ts';
 import { agreedLeader, Tab, test, TestServer } from './fixtures.ts';
 import { LAUNCH } from './launch.ts';
 import { openWindow } from './window.ts';

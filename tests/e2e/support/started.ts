@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { expect } from '@playwright/test';
-import { AS_TREE, killTree } from '../../../src/tools/drive/process-tree.ts';
+import { AS_TREE, killTree } from '../../../src/cli/drive/process-tree.ts';
 
 export const LOCAL_URL = /http:\/\/localhost:\d+\//;
 

@@ -84,7 +84,7 @@ test('the installed command at a taken port says what to type instead', async ()
   const { port } = taken.address() as AddressInfo;
   const results = await Promise.all(
     ['exec', 'run-script'].map((npm_command) =>
-      runSource('src/tools/cli/tabraft.ts', ['--port', `${port}`], { ...process.env, npm_command }),
+      runSource('src/cli/commands/tabraft.ts', ['--port', `${port}`], { ...process.env, npm_command }),
     ),
   );
   taken.close();

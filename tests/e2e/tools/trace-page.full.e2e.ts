@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { formatEvent } from '../../../src/trace/events/event.ts';
-import { parseTrace } from '../../../src/trace/events/lines.ts';
+import { formatEvent } from '../../../src/instruments/trace/events/event.ts';
+import { parseTrace } from '../../../src/instruments/trace/events/lines.ts';
 import { byNode, randomTrace } from '../../support/random-trace.ts';
 import { expect, ROOT, test } from '../support/fixtures.ts';
 

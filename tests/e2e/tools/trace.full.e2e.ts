@@ -1,9 +1,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { TraceInvariants } from '../../../src/check/traces/trace-invariants.ts';
-import { countOf, runOf, type TraceEvent } from '../../../src/trace/events/event.ts';
-import { parseTrace } from '../../../src/trace/events/lines.ts';
+import { TraceInvariants } from '../../../src/instruments/check/traces/trace-invariants.ts';
+import { countOf, runOf, type TraceEvent } from '../../../src/instruments/trace/events/event.ts';
+import { parseTrace } from '../../../src/instruments/trace/events/lines.ts';
 import { runCommand } from '../support/command.ts';
 import { agreedLeader, expect, openCluster, Tab, test, TestServer } from '../support/fixtures.ts';
 import { shareCluster } from '../support/shared-cluster.ts';

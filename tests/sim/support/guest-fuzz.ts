@@ -1,6 +1,6 @@
 import { GUEST_KEYS_KEY, GUESTS, RESERVED } from '../../../src/core/kv/reserved.ts';
-import { RECEIPTS_PREFIX } from '../../../src/cluster/seam/action-protocol.ts';
-import { MAX_WIRE_CHARS } from '../../../src/cluster/guests/network/network.ts';
+import { RECEIPTS_PREFIX } from '../../../src/library/seam/action-protocol.ts';
+import { MAX_WIRE_CHARS } from '../../../src/library/guests/network/network.ts';
 import {
   createRandom,
   drawOne,

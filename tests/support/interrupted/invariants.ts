@@ -1,4 +1,4 @@
-import type { Cluster } from '../../../src/cluster/index.ts';
+import type { Cluster } from '../../../src/library/index.ts';
 import type { SimProfile } from '../../../src/sim/platform/device/browser.ts';
 import { SimTabs } from '../sim-tabs.ts';
 import type { Operation } from './operations.ts';

@@ -1,12 +1,12 @@
-import { Redirects } from '../../../src/cluster/member/redirects.ts';
-import { Supervisor } from '../../../src/cluster/supervisor/supervisor.ts';
-import { StoredCopies } from '../../../src/node/copies/stored-copies.ts';
-import { Rollbacks } from '../../../src/node/platform/rollbacks.ts';
-import { AppliedWrites } from '../../../src/runtime/calls/applied-writes.ts';
-import { Disk } from '../../../src/runtime/driver/disk.ts';
+import { Redirects } from '../../../src/library/member/redirects.ts';
+import { Supervisor } from '../../../src/tab/supervisor/supervisor.ts';
+import { StoredCopies } from '../../../src/library/worker/copies/stored-copies.ts';
+import { Rollbacks } from '../../../src/library/rollbacks/rollbacks.ts';
+import { AppliedWrites } from '../../../src/node/calls/applied-writes.ts';
+import { Disk } from '../../../src/node/driver/disk.ts';
 import { SiteStorage } from '../../../src/sim/platform/device/site-storage.ts';
 import { both, patch, type TabMutant } from '../../../src/sim/scenarios/tabs/patch.ts';
-import type { WriteBatch } from '../../../src/storage/common/storage.ts';
+import type { WriteBatch } from '../../../src/node/storage/common/storage.ts';
 import type { Sweep } from './sweep.ts';
 
 /** `breaks` is a part of the error with which the sweep fails. */

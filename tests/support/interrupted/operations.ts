@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import type { Cluster } from '../../../src/cluster/index.ts';
-import { APP_DEFAULTS } from '../../../src/config/node-config.ts';
+import type { Cluster } from '../../../src/library/index.ts';
+import { APP_DEFAULTS } from '../../../src/shared/config/node-config.ts';
 import { APP, backupWith, type Scene } from './scene.ts';
 
 /** `unfinished`: the tab has crashed, or the call is still waiting. */

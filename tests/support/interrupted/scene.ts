@@ -1,4 +1,4 @@
-import type { Cluster } from '../../../src/cluster/index.ts';
+import type { Cluster } from '../../../src/library/index.ts';
 import type { SimTab } from '../../../src/sim/platform/tab.ts';
 import { SimTabs } from '../sim-tabs.ts';
 import { StorageSteps } from './storage-steps.ts';

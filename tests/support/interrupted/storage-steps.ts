@@ -1,7 +1,7 @@
-import type { Catalog } from '../../../src/cluster/platform.ts';
+import type { Catalog } from '../../../src/library/platform.ts';
 import type { SimBrowser, SimProfile } from '../../../src/sim/platform/device/browser.ts';
 import type { Thread } from '../../../src/sim/platform/device/thread.ts';
-import type { Storage } from '../../../src/storage/common/storage.ts';
+import type { Storage } from '../../../src/node/storage/common/storage.ts';
 
 export interface StorageStep {
   readonly name: string;

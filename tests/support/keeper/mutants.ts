@@ -1,7 +1,7 @@
 import { patch } from '../../../src/sim/scenarios/tabs/patch.ts';
-import { RoomBackups } from '../../../src/tools/keep/backups.ts';
-import { KeptRoom } from '../../../src/tools/keep/kept-room.ts';
-import { ChromiumPage } from '../../../src/tools/keep/room-page.ts';
+import { RoomBackups } from '../../../src/cli/keeper/backups.ts';
+import { KeptRoom } from '../../../src/cli/keeper/kept-room.ts';
+import { ChromiumPage } from '../../../src/cli/keeper/room-page.ts';
 
 /** Bugs of `tabraft keep` in release 0.7.0. They are not in the simulator's catalog, because it does not run the command. */
 export const KEEPER_MUTANTS = {

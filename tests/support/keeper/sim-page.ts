@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Page } from 'playwright';
 import { vi } from 'vitest';
-import { KEEPER_HOOK, type KeeperHook } from '../../../src/cluster/keep.ts';
+import { KEEPER_HOOK, type KeeperHook } from '../../../src/library/keep.ts';
 import type { Thread } from '../../../src/sim/platform/device/thread.ts';
 import type { SimTab } from '../../../src/sim/platform/tab.ts';
 

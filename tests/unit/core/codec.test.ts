@@ -13,8 +13,8 @@ import {
 } from '../../../src/core/raft/message.ts';
 import type { MemberId } from '../../../src/core/common/ids.ts';
 import { decodeMessage, encodeMessage } from '../../../src/core/message-codec.ts';
-import { MemberLink } from '../../../src/transport/member-link.ts';
-import { WITHOUT_STAMPS } from '../../../src/transport/stamps.ts';
+import { MemberLink } from '../../../src/node/transport/member-link.ts';
+import { WITHOUT_STAMPS } from '../../../src/node/transport/stamps.ts';
 import * as v0_2_0 from '../../fixtures/0.2.0/node.js';
 import * as v0_3_0 from '../../fixtures/0.3.0/node.js';
 import * as v0_4_0 from '../../fixtures/0.4.0/node.js';

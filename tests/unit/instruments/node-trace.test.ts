@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Effect, RaftEvent } from '../../../src/core/raft/interface.ts';
-import { MemoryTrace } from '../../../src/trace/log/store.ts';
-import { Tracer } from '../../../src/trace/log/tracer.ts';
+import { MemoryTrace } from '../../../src/instruments/trace/log/store.ts';
+import { Tracer } from '../../../src/instruments/trace/log/tracer.ts';
 import { NodeTrace } from '../../../src/instruments/node-trace.ts';
 import { CoreCluster, id } from '../../support/core-cluster.ts';
 

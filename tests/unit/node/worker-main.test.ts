@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { APP_DEFAULTS, type NodeConfig } from '../../../src/config/node-config.ts';
+import { APP_DEFAULTS, type NodeConfig } from '../../../src/shared/config/node-config.ts';
 import type { NodeReport, NodeStatus } from '../../../src/node/contract/contract.ts';
 import type { WorkerPlatform } from '../../../src/node/platform/platform.ts';
 import type { SpaceDeps } from '../../../src/node/space/space.ts';
@@ -10,8 +10,8 @@ import {
   type HostedParts,
   type HostedReplica,
 } from '../../../src/node/worker-main.ts';
-import { MemoryStorage } from '../../../src/storage/memory.ts';
-import { StorageError } from '../../../src/storage/common/storage.ts';
+import { MemoryStorage } from '../../../src/node/storage/memory.ts';
+import { StorageError } from '../../../src/node/storage/common/storage.ts';
 import { id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { nodeStatus } from '../../support/node-status.ts';

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { waitsFor } from '../../../src/tools/common/npm-shell.mjs';
+import { waitsFor } from '../../../src/cli/common/npm-shell.mjs';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
 
 test.each([
@@ -28,7 +28,7 @@ async function createApp(): Promise<string> {
   await mkdir(join(app, 'node_modules/.bin'), { recursive: true });
   await writeFile(join(app, 'index.html'), 'the page');
   await writeFile(join(app, 'package.json'), '{"scripts":{"start":"tabraft"}}');
-  const command = `cd "${ROOT}" && exec "${process.execPath}" --import tsx src/tools/cli/tabraft.ts "$@"`;
+  const command = `cd "${ROOT}" && exec "${process.execPath}" --import tsx src/cli/commands/tabraft.ts "$@"`;
   await writeFile(join(app, 'node_modules/.bin/tabraft'), `#!/bin/sh\n${command}\n`, { mode: 0o755 });
   return app;
 }

@@ -4,7 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { readStartOptions } from '../../../src/tools/common/start-options.mjs';
+import { readStartOptions } from '../../../src/cli/common/start-options.mjs';
 import { reachOf, urlOf } from '../../../signaling/site/addresses.ts';
 import { runSource } from '../../e2e/support/command.ts';
 
@@ -95,7 +95,7 @@ describe('the options of npm start', () => {
 
 describe('the installed command', () => {
   const tabraft = (...args: string[]) =>
-    runSource('src/tools/cli/tabraft.ts', args, { ...process.env, npm_command: 'exec' });
+    runSource('src/cli/commands/tabraft.ts', args, { ...process.env, npm_command: 'exec' });
 
   test('its help names what the person typed', async () => {
     const { status, out, err } = await tabraft('--help');
@@ -151,7 +151,7 @@ describe('with --log json, each line is an object', () => {
 
   test('if the server cannot start', async () => {
     const args = ['--log=json', '--port=0', '--config', 'missing.json'];
-    const { err } = await runSource('src/tools/cli/tabraft.ts', args, process.env);
+    const { err } = await runSource('src/cli/commands/tabraft.ts', args, process.env);
     const message = expect.stringContaining('missing.json: cannot be read: ENOENT') as string;
     expect(parse(err)).toEqual([{ time, level: 'error', message }]);
   });

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type WebSocket from 'ws';
-import { readStartOptions } from '../../../src/tools/common/start-options.mjs';
+import { readStartOptions } from '../../../src/cli/common/start-options.mjs';
 import { adviceIn, wordsOf } from '../../support/advice.ts';
 import { serveFolder } from '../../support/served-folder.ts';
 import { sendJoin, startSite } from '../../support/signaling-site.ts';

@@ -7,14 +7,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { changedCommandLine } from '../../../src/tools/common/start-options.mjs';
+import { changedCommandLine } from '../../../src/cli/common/start-options.mjs';
 import { adviceIn, wordsOf } from '../../support/advice.ts';
 import { serveFolder } from '../../support/served-folder.ts';
 
 // Each test runs the command that an error advises, and expects the app.
 
 const TSX = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
-const COMMAND = resolve('src/tools/cli/tabraft.ts');
+const COMMAND = resolve('src/cli/commands/tabraft.ts');
 
 /** A project whose only file is its app's page. */
 async function projectWith(page: string): Promise<string> {

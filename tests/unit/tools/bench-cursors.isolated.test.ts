@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openCursors } from '../../../bench/app/cursors.ts';
-import type { Cluster } from '../../../src/cluster/index.ts';
+import type { Cluster } from '../../../src/library/index.ts';
 
 test('a value that arrives after its run does not count in the next run', async () => {
   onTestFinished(() => void vi.useRealTimers());

@@ -2,9 +2,9 @@ import { mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { NodeLogs } from '../../../src/tools/cli/output.ts';
-import { lockProfile } from '../../../src/tools/keep-commands/profile-lock.ts';
-import { RoomBackups } from '../../../src/tools/keep/backups.ts';
+import { NodeLogs } from '../../../src/cli/commands/output.ts';
+import { lockProfile } from '../../../src/cli/keeper-commands/profile-lock.ts';
+import { RoomBackups } from '../../../src/cli/keeper/backups.ts';
 import { keepersFolder } from '../../support/kept-room.ts';
 
 const RUNS = { seed: 1, numRuns: 40 };

@@ -1,4 +1,4 @@
-import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
+import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
 
 /** The page's themes. `system` tracks the operating system's setting. */
 export const THEMES = ['system', 'light', 'dark'] as const;

@@ -1,11 +1,11 @@
 import type { Consistency, Failure, LabInstruction, ReadResult, WriteResult } from '../../model/api.ts';
-import type { HistoryEvent } from '../../../check/history/history.ts';
+import type { HistoryEvent } from '../../../instruments/check/history/history.ts';
 import { nextFraction, nextInteger, type Random } from '../../../core/common/random.ts';
 import { ClientSession } from '../../../core/session/client.ts';
 import type { ClusterUnderTest } from '../../model/cluster-port.ts';
 import type { Algorithm, Endpoint } from '../../model/endpoint.ts';
 import { digestOf, type OpenWrite, type Try } from '../../model/open-write.ts';
-import { Recorder, type RecordedRequest } from '../../../check/history/recorder.ts';
+import { Recorder, type RecordedRequest } from '../../../instruments/check/history/recorder.ts';
 import { sleep } from './time.ts';
 
 /** A client's timeouts and retry policy. */

@@ -1,11 +1,11 @@
 import type { FaultRule, TestFigure, TestViolation, WriteResult } from '../../model/api.ts';
-import type { HistoryEvent } from '../../../check/history/history.ts';
+import type { HistoryEvent } from '../../../instruments/check/history/history.ts';
 import { nextInteger, type Random } from '../../../core/common/random.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { FaultsInForce } from '../../../faults/faults-in-force.ts';
-import type { Undo } from '../../../faults/kinds.ts';
-import { presetRules } from '../../../faults/presets.ts';
-import type { TraceEvent } from '../../../trace/events/event.ts';
+import { FaultsInForce } from '../../../instruments/proxy/faults-in-force.ts';
+import type { Undo } from '../../../instruments/proxy/kinds.ts';
+import { presetRules } from '../../../instruments/proxy/presets.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { TestClient, type Patience } from './client.ts';
 import {
   ClusterUnderTest,

@@ -1,10 +1,10 @@
-import { DURABILITY_RULES, DurabilityChecker } from '../../../check/traces/durability.ts';
-import { TRACE_INVARIANTS, TraceInvariants } from '../../../check/traces/trace-invariants.ts';
+import { DURABILITY_RULES, DurabilityChecker } from '../../../instruments/check/traces/durability.ts';
+import { TRACE_INVARIANTS, TraceInvariants } from '../../../instruments/check/traces/trace-invariants.ts';
 import { BROKEN_INVARIANT } from '../../../core/common/assert.ts';
 import type { MemberId } from '../../../core/common/ids.ts';
-import type { TraceEvent } from '../../../trace/events/event.ts';
-import { parseTrace } from '../../../trace/events/lines.ts';
-import { mergeByCausality } from '../../../trace/merging/merge.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
+import { parseTrace } from '../../../instruments/trace/events/lines.ts';
+import { mergeByCausality } from '../../../instruments/trace/merging/merge.ts';
 import type { TestViolation, TracePage } from '../../model/api.ts';
 
 export interface TraceMonitorOptions {

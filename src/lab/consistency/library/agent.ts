@@ -1,5 +1,5 @@
-import type { Lock, Shared, Transaction, WatchBatch } from '../../../cluster/api/data-types.ts';
-import type { ClusterError } from '../../../cluster/index.ts';
+import type { Lock, Shared, Transaction, WatchBatch } from '../../../tab/api/types.ts';
+import type { ClusterError } from '../../../library/index.ts';
 import type { ReadResult } from '../../model/api.ts';
 
 /** Unused locks and watches expire, so that an abandoned test does not leak them. */

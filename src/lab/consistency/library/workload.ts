@@ -1,7 +1,7 @@
-import type { HistoryEvent } from '../../../check/history/history.ts';
+import type { HistoryEvent } from '../../../instruments/check/history/history.ts';
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import type { TestRun } from '../common/test-run.ts';
-import { plural } from '../../../text/plural.ts';
+import { plural } from '../../../shared/text/plural.ts';
 import { Bank, describeChanges } from './bank.ts';
 import { Caller } from './caller.ts';
 import { holdLock } from './lock-holder.ts';

@@ -1,4 +1,4 @@
-import { TRACE_INVARIANTS } from '../../../check/traces/trace-invariants.ts';
+import { TRACE_INVARIANTS } from '../../../instruments/check/traces/trace-invariants.ts';
 import { PropertyViolated, type TestRun } from '../common/test-run.ts';
 import { MAX_CAMPAIGNS, scenario, type Roles, type Scenario } from './scenario.ts';
 

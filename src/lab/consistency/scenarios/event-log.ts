@@ -1,5 +1,5 @@
 import type { MessageType } from '../../../core/message.ts';
-import type { EventKind, TraceEvent } from '../../../trace/events/event.ts';
+import type { EventKind, TraceEvent } from '../../../instruments/trace/events/event.ts';
 
 /** The trace events of one scenario, and the state of the members that follows from them. */
 export class ScenarioLog {

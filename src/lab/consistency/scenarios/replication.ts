@@ -1,4 +1,4 @@
-import { toBase64Url } from '../../../base/base64url.ts';
+import { toBase64Url } from '../../../shared/base/base64url.ts';
 import type { Roles, Scenario } from './scenario.ts';
 
 /** Together they exceed a new leader's first append message, even if they are compressed. */

@@ -3,7 +3,7 @@ import type { FaultRule, WriteResult } from '../../model/api.ts';
 import type { TestClient } from '../common/client.ts';
 import type { TestRun } from '../common/test-run.ts';
 import { reasonOf, shown } from '../common/words.ts';
-import { plural } from '../../../text/plural.ts';
+import { plural } from '../../../shared/text/plural.ts';
 import { ScenarioLog } from './event-log.ts';
 
 /** The voters at the start of a scenario. `others` form a majority with either `leader` or `rival`. */

@@ -1,4 +1,4 @@
-import { COMMON_FAULTS, type NemesisKind } from '../../../faults/kinds.ts';
+import { COMMON_FAULTS, type NemesisKind } from '../../../instruments/proxy/kinds.ts';
 import { Inconclusive, type TestRun } from '../common/test-run.ts';
 import { reasonOf } from '../common/words.ts';
 

@@ -1,11 +1,11 @@
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
-import { runNemesis } from '../../../faults/nemesis.ts';
-import { PRESETS } from '../../../faults/presets.ts';
-import { FAULT_COUNTERS, FAULTS, type FaultCounter } from '../../../faults/rule.ts';
+import { runNemesis } from '../../../instruments/proxy/nemesis.ts';
+import { PRESETS } from '../../../instruments/proxy/presets.ts';
+import { FAULT_COUNTERS, FAULTS, type FaultCounter } from '../../../shared/config/fault-rule.ts';
 import type { TestClient } from '../common/client.ts';
 import { LibraryWorkload } from '../library/workload.ts';
 import type { TestRun } from '../common/test-run.ts';
-import { plural } from '../../../text/plural.ts';
+import { plural } from '../../../shared/text/plural.ts';
 import { FAULT_KINDS } from './faults.ts';
 
 type FaultKind = (typeof FAULT_KINDS)[number];

@@ -1,5 +1,5 @@
 import type { EntryLabel, LabelOf } from '../../common/entry-label.ts';
-import type { ScriptKind } from '../../../base/script-keys.ts';
+import type { ScriptKind } from '../../../shared/base/script-keys.ts';
 import { cellAt, type Cell } from '../../model/cells.ts';
 import type { LogSummary } from '../../node/contract.ts';
 

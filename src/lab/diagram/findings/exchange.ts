@@ -1,5 +1,5 @@
 import type { MessageType } from '../../../core/message.ts';
-import type { MessageFacts, TraceEvent } from '../../../trace/events/event.ts';
+import type { MessageFacts, TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { cellAt } from '../../model/cells.ts';
 import { momentAt } from '../../playback/moment-at.ts';
 import type { Moments } from '../../playback/moments.ts';

@@ -1,6 +1,6 @@
 import { cellAt } from '../../model/cells.ts';
 import type { Moment } from '../../playback/moments.ts';
-import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { ClientCall, LiveNode } from '../../model/view.ts';
 
 /** The duration of one message's animation. */

@@ -1,6 +1,6 @@
 import type { FaultRule } from '../../model/api.ts';
-import { linkState } from '../../../faults/rules.ts';
-import { FAULTS, isBlocking } from '../../../faults/rule.ts';
+import { linkState } from '../../../instruments/proxy/rules.ts';
+import { FAULTS, isBlocking } from '../../../shared/config/fault-rule.ts';
 
 /** What the rules do to one direction of a link. */
 export type LinkFault =

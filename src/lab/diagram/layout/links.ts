@@ -1,5 +1,5 @@
 import type { FaultRule } from '../../model/api.ts';
-import { linkState } from '../../../faults/rules.ts';
+import { linkState } from '../../../instruments/proxy/rules.ts';
 import { isAway, type IndirectPath } from '../../model/view.ts';
 import type { Moment } from '../../playback/moments.ts';
 import type { Figure } from './figures.ts';

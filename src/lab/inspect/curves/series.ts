@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { LiveNode, LiveNodesView } from '../../model/view.ts';
 import type { Latency } from '../common/findings.ts';
 

@@ -2,7 +2,7 @@ import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js'
 import { LitElement, css, html, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import type { FaultKind, FaultRule } from '../../model/api.ts';
-import { FAULT_KINDS, FAULTS, isBlocking } from '../../../faults/rule.ts';
+import { FAULT_KINDS, FAULTS, isBlocking } from '../../../shared/config/fault-rule.ts';
 import { MESSAGE_TYPES } from '../../../core/message.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';

@@ -2,7 +2,7 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { repeat } from 'lit/directives/repeat.js';
 import type { FaultRule } from '../../model/api.ts';
-import { PRESETS, type Preset } from '../../../faults/presets.ts';
+import { PRESETS, type Preset } from '../../../instruments/proxy/presets.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import './active-faults.ts';

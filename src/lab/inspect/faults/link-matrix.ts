@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import type { FaultRule, LinkCounters } from '../../model/api.ts';
-import { linkState, type LinkFaultState } from '../../../faults/rules.ts';
+import { linkState, type LinkFaultState } from '../../../instruments/proxy/rules.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { linkRuleId, setLinkFault } from '../../common/link-rules.ts';
 import { controls } from '../../common/look/controls.ts';

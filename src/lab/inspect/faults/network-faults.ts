@@ -1,6 +1,6 @@
 import type { FaultRule, LinkCounters } from '../../model/api.ts';
-import { linkState } from '../../../faults/rules.ts';
-import { FAULTS } from '../../../faults/rule.ts';
+import { linkState } from '../../../instruments/proxy/rules.ts';
+import { FAULTS } from '../../../shared/config/fault-rule.ts';
 import { TRANSIENT } from '../../model/transient-rules.ts';
 import type { FaultEffect, FaultPart } from '../common/findings.ts';
 

@@ -1,5 +1,5 @@
 import type { FaultRule } from '../../model/api.ts';
-import type { Preset } from '../../../faults/presets.ts';
+import type { Preset } from '../../../instruments/proxy/presets.ts';
 import { TRANSIENT } from '../../model/transient-rules.ts';
 import type { PageView } from '../../model/view.ts';
 

@@ -1,7 +1,7 @@
 import { css, html, nothing, svg } from 'lit';
 import type { FaultRule } from '../../model/api.ts';
-import type { Preset } from '../../../faults/presets.ts';
-import { linkState } from '../../../faults/rules.ts';
+import type { Preset } from '../../../instruments/proxy/presets.ts';
+import { linkState } from '../../../instruments/proxy/rules.ts';
 import { offerOf, type PresetOffer } from './preset-offer.ts';
 
 interface Dot {

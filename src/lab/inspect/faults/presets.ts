@@ -1,7 +1,7 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import type { FaultRule } from '../../model/api.ts';
-import type { Preset } from '../../../faults/presets.ts';
+import type { Preset } from '../../../instruments/proxy/presets.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import type { PageView } from '../../model/view.ts';

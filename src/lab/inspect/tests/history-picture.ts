@@ -1,10 +1,10 @@
 import { LitElement, css, html, nothing, unsafeCSS, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
-import type { HistoryOperation } from '../../../check/history/history.ts';
-import type { CheckResult, KeyResult } from '../../../check/linearizability.ts';
-import { drawKey, ordersOf, PICTURE_STYLE } from '../../../check/picture.ts';
-import type { TraceStory } from '../../../trace/story/telling.ts';
+import type { HistoryOperation } from '../../../instruments/check/history/history.ts';
+import type { CheckResult, KeyResult } from '../../../instruments/check/linearizability.ts';
+import { drawKey, ordersOf, PICTURE_STYLE } from '../../../instruments/check/picture.ts';
+import type { TraceStory } from '../../../instruments/trace/story/telling.ts';
 import { timeLabel } from '../../common/time-labels.ts';
 import * as text from '../texts/history-picture.ts';
 import { controls } from '../../common/look/controls.ts';

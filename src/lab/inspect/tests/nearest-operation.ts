@@ -1,5 +1,5 @@
-import type { HistoryOperation } from '../../../check/history/history.ts';
-import type { KeyResult } from '../../../check/linearizability.ts';
+import type { HistoryOperation } from '../../../instruments/check/history/history.ts';
+import type { KeyResult } from '../../../instruments/check/linearizability.ts';
 
 export interface FoundOperation {
   readonly key: string;

@@ -1,8 +1,8 @@
 import { html, nothing } from 'lit';
-import { describeTraceEvent, type NameOf } from '../../../trace/events/describe.ts';
-import { countOf, runOf, type TraceEvent } from '../../../trace/events/event.ts';
-import { storyOfResult } from '../../../trace/story/story.ts';
-import type { TraceStory } from '../../../trace/story/telling.ts';
+import { describeTraceEvent, type NameOf } from '../../../instruments/trace/events/describe.ts';
+import { countOf, runOf, type TraceEvent } from '../../../instruments/trace/events/event.ts';
+import { storyOfResult } from '../../../instruments/trace/story/story.ts';
+import type { TraceStory } from '../../../instruments/trace/story/telling.ts';
 import { timeLabel } from '../../common/time-labels.ts';
 import './event-entry.ts';
 import type { ReadEntry } from '../logs/entry.ts';

@@ -1,8 +1,8 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, state } from 'lit/decorators.js';
-import { exportRange } from '../../../trace/merging/export.ts';
-import type { TraceEvent } from '../../../trace/events/event.ts';
-import { parseTrace } from '../../../trace/events/lines.ts';
+import { exportRange } from '../../../instruments/trace/merging/export.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
+import { parseTrace } from '../../../instruments/trace/events/lines.ts';
 import { controls } from '../../common/look/controls.ts';
 import '../../common/look/library.ts';
 import { saveText } from '../../common/save.ts';

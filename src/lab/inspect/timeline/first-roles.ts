@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { EventGap } from '../../model/view.ts';
 import type { LaneRole } from './lane-spans.ts';

@@ -1,4 +1,4 @@
-import type { EventKind, TraceEvent } from '../../../trace/events/event.ts';
+import type { EventKind, TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { flightKind } from '../../playback/flights.ts';
 import type { Landmark } from '../common/findings.ts';
 

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { Span } from '../../model/api.ts';
 import type { EventGap } from '../../model/view.ts';
 import * as text from '../texts/timeline/model.ts';

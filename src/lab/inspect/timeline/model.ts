@@ -1,5 +1,5 @@
-import type { TraceEvent } from '../../../trace/events/event.ts';
-import { wasBlocked } from '../../../faults/rule.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
+import { wasBlocked } from '../../../shared/config/fault-rule.ts';
 import { groupOf, type Group } from './groups.ts';
 import type { Span } from '../../model/api.ts';
 import type { EventGap } from '../../model/view.ts';

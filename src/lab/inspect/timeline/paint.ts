@@ -1,6 +1,6 @@
 import type { Span } from '../../model/api.ts';
-import type { TraceEvent } from '../../../trace/events/event.ts';
-import { firstAt } from '../../../base/first-at.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
+import { firstAt } from '../../../shared/base/first-at.ts';
 import type { ColourOf } from '../../common/look/palette.ts';
 import { groupOf, relationTo, type Group } from './groups.ts';
 import type { FaultSpan, LaneRole } from './lane-spans.ts';

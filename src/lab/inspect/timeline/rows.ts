@@ -1,5 +1,5 @@
-import type { TraceEvent } from '../../../trace/events/event.ts';
-import { firstAt } from '../../../base/first-at.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
+import { firstAt } from '../../../shared/base/first-at.ts';
 import { groupOf, type Group } from './groups.ts';
 
 /** Selects the events that the timeline and its event list show. */

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { Span } from '../../model/api.ts';
 import type { SpanSummary } from '../common/findings.ts';
 import { placeAt, rowsOf, type Filter } from './rows.ts';

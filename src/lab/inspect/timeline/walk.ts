@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { Landmark } from '../common/findings.ts';
 import { groupOf, LANDMARKS } from './groups.ts';
 import type { Lane } from './model.ts';

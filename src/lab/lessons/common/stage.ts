@@ -8,9 +8,9 @@ import type {
 } from '../../model/api.ts';
 import type { ClusterPort } from '../../model/cluster-port.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { systemClock, type Clock } from '../../../base/clock.ts';
+import { systemClock, type Clock } from '../../../shared/base/clock.ts';
 import { timeOf, type FollowCall, type PageView, type Picture } from '../../model/view.ts';
-import { LESSON_KEY } from '../../../base/script-keys.ts';
+import { LESSON_KEY } from '../../../shared/base/script-keys.ts';
 import { LESSON_VOTERS } from './catalog.ts';
 import { LESSON_RULE_PREFIX } from '../../model/rule-prefix.ts';
 import { describeScene, disorderIn, holders, leaderIn, sceneOf, type Scene } from './scene.ts';

@@ -1,4 +1,4 @@
-import { toBase64Url } from '../../../base/base64url.ts';
+import { toBase64Url } from '../../../shared/base/base64url.ts';
 import type { LessonRun } from '../common/run.ts';
 import {
   actorIn,

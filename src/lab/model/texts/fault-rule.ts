@@ -1,4 +1,4 @@
-import type { FaultRule } from '../../../faults/rule.ts';
+import type { FaultRule } from '../../../shared/config/fault-rule.ts';
 
 const BY: Partial<Record<FaultRule['kind'], string>> = { duplicate: 'after' };
 

@@ -1,5 +1,5 @@
 import type { Remote } from 'comlink';
-import type { Consistency, Failure } from '../../../base/results.ts';
+import type { Consistency, Failure } from '../../../shared/base/results.ts';
 import type { StatesResult } from '../../model/api.ts';
 import type { LabNodeApi, StatesPage } from '../../node/contract.ts';
 

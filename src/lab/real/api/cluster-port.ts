@@ -2,7 +2,7 @@ import type { FaultRule, LinkCounters, Status, Tabraft } from '../../model/api.t
 import type { ClusterPort, MemberAction } from '../../model/cluster-port.ts';
 import { timeoutOf, unanswered, unreached, type Method } from '../../model/endpoint.ts';
 import { CALL_METHODS, type CallResponse, type CallMethod } from '../tabs/messages.ts';
-import { strangerAmong } from '../../../faults/rules.ts';
+import { strangerAmong } from '../../../instruments/proxy/rules.ts';
 import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 
 /** How long to wait beyond a call's timeout. The other tab answers by then, even if the call itself times out. */

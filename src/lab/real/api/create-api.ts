@@ -1,5 +1,5 @@
-import { whyNotStartAnew, type SharedData } from '../../../cluster/lab.ts';
-import type { PageConfig } from '../../../config/schema.ts';
+import { whyNotStartAnew, type SharedData } from '../../../tab/index.ts';
+import type { PageConfig } from '../../../shared/config/schema.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import type { ClusterPort } from '../../model/cluster-port.ts';
 import type { Agent } from '../../consistency/library/agent.ts';

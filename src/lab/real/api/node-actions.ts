@@ -1,4 +1,4 @@
-import { strangerAmong } from '../../../faults/rules.ts';
+import { strangerAmong } from '../../../instruments/proxy/rules.ts';
 import type { NodeAction, Tabraft } from '../../model/api.ts';
 import { NO_NODE, type LabHandle } from '../tabs/lab-handle.ts';
 

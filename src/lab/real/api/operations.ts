@@ -11,9 +11,9 @@ import type {
   Tabraft,
   WriteResult,
 } from '../../model/api.ts';
-import { MAX_RULES, parseFaultRule, type PageConfig } from '../../../config/schema.ts';
+import { MAX_RULES, parseFaultRule, type PageConfig } from '../../../shared/config/schema.ts';
 import { createRandom, nextInteger } from '../../../core/common/random.ts';
-import { strangerAmong } from '../../../faults/rules.ts';
+import { strangerAmong } from '../../../instruments/proxy/rules.ts';
 import type { LabNodeApi, LabStatus } from '../../node/contract.ts';
 import {
   NodeGone,
@@ -23,8 +23,8 @@ import {
   consistencyOf,
   timeoutOf,
   type DataCalls,
-} from '../../../cluster/lab.ts';
-import { checkKey, checkValue, checkWrite } from '../../../base/text-checks.ts';
+} from '../../../tab/index.ts';
+import { checkKey, checkValue, checkWrite } from '../../../shared/base/text-checks.ts';
 import type { CallMethod } from '../tabs/messages.ts';
 import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 import { readAllStates } from './all-states.ts';
@@ -234,7 +234,7 @@ function createFaults(deps: OperationDeps): Tabraft['faults'] {
     list: () => Promise.resolve(deps.rules()),
     links: () => deps.links(),
     async preset(name, ...names) {
-      const { presetRules } = await import('../../../faults/presets.ts');
+      const { presetRules } = await import('../../../instruments/proxy/presets.ts');
       const rules = presetRules(name, { names, members: members() });
       if (typeof rules === 'string') throw new TypeError(rules);
       if (name === 'swizzle') await swizzle(deps, rules);

@@ -1,6 +1,6 @@
 import type { Remote } from 'comlink';
 import type { Tabraft, TracePage } from '../../model/api.ts';
-import { EVER, exportTrace, type Seen } from '../../../trace/merging/export.ts';
+import { EVER, exportTrace, type Seen } from '../../../instruments/trace/merging/export.ts';
 import type { LabNodeApi } from '../../node/contract.ts';
 import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 

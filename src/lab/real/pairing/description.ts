@@ -1,5 +1,5 @@
 import { DecodeError, type Reader, type Writer } from '../../../core/common/bytes.ts';
-import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
+import { fromBase64Url, toBase64Url } from '../../../shared/base/base64url.ts';
 
 /**
  * What one side of a WebRTC connection must know of the other. A session description needs about 500 characters, most

@@ -1,7 +1,7 @@
 import { concatenate, DecodeError, encoded, Reader } from '../../../core/common/bytes.ts';
-import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
+import { fromBase64Url, toBase64Url } from '../../../shared/base/base64url.ts';
 import { readDescription, writeDescription, type Description } from './description.ts';
-import { sealBytes, unsealBytes, type ClusterKeys } from '../../../cluster/lab.ts';
+import { sealBytes, unsealBytes, type ClusterKeys } from '../../../tab/index.ts';
 
 /**
  * The codes that connect two devices without a signaling server. One device shows an offer, and the other shows an

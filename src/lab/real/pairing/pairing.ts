@@ -1,10 +1,10 @@
-import { hasWebRtc } from '../../../cluster/lab.ts';
-import { CONNECT_TIMEOUT_MS, type Connection } from '../../../cluster/lab.ts';
+import { hasWebRtc } from '../../../tab/index.ts';
+import { CONNECT_TIMEOUT_MS, type Connection } from '../../../tab/index.ts';
 import type { ShownCode, CodeProblem, Entered, CodeExchange } from '../../model/pairing.ts';
 import { parseDescription, toSdp, type Description } from './description.ts';
 import { offerIdOf, readCode, writeCode, type PairingMessage } from './pairing-code.ts';
-import { fragmentWithOffer, offerIn, parseFragment } from '../../../cluster/lab.ts';
-import type { ClusterKeys } from '../../../cluster/lab.ts';
+import { fragmentWithOffer, offerIn, parseFragment } from '../../../tab/index.ts';
+import type { ClusterKeys } from '../../../tab/index.ts';
 
 /** Creates connections that use manual signaling. `Mesh` implements it. */
 export interface PairingHost {

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../../trace/events/event.ts';
+import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { EventGap, LiveNode } from '../../model/view.ts';
 
 export type NodeFaults = Pick<EventGap, 'isPaused' | 'rules'>;

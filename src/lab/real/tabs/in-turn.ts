@@ -1,4 +1,4 @@
-import { FEW_TABS } from '../../../cluster/lab.ts';
+import { FEW_TABS } from '../../../tab/index.ts';
 
 /** How many other tabs a visible page polls at once. Polling more would keep a whole classroom's tabs busy. */
 export const AT_ONCE = 4;

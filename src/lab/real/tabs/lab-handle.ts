@@ -7,10 +7,10 @@ import {
   nullIfGone,
   type PageMesh,
   type HandleOptions,
-} from '../../../cluster/lab.ts';
+} from '../../../tab/index.ts';
 import type { Pairing } from '../pairing/pairing.ts';
-import type { PageConfig } from '../../../config/schema.ts';
-import type { FaultRule } from '../../../faults/rule.ts';
+import type { PageConfig } from '../../../shared/config/schema.ts';
+import type { FaultRule } from '../../../shared/config/fault-rule.ts';
 import type { LinkCounters, LinkTraffic, MemberStatus, NodeAction } from '../../model/api.ts';
 import type { LabNodeApi, LabStatus, StatesExcerpt } from '../../node/contract.ts';
 import { activityOf } from '../../node/idle.ts';
@@ -19,7 +19,7 @@ import { describeDevice } from './device.ts';
 import type { TabSight } from './visibility.ts';
 import { FaultGossip } from './fault-gossip.ts';
 import { LastSeen } from './last-seen.ts';
-import { concerns } from '../../../faults/rules.ts';
+import { concerns } from '../../../instruments/proxy/rules.ts';
 import type { NodeFaults } from './event-gap.ts';
 import { LiveFeed } from './live.ts';
 import { SavedFaults } from './saved-faults.ts';

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
-import { Id } from '../../../cluster/lab.ts';
+import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
+import { Id } from '../../../tab/index.ts';
 import type { BriefEntry } from '../../node/contract.ts';
 import { stopped, type LiveNode } from '../../model/view.ts';
 import { BriefEntrySchema, LiveNodeSchema, Time } from './messages.ts';

@@ -1,13 +1,13 @@
 import * as v from 'valibot';
-import { Id } from '../../../cluster/lab.ts';
-import { fragmentOf, parseFragment } from '../../../cluster/lab.ts';
-import { parseFaultRule } from '../../../config/schema.ts';
-import type { FaultRule } from '../../../faults/rule.ts';
+import { Id } from '../../../tab/index.ts';
+import { fragmentOf, parseFragment } from '../../../tab/index.ts';
+import { parseFaultRule } from '../../../shared/config/schema.ts';
+import type { FaultRule } from '../../../shared/config/fault-rule.ts';
 import type { LinkTraffic, NodeAction } from '../../model/api.ts';
 import type { BriefEntry, LogSummary, NodeDetail } from '../../node/contract.ts';
 import type { LiveRole } from '../../node/live-role.ts';
 import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../../node/shorten.ts';
-import { MAX_TIME_MS } from '../../../trace/events/fields.ts';
+import { MAX_TIME_MS } from '../../../instruments/trace/events/fields.ts';
 import { ROUNDS_AT_REST } from './pace.ts';
 import { SIGHTS } from './visibility.ts';
 

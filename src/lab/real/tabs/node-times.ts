@@ -1,8 +1,8 @@
 import type { MemberId } from '../../../core/common/ids.ts';
-import { CommonTime } from '../../../trace/merging/common-time.ts';
-import { countOf, runOf, type TraceEvent } from '../../../trace/events/event.ts';
-import { ClockLead } from '../../../trace/merging/clock-offset.ts';
-import type { Offset } from '../../../trace/merging/offsets.ts';
+import { CommonTime } from '../../../instruments/trace/merging/common-time.ts';
+import { countOf, runOf, type TraceEvent } from '../../../instruments/trace/events/event.ts';
+import { ClockLead } from '../../../instruments/trace/merging/clock-offset.ts';
+import type { Offset } from '../../../instruments/trace/merging/offsets.ts';
 
 /** The assumed maximum gap between a connected node's events. Used for earlier releases, which report no time. */
 const SILENCE_MS = 1000;

@@ -1,5 +1,5 @@
 import type { LinkCounters, LinkTraffic, NodeAction } from '../../model/api.ts';
-import { faultCounters } from '../../../faults/rule.ts';
+import { faultCounters } from '../../../shared/config/fault-rule.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { MAX_PROBLEM_LENGTH, type CallResponse, type CallMethod, type LabMessage } from './messages.ts';
 import { InTurn } from './in-turn.ts';

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
+import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
 import { RULE_PREFIX } from '../../consistency/common/catalog.ts';
 import { isOfLesson } from '../../model/rule-prefix.ts';
 import { isTransient } from '../../model/transient-rules.ts';

@@ -1,4 +1,4 @@
-import type { Mesh } from '../../../cluster/lab.ts';
+import type { Mesh } from '../../../tab/index.ts';
 import type { ClassScene } from '../../model/classroom.ts';
 import { parseToFollower, type ToFollower } from './messages.ts';
 import { parseSigned, TeacherVerifier, type Signed } from './signature.ts';

@@ -1,4 +1,4 @@
-import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
+import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
 
 const KEY = STORAGE_KEYS.labNewCluster.key();
 

@@ -1,4 +1,4 @@
-import { parseFragment, type Fragment } from '../../../cluster/lab.ts';
+import { parseFragment, type Fragment } from '../../../tab/index.ts';
 
 /** The URL fragment parameter that holds a class's secret. */
 export const CLASS = 'class';

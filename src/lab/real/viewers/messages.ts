@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { Id } from '../../../cluster/lab.ts';
+import { Id } from '../../../tab/index.ts';
 import { MAX_MEMBERS } from '../../../core/raft/log-entry.ts';
 import type { ClassScene } from '../../model/classroom.ts';
 import { BriefEntrySchema, Key, NODE_STATES, LiveNodeSchema, Name, Rule, Time } from '../tabs/messages.ts';

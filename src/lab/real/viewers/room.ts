@@ -1,6 +1,6 @@
-import { browserMeshWeb, Mesh, type MeshHandlers, deriveKeys, WITHOUT_NODE } from '../../../cluster/lab.ts';
-import type { PageConfig } from '../../../config/schema.ts';
-import { createId } from '../../../base/base64url.ts';
+import { browserMeshWeb, Mesh, type MeshHandlers, deriveKeys, WITHOUT_NODE } from '../../../tab/index.ts';
+import type { PageConfig } from '../../../shared/config/schema.ts';
+import { createId } from '../../../shared/base/base64url.ts';
 import { createIceServers } from '../../site/ice-servers.ts';
 import { CLASS } from './link.ts';
 

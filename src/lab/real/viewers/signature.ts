@@ -1,6 +1,6 @@
 import * as v from 'valibot';
-import { SECRET_BYTES } from '../../../cluster/lab.ts';
-import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
+import { SECRET_BYTES } from '../../../tab/index.ts';
+import { fromBase64Url, toBase64Url } from '../../../shared/base/base64url.ts';
 
 /**
  * All followers know the secret of their class, so it cannot prove who the teacher is. The teacher's page has a key pair.

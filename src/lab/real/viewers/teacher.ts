@@ -1,4 +1,4 @@
-import { type Mesh, createSecret } from '../../../cluster/lab.ts';
+import { type Mesh, createSecret } from '../../../tab/index.ts';
 import type { ClassScene, ClassView, Classroom } from '../../model/classroom.ts';
 import { parseAnswer, type ViewerAnswer } from './messages.ts';
 import { classFragment } from './link.ts';

@@ -1,4 +1,4 @@
-import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../../cluster/lab.ts';
+import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../../tab/index.ts';
 import { openTab } from '../../model/texts/actions.ts';
 import { hasEnded, type PageView } from '../../model/view.ts';
 import type { Banner, BannerOffer } from './banner.ts';

@@ -1,5 +1,5 @@
 import type { LitElement, ReactiveController } from 'lit';
-import { FEW_TABS } from '../../../cluster/lab.ts';
+import { FEW_TABS } from '../../../tab/index.ts';
 import { SELDOM_MS } from '../../common/in-sight.ts';
 import type { Section } from './section.ts';
 import { SectionsWithin } from './sections-within.ts';

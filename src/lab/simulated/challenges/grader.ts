@@ -1,5 +1,5 @@
-import { operationsOf } from '../../../check/history/history.ts';
-import { checkOperations, type Verdict } from '../../../check/linearizability.ts';
+import { operationsOf } from '../../../instruments/check/history/history.ts';
+import { checkOperations, type Verdict } from '../../../instruments/check/linearizability.ts';
 import { snapshotIndex } from '../../../core/raft/state.ts';
 import type { SimNode } from '../../../sim/nodes/node.ts';
 import type { SteeredCall } from '../../../sim/steered/calls.ts';

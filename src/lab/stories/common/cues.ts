@@ -1,4 +1,4 @@
-import type { FaultRule } from '../../../faults/rule.ts';
+import type { FaultRule } from '../../../shared/config/fault-rule.ts';
 import { findNode } from '../../../sim/steered/actor.ts';
 import type { Act } from '../../../sim/steered/script.ts';
 import type { SteeredRun } from '../../../sim/steered/steered-run.ts';

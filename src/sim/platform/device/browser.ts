@@ -1,4 +1,4 @@
-import type { Catalog, CatalogEntry, HintStorage } from '../../../cluster/platform.ts';
+import type { Catalog, CatalogEntry, HintStorage } from '../../../library/platform.ts';
 import { SiteStorage } from './site-storage.ts';
 import type { Device, Thread } from './thread.ts';
 import { Uplink } from './uplink.ts';

@@ -1,12 +1,12 @@
 import { assert } from '../../../core/common/assert.ts';
 import { totalBytes } from '../../../core/raft/log.ts';
 import type { WatchedSpace, WorkerPlatform } from '../../../node/platform/platform.ts';
-import type { RollbackEntry, RollbackStore } from '../../../node/platform/rollbacks.ts';
+import type { RollbackEntry, RollbackStore } from '../../../library/rollbacks/rollbacks.ts';
 import { Space } from '../../../node/space/space.ts';
 import type { StoredIdentity, StoreHandlers } from '../../../node/platform/stores.ts';
-import { deleted, takenAway } from '../../../storage/common/errors.ts';
-import { stageWithSpace, writeWithSpace, type SpaceSources } from '../../../storage/common/full-disk.ts';
-import type { Storage, StorageError, WriteBatch } from '../../../storage/common/storage.ts';
+import { deleted, takenAway } from '../../../node/storage/common/errors.ts';
+import { stageWithSpace, writeWithSpace, type SpaceSources } from '../../../node/storage/common/full-disk.ts';
+import type { Storage, StorageError, WriteBatch } from '../../../node/storage/common/storage.ts';
 import { SimDisk } from '../../disk/disk.ts';
 import type { Thread } from './thread.ts';
 import type { DurationRange, VirtualTime } from './virtual-time.ts';

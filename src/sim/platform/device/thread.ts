@@ -1,5 +1,5 @@
-import { inMicrotask } from '../../../base/microtask.ts';
-import type { DeviceClock, ReadCounters } from '../../../base/clock.ts';
+import { inMicrotask } from '../../../shared/base/microtask.ts';
+import type { DeviceClock, ReadCounters } from '../../../shared/base/clock.ts';
 import { Process } from '../../common/scheduler.ts';
 import type { VirtualTime } from './virtual-time.ts';
 

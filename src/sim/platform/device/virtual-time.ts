@@ -1,5 +1,5 @@
 import { createRandom, nextInteger, type Random } from '../../../core/common/random.ts';
-import { toBase64Url } from '../../../base/base64url.ts';
+import { toBase64Url } from '../../../shared/base/base64url.ts';
 import { Scheduler } from '../../common/scheduler.ts';
 import { batchedImmediates } from './immediates.ts';
 

@@ -3,9 +3,9 @@
  * if it is unchanged and the key and IV match.
  */
 
-import type { WebCrypto } from '../../../cluster/platform.ts';
+import type { WebCrypto } from '../../../library/platform.ts';
 import { concatenate } from '../../../core/common/bytes.ts';
-import { fromBase64Url, toBase64Url } from '../../../base/base64url.ts';
+import { fromBase64Url, toBase64Url } from '../../../shared/base/base64url.ts';
 import type { Thread } from '../device/thread.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;

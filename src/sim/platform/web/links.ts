@@ -1,4 +1,4 @@
-import type { MeshWeb, PathKind } from '../../../cluster/platform.ts';
+import type { MeshWeb, PathKind } from '../../../library/platform.ts';
 import type { SimBrowser } from '../device/browser.ts';
 import type { Thread } from '../device/thread.ts';
 import type { DurationRange, VirtualTime } from '../device/virtual-time.ts';

@@ -1,9 +1,9 @@
-import { deriveKeys } from '../../../cluster/platform.ts';
+import { deriveKeys } from '../../../library/platform.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
-import { MAX_ROLLBACKS } from '../../../node/platform/rollbacks.ts';
+import { MAX_ROLLBACKS } from '../../../library/rollbacks/rollbacks.ts';
 import { createState } from '../../../node/replica/replica.ts';
-import { applyEntry } from '../../../runtime/driver/state-machine.ts';
-import type { WriteBatch } from '../../../storage/common/storage.ts';
+import { applyEntry } from '../../../node/driver/state-machine.ts';
+import type { WriteBatch } from '../../../node/storage/common/storage.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { Thread } from '../../platform/device/thread.ts';
 import { createCipher } from '../../platform/web/cipher.ts';

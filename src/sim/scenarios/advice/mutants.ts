@@ -1,11 +1,11 @@
-import { AppCluster } from '../../../cluster/app/app-cluster.ts';
-import { AppHandle } from '../../../cluster/member/app-handle.ts';
-import { FounderElection } from '../../../cluster/successors/founder-election.ts';
-import { LineageGossip } from '../../../cluster/successors/lineage-gossip.ts';
-import { Lineage } from '../../../cluster/successors/lineage.ts';
-import { SuccessorAnnouncer } from '../../../cluster/successors/successor-announcer.ts';
-import { Fingerprinter } from '../../../node/copies/fingerprinter.ts';
-import { Rollbacks, type RollbackStore } from '../../../node/platform/rollbacks.ts';
+import { AppCluster } from '../../../library/app/app-cluster.ts';
+import { AppHandle } from '../../../library/member/app-handle.ts';
+import { FounderElection } from '../../../library/successors/creator-election.ts';
+import { LineageGossip } from '../../../library/successors/lineage-gossip.ts';
+import { Lineage } from '../../../library/successors/lineage.ts';
+import { SuccessorAnnouncer } from '../../../library/successors/successor-announcer.ts';
+import { Fingerprinter } from '../../../library/worker/copies/fingerprinter.ts';
+import { Rollbacks, type RollbackStore } from '../../../library/rollbacks/rollbacks.ts';
 import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;

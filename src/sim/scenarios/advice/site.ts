@@ -1,6 +1,6 @@
-import { withActions, type ActionScope } from '../../../actions/index.ts';
-import type { Guest } from '../../../cluster/guest.ts';
-import type { Advice, Cluster } from '../../../cluster/index.ts';
+import { withActions, type ActionScope } from '../../../library/actions/index.ts';
+import type { Guest } from '../../../library/guest.ts';
+import type { Advice, Cluster } from '../../../library/index.ts';
 import { SimBrowser } from '../../platform/device/browser.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { APP, type DayPerson, type DayRoom, type Visit } from '../days/room.ts';

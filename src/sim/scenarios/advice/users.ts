@@ -1,4 +1,4 @@
-import { ClusterError, type Advice, type Cluster } from '../../../cluster/index.ts';
+import { ClusterError, type Advice, type Cluster } from '../../../library/index.ts';
 import type { DayRoom, Visit } from '../days/room.ts';
 import { keysOf } from '../days/shown.ts';
 import type { Owner } from './owner.ts';

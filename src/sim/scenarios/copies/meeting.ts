@@ -1,4 +1,4 @@
-import { ClusterError } from '../../../cluster/index.ts';
+import { ClusterError } from '../../../library/index.ts';
 import { isReady } from '../days/judge.ts';
 import type { DayPerson, DayRoom, Visit } from '../days/room.ts';
 import type { Histories } from './histories.ts';

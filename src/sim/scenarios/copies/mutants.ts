@@ -1,9 +1,9 @@
-import { SeenWrites } from '../../../cluster/member/seen-writes.ts';
-import { Lineage } from '../../../cluster/successors/lineage.ts';
-import { Adoption } from '../../../node/copies/adoption.ts';
-import { CopyGuard } from '../../../node/copies/copy-guard.ts';
-import { OwnHistory } from '../../../node/copies/own-history.ts';
-import { Roster } from '../../../runtime/departures/roster.ts';
+import { SeenWrites } from '../../../library/member/seen-writes.ts';
+import { Lineage } from '../../../library/successors/lineage.ts';
+import { Adoption } from '../../../library/worker/copies/adoption.ts';
+import { CopyGuard } from '../../../library/worker/copies/copy-guard.ts';
+import { OwnHistory } from '../../../library/worker/copies/own-history.ts';
+import { Roster } from '../../../library/worker/voters/roster.ts';
 import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;

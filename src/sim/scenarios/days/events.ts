@@ -1,4 +1,4 @@
-import { ClusterError } from '../../../cluster/index.ts';
+import { ClusterError } from '../../../library/index.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
 import { isStuck, type Judge } from './judge.ts';
 import type { DayPerson, DayRoom, Visit } from './room.ts';

@@ -1,4 +1,4 @@
-import { ClusterError, type StartAnewOptions } from '../../../cluster/index.ts';
+import { ClusterError, type StartAnewOptions } from '../../../library/index.ts';
 import { takeBootstrapState } from '../../../node/replica/bootstrap-state.ts';
 import { createState, type Replica } from '../../../node/replica/replica.ts';
 import type { Thread } from '../../platform/device/thread.ts';

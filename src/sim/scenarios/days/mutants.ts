@@ -1,16 +1,16 @@
-import { AppCluster } from '../../../cluster/app/app-cluster.ts';
-import { OverdueTimer } from '../../../cluster/status/overdue-timer.ts';
-import { Lineage } from '../../../cluster/successors/lineage.ts';
-import { Announcements } from '../../../cluster/member/announcements.ts';
-import { StandIns } from '../../../cluster/member/stand-ins.ts';
-import { Supervisor } from '../../../cluster/supervisor/supervisor.ts';
-import { votersOf } from '../../../cluster/supervisor/votes.ts';
-import { Discarder } from '../../../node/copies/discarder.ts';
+import { AppCluster } from '../../../library/app/app-cluster.ts';
+import { OverdueTimer } from '../../../library/status/overdue-timer.ts';
+import { Lineage } from '../../../library/successors/lineage.ts';
+import { Announcements } from '../../../library/member/announcements.ts';
+import { StandIns } from '../../../library/member/stand-ins.ts';
+import { Supervisor } from '../../../tab/supervisor/supervisor.ts';
+import { votersOf } from '../../../library/common/votes.ts';
+import { Discarder } from '../../../library/worker/copies/discarder.ts';
 import { WorkerMain } from '../../../node/worker-main.ts';
-import { CommitIndexWriter } from '../../../runtime/driver/commit-index-writer.ts';
-import { HandOver } from '../../../runtime/departures/hand-over.ts';
-import { Keepers } from '../../../runtime/departures/keepers.ts';
-import { VotePlacer } from '../../../runtime/departures/vote-placer.ts';
+import { CommitIndexWriter } from '../../../node/driver/commit-index-writer.ts';
+import { HandOver } from '../../../library/worker/voters/hand-over.ts';
+import { Keepers } from '../../../library/worker/voters/keepers.ts';
+import { VotePlacer } from '../../../library/worker/voters/vote-placer.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;

@@ -1,5 +1,5 @@
-import { ClusterError, type Cluster, type Quorum } from '../../../cluster/index.ts';
-import { APP_DEFAULTS } from '../../../config/node-config.ts';
+import { ClusterError, type Cluster, type Quorum } from '../../../library/index.ts';
+import { APP_DEFAULTS } from '../../../shared/config/node-config.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
 import { hasUnevenLinks } from '../../common/schedule.ts';
 import { SimBrowser } from '../../platform/device/browser.ts';

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../../cluster/index.ts';
+import { ClusterError } from '../../../library/index.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import type { DayRoom, Visit } from './room.ts';
 

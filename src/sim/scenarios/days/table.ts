@@ -1,4 +1,4 @@
-import type { Quorum } from '../../../cluster/index.ts';
+import type { Quorum } from '../../../library/index.ts';
 import type { DayPerson, DayRoom } from './room.ts';
 
 /** The table "Which tabs must be open" of docs/guarantees.md, with its rule for keepers. It knows only what the tabs' statuses show. */

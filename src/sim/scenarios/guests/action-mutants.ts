@@ -1,6 +1,6 @@
-import { ActionCaller } from '../../../actions/caller/caller.ts';
-import { ReceiptQuota } from '../../../actions/executor/receipt-quota.ts';
-import { TimerSuspects } from '../../../actions/executor/suspects.ts';
+import { ActionCaller } from '../../../library/actions/caller/caller.ts';
+import { ReceiptQuota } from '../../../library/actions/executor/receipt-quota.ts';
+import { TimerSuspects } from '../../../library/actions/executor/suspects.ts';
 import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 function stampAnew(send: () => void, { pending, recentRevision }: ActionCaller): () => void {

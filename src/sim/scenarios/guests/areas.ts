@@ -3,7 +3,7 @@
  * wire.
  */
 
-import type { Rights } from '../../../cluster/index.ts';
+import type { Rights } from '../../../library/index.ts';
 
 export const KEY_AREAS = ['pub', 'team', 'vault'] as const;
 export const PRESENCES = ['lobby', 'staff'] as const;

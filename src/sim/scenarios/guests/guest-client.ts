@@ -1,7 +1,7 @@
-import { withActions } from '../../../actions/index.ts';
-import type { Channel, Entry, LiveView, Range } from '../../../cluster/api/data-types.ts';
-import type { Guest } from '../../../cluster/guest.ts';
-import { ClusterError } from '../../../cluster/index.ts';
+import { withActions } from '../../../library/actions/index.ts';
+import type { Channel, Entry, LiveView, Range } from '../../../tab/api/types.ts';
+import type { Guest } from '../../../library/guest.ts';
+import { ClusterError } from '../../../library/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { TABS_BUSY_MS } from '../../common/schedule.ts';
 import type { App, ErrorCauses } from '../../workload/app.ts';

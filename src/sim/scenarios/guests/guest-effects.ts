@@ -1,5 +1,5 @@
-import type { ActionScope } from '../../../actions/index.ts';
-import { parseGuestLink } from '../../../cluster/platform.ts';
+import type { ActionScope } from '../../../library/actions/index.ts';
+import { parseGuestLink } from '../../../library/platform.ts';
 import type { StoredChange } from '../../../core/kv/history.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
 import type { Referee } from '../../workload/referee.ts';

@@ -1,5 +1,5 @@
-import { MessageStream, type MemberMessage } from '../../../cluster/platform.ts';
-import { RECEIPTS_PREFIX, RESERVED } from '../../../cluster/addon.ts';
+import { MessageStream, type MemberMessage } from '../../../library/platform.ts';
+import { RECEIPTS_PREFIX, RESERVED } from '../../../library/addon.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { ACTIONS, CHANNELS, KEY_AREAS, tagOf, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';

@@ -1,4 +1,4 @@
-import type { Rights } from '../../../cluster/index.ts';
+import type { Rights } from '../../../library/index.ts';
 import type { Invariant, Referee } from '../../workload/referee.ts';
 import { tagOf } from './areas.ts';
 

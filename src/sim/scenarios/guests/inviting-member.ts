@@ -1,6 +1,6 @@
-import { withActions } from '../../../actions/index.ts';
-import type { Channel } from '../../../cluster/api/data-types.ts';
-import { ClusterError, type Cluster, type Rights } from '../../../cluster/index.ts';
+import { withActions } from '../../../library/actions/index.ts';
+import type { Channel } from '../../../tab/api/types.ts';
+import { ClusterError, type Cluster, type Rights } from '../../../library/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { MemberPerson } from '../tabs/member.ts';
 import type { SimTab } from '../../platform/tab.ts';

@@ -1,4 +1,4 @@
-import { RECEIPTS_PREFIX } from '../../../cluster/addon.ts';
+import { RECEIPTS_PREFIX } from '../../../library/addon.ts';
 import { GUESTS } from '../../../core/kv/reserved.ts';
 import type { Referee } from '../../workload/referee.ts';
 

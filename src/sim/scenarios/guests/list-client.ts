@@ -1,4 +1,4 @@
-import { ClusterError, type Cluster, type Invitation, type InvitationsView } from '../../../cluster/index.ts';
+import { ClusterError, type Cluster, type Invitation, type InvitationsView } from '../../../library/index.ts';
 import type { App } from '../../workload/app.ts';
 import { EXPIRED, REVOKED, type InvitationModel, type Pass, type Stay } from './invitation-model.ts';
 

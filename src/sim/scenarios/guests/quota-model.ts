@@ -1,4 +1,4 @@
-import { invitationOfOpening, RECEIPTS_PREFIX } from '../../../cluster/addon.ts';
+import { invitationOfOpening, RECEIPTS_PREFIX } from '../../../library/addon.ts';
 import type { StoredChange } from '../../../core/kv/history.ts';
 import { AFTERMATH_MS, type Referee } from '../../workload/referee.ts';
 

@@ -1,5 +1,5 @@
-import { GUEST_PROTOCOL, IceServers, parseGuestLink, type MemberSearch } from '../../../cluster/platform.ts';
-import { SIGNALING_RECONNECT_MS } from '../../../config/node-config.ts';
+import { GUEST_PROTOCOL, IceServers, parseGuestLink, type MemberSearch } from '../../../library/platform.ts';
+import { SIGNALING_RECONNECT_MS } from '../../../shared/config/node-config.ts';
 import type { SimTab } from '../../platform/tab.ts';
 
 /** What a guest needs to reach a member without using the library. */

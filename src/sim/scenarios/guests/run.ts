@@ -1,4 +1,4 @@
-import type { Cluster } from '../../../cluster/index.ts';
+import type { Cluster } from '../../../library/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { BlockedRoom, TIMER_BLOCKS } from '../../actions/blocked-room.ts';
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';

@@ -1,6 +1,6 @@
-import { withActions, type Actions, type ActionScope } from '../../../actions/index.ts';
-import type { Guest } from '../../../cluster/guest.ts';
-import type { Cluster, ClusterError } from '../../../cluster/index.ts';
+import { withActions, type Actions, type ActionScope } from '../../../library/actions/index.ts';
+import type { Guest } from '../../../library/guest.ts';
+import type { Cluster, ClusterError } from '../../../library/index.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import type { Referee } from '../../workload/referee.ts';

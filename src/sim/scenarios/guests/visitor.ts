@@ -1,5 +1,5 @@
-import { STORAGE_KEYS } from '../../../base/storage-keys.ts';
-import type { Guest } from '../../../cluster/guest.ts';
+import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
+import type { Guest } from '../../../library/guest.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { Person } from '../tabs/person.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../../cluster/index.ts';
+import { ClusterError } from '../../../library/index.ts';
 import { ROUND_TRIPS } from '../waits/limits.ts';
 import type { RestJudge } from './judge.ts';
 import { PATIENT, type RestRoom, type RestVisit } from './room.ts';

@@ -1,4 +1,4 @@
-import type { ClusterStatus } from '../../../cluster/index.ts';
+import type { ClusterStatus } from '../../../library/index.ts';
 import { electorates, isQuorum } from '../../../core/raft/configuration.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
 import type { Holders } from './holders.ts';

@@ -1,9 +1,9 @@
-import { WorkerLinks } from '../../../cluster/supervisor/worker-links.ts';
-import { Driver } from '../../../runtime/driver/driver.ts';
-import { RestRounds, type RoundsDeps } from '../../../runtime/rest/rest-rounds.ts';
-import { RestingNode, ROUND_MS } from '../../../runtime/rest/resting-node.ts';
-import { Pinger } from '../../../runtime/round-trips/pinger.ts';
-import { Lease } from '../../../runtime/session/lease.ts';
+import { WorkerLinks } from '../../../tab/supervisor/worker-links.ts';
+import { Driver } from '../../../node/driver/driver.ts';
+import { RestRounds, type RoundsDeps } from '../../../library/worker/idle/idle-rounds.ts';
+import { RestingNode, ROUND_MS } from '../../../library/worker/idle/idle-node.ts';
+import { Pinger } from '../../../node/round-trips/pinger.ts';
+import { Lease } from '../../../node/session/lease.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;

@@ -1,6 +1,6 @@
-import { withActions, type ActionScope } from '../../../actions/index.ts';
-import type { Guest } from '../../../cluster/guest.ts';
-import type { Cluster } from '../../../cluster/index.ts';
+import { withActions, type ActionScope } from '../../../library/actions/index.ts';
+import type { Guest } from '../../../library/guest.ts';
+import type { Cluster } from '../../../library/index.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';

@@ -1,4 +1,4 @@
-import { PARTED_MS } from '../../../base/clock.ts';
+import { PARTED_MS } from '../../../shared/base/clock.ts';
 import type { APP_FAULT_KINDS, HIDDEN_SLEEP_KIND } from '../../common/fault-kinds.ts';
 import type { Inject } from './nemesis.ts';
 

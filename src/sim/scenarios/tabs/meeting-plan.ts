@@ -1,5 +1,5 @@
 import { createRandom, nextFraction, nextInteger } from '../../../core/common/random.ts';
-import { PROBATION_MS, PROBATION_RESET_MS } from '../../../runtime/departures/roster.ts';
+import { PROBATION_MS, PROBATION_RESET_MS } from '../../../library/worker/voters/roster.ts';
 
 export const PEOPLE = { least: 3, most: 12 };
 /** The mean time between two arrivals or departures. The times are exponentially distributed. */

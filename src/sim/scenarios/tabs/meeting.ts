@@ -1,4 +1,4 @@
-import type { Cluster, Quorum } from '../../../cluster/index.ts';
+import type { Cluster, Quorum } from '../../../library/index.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { PEOPLE, planMeeting, SkipBudget, type MeetingChange, type MeetingPlan } from './meeting-plan.ts';

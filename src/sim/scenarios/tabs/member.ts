@@ -1,4 +1,4 @@
-import { ClusterError, type Cluster, type ClusterOptions } from '../../../cluster/index.ts';
+import { ClusterError, type Cluster, type ClusterOptions } from '../../../library/index.ts';
 import { App } from '../../workload/app.ts';
 import { commonCauses } from '../../workload/error-causes.ts';
 import type { HealedTab } from '../../workload/idle-tabs.ts';

@@ -1,7 +1,7 @@
-import { isOpening } from '../../../cluster/mesh/paths/circuit.ts';
-import { ControlChannel } from '../../../cluster/mesh/remote/control-channel.ts';
-import { CreditWindow } from '../../../transport/credit-window.ts';
-import { Remote } from '../../../cluster/mesh/remote/remote.ts';
+import { isOpening } from '../../../tab/mesh/paths/circuit.ts';
+import { ControlChannel } from '../../../tab/mesh/remote/control-channel.ts';
+import { CreditWindow } from '../../../node/transport/credit-window.ts';
+import { Remote } from '../../../tab/mesh/remote/remote.ts';
 import { patch, type TabMutant } from './patch.ts';
 
 /** Bugs in the choice of paths, and in the paths themselves. */

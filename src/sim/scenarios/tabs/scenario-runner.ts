@@ -1,4 +1,4 @@
-import { APP_DEFAULTS } from '../../../config/node-config.ts';
+import { APP_DEFAULTS } from '../../../shared/config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../../core/common/random.ts';
 import type { ScheduledFault } from '../../common/fault-kinds.ts';
 import { FaultTimetable } from '../../common/fault-timetable.ts';

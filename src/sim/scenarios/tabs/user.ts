@@ -13,7 +13,7 @@ import type { SimTab } from '../../platform/tab.ts';
 import type { Referee } from '../../workload/referee.ts';
 import { ReportClient } from '../../workload/report-client.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
-import type { Cluster, Quorum } from '../../../cluster/index.ts';
+import type { Cluster, Quorum } from '../../../library/index.ts';
 
 /** What all users of a run share. */
 export interface Gathering extends Deploy {

@@ -1,8 +1,8 @@
-import { TransferProgress } from '../../../base/deadline.ts';
+import { TransferProgress } from '../../../shared/base/deadline.ts';
 import { WriteAdmission } from '../../../node/network/write-admission.ts';
-import { Driver } from '../../../runtime/driver/driver.ts';
-import { CreditWindow } from '../../../transport/credit-window.ts';
-import { ReceivedPreloads } from '../../../transport/preloads.ts';
+import { Driver } from '../../../node/driver/driver.ts';
+import { CreditWindow } from '../../../node/transport/credit-window.ts';
+import { ReceivedPreloads } from '../../../node/transport/preloads.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 
 const BUGS: readonly TabMutant[] = [

@@ -1,7 +1,7 @@
-import type { Cluster } from '../../../cluster/index.ts';
+import type { Cluster } from '../../../library/index.ts';
 import { createRandom, nextInteger } from '../../../core/common/random.ts';
-import { toBase64Url } from '../../../base/base64url.ts';
-import { APP_DEFAULTS } from '../../../config/node-config.ts';
+import { toBase64Url } from '../../../shared/base/base64url.ts';
+import { APP_DEFAULTS } from '../../../shared/config/node-config.ts';
 import type { UplinkLimit } from '../../platform/device/uplink.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';

@@ -1,4 +1,4 @@
-import { ClusterError } from '../../../cluster/index.ts';
+import { ClusterError } from '../../../library/index.ts';
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import { bytesPerMs } from '../../platform/device/uplink.ts';
 import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';

@@ -1,4 +1,4 @@
-import type { Cluster } from '../../../cluster/index.ts';
+import type { Cluster } from '../../../library/index.ts';
 import { bytesPerMs } from '../../platform/device/uplink.ts';
 import type { UplinkMember, UplinkRoom } from './room.ts';
 

@@ -1,6 +1,6 @@
-import { SharedData } from '../../../cluster/data/writes/shared-data.ts';
-import { LongWaits } from '../../../cluster/status/long-waits.ts';
-import { Lease } from '../../../runtime/session/lease.ts';
+import { SharedData } from '../../../tab/data/writes/shared-data.ts';
+import { LongWaits } from '../../../tab/data/calls/long-waits.ts';
+import { Lease } from '../../../node/session/lease.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 
 const BUGS: readonly TabMutant[] = [

@@ -19,8 +19,8 @@ import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';
 import { whyUnreadable } from '../../../../src/core/session/proposal.ts';
 import { NetworkedReplica } from '../../../../src/node/network/networked-replica.ts';
-import { MemoryStorage } from '../../../../src/storage/memory.ts';
-import { decodeRun } from '../../../../src/storage/common/stored.ts';
+import { MemoryStorage } from '../../../../src/node/storage/memory.ts';
+import { decodeRun } from '../../../../src/node/storage/common/stored.ts';
 import {
   bytes,
   command,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Failure, LabInstruction } from '../../../../src/lab/model/api.ts';
-import type { HistoryEvent } from '../../../../src/check/history/history.ts';
+import type { HistoryEvent } from '../../../../src/instruments/check/history/history.ts';
 import { TestClient } from '../../../../src/lab/consistency/common/client.ts';
 import type { OpenWrite } from '../../../../src/lab/model/open-write.ts';
 import { ClusterUnderTest, type ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
@@ -11,9 +11,9 @@ import { findTest, type TestName } from '../../../../src/lab/consistency/common/
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
 import type { SessionPlace } from '../../../../src/core/session/client.ts';
-import { systemClock } from '../../../../src/base/clock.ts';
-import { ClientSessions } from '../../../../src/runtime/session/client-sessions.ts';
-import { payloadDigest } from '../../../../src/trace/events/digest.ts';
+import { systemClock } from '../../../../src/shared/base/clock.ts';
+import { ClientSessions } from '../../../../src/node/session/client-sessions.ts';
+import { payloadDigest } from '../../../../src/instruments/trace/events/digest.ts';
 import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
 import { useVirtualTime } from '../../../support/virtual-time.ts';
 

@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
-import { operationsOf } from '../../../../src/check/history/history.ts';
-import { checkOperations } from '../../../../src/check/linearizability.ts';
-import type { Shared } from '../../../../src/cluster/api/data-types.ts';
-import type { Cluster } from '../../../../src/cluster/index.ts';
+import { operationsOf } from '../../../../src/instruments/check/history/history.ts';
+import { checkOperations } from '../../../../src/instruments/check/linearizability.ts';
+import type { Shared } from '../../../../src/tab/api/types.ts';
+import type { Cluster } from '../../../../src/library/index.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
 import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { createAgent, type Agent } from '../../../../src/lab/consistency/library/agent.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import type { PageConfig } from '../../../../src/config/schema.ts';
+import type { PageConfig } from '../../../../src/shared/config/schema.ts';
 import type { Raft } from '../../../../src/core/raft/state.ts';
 import { SCENARIOS } from '../../../../src/lab/consistency/common/catalog.ts';
 import type { TestReport } from '../../../../src/lab/model/api.ts';
@@ -13,7 +13,9 @@ import { STORY_BUGS } from '../../../support/story-bugs.ts';
 
 let mutant: Partial<Mutant> | undefined;
 
-vi.mock('../../../../src/trace/log/run-counter.ts', () => ({ countRun: () => Promise.resolve(1) }));
+vi.mock('../../../../src/instruments/trace/log/run-counter.ts', () => ({
+  countRun: () => Promise.resolve(1),
+}));
 vi.mock('../../../../src/instruments/rules.ts', async (original) => ({
   ...(await original<object>()),
   raftRules: (raft: () => Raft) => {

@@ -3,7 +3,7 @@ import {
   TraceMonitor,
   type TraceMonitorOptions,
 } from '../../../../src/lab/consistency/common/trace-monitor.ts';
-import { formatEvent, type TraceDetail } from '../../../../src/trace/events/event.ts';
+import { formatEvent, type TraceDetail } from '../../../../src/instruments/trace/events/event.ts';
 import { id } from '../../../support/core-cluster.ts';
 
 const LEADS: TraceDetail = { kind: 'role', role: 'leader', term: 2 };

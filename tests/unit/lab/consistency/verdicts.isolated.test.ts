@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { scriptOf } from '../../../../src/base/script-keys.ts';
+import { scriptOf } from '../../../../src/shared/base/script-keys.ts';
 import type { Status, TestObstacle } from '../../../../src/lab/model/api.ts';
 import type { ClusterCondition, ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { ObstacleFinder } from '../../../../src/lab/consistency/obstacles.ts';

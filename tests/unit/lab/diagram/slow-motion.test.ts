@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Moment } from '../../../../src/lab/playback/moments.ts';
 import { SlowMotion } from '../../../../src/lab/diagram/stage/traffic/slow-motion.ts';
 import type { ClientCall, LiveNode } from '../../../../src/lab/model/view.ts';
-import type { TraceEvent } from '../../../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../../../src/instruments/trace/events/event.ts';
 import { eventOf } from '../../../support/trace-events.ts';
 import { logOf, momentWith, noOp, written, type Member } from './support.ts';
 

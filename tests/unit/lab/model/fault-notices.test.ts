@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isolation } from '../../../../src/faults/presets.ts';
+import { isolation } from '../../../../src/instruments/proxy/presets.ts';
 import type { FaultRule } from '../../../../src/lab/model/api.ts';
 import { FaultNotices } from '../../../../src/lab/model/fault-notices.ts';
 import type { ShownNodeState } from '../../../../src/lab/model/view.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { electionIn } from '../../../../src/lab/playback/elections.ts';
-import type { TraceEvent } from '../../../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../../../src/instruments/trace/events/event.ts';
 import { id } from '../../../support/core-cluster.ts';
 
 const became = (time: number, name: string, role: string): TraceEvent =>

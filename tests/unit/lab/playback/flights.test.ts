@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TraceEvent } from '../../../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../../../src/instruments/trace/events/event.ts';
 import { FLIGHT_MS, flightsAt, flightsOf } from '../../../../src/lab/playback/flights.ts';
 import { A, B, eventOf } from '../../../support/trace-events.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TraceEvent } from '../../../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../../../src/instruments/trace/events/event.ts';
 import { momentAt } from '../../../../src/lab/playback/moment-at.ts';
 import { Moments, type Moment } from '../../../../src/lab/playback/moments.ts';
 import { LIVE_DELAY_MS, Playback } from '../../../../src/lab/playback/playback.ts';

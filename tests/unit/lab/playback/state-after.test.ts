@@ -6,8 +6,8 @@ import type { SimNode } from '../../../../src/sim/nodes/node.ts';
 import { drawFaults, drawMix } from '../../../../src/sim/common/schedule.ts';
 import { dateOf, SimTraces } from '../../../../src/sim/common/traces.ts';
 import { World } from '../../../../src/sim/world/world.ts';
-import type { TraceEvent } from '../../../../src/trace/events/event.ts';
-import { parseTrace } from '../../../../src/trace/events/lines.ts';
+import type { TraceEvent } from '../../../../src/instruments/trace/events/event.ts';
+import { parseTrace } from '../../../../src/instruments/trace/events/lines.ts';
 import { liveNode } from '../../../ui/fake-controller.ts';
 
 const nameOf = (id: string): string => id.slice(-2);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { FaultRule } from '../../../../src/faults/rule.ts';
+import type { FaultRule } from '../../../../src/shared/config/fault-rule.ts';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
 import { STORIES } from '../../../../src/lab/stories/catalog.ts';
 import { record, type Frame, type Take } from '../../../../src/lab/stories/record.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Message } from '../../../../src/core/message.ts';
 import type { LinkCommand, LinkEvent } from '../../../../src/node/contract/contract.ts';
 import { LinkTable } from '../../../../src/node/network/links.ts';
-import { WITHOUT_STAMPS } from '../../../../src/transport/stamps.ts';
+import { WITHOUT_STAMPS } from '../../../../src/node/transport/stamps.ts';
 import { id, nameOf } from '../../../support/core-cluster.ts';
 import { GuardedNode } from '../../../support/marked-log.ts';
 import { BROWSER_WORKER } from '../../../../src/node/platform/browser-platform.ts';

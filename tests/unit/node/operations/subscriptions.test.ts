@@ -4,9 +4,9 @@ import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/com
 import type { NodeEvent, WatchScope } from '../../../../src/node/contract/contract.ts';
 import type { Replica } from '../../../../src/node/replica/replica.ts';
 import { Subscriptions } from '../../../../src/node/operations/subscriptions.ts';
-import type { HeldLocks, Release } from '../../../../src/runtime/calls/held-locks.ts';
-import type { OnRead } from '../../../../src/runtime/calls/ordered-reads.ts';
-import { NOT_HANDED_OVER } from '../../../../src/runtime/session/session.ts';
+import type { HeldLocks, Release } from '../../../../src/node/calls/held-locks.ts';
+import type { OnRead } from '../../../../src/node/calls/ordered-reads.ts';
+import { NOT_HANDED_OVER } from '../../../../src/node/session/session.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 function rig({ level = CLUSTER_VERSION, isJoining = false } = {}) {

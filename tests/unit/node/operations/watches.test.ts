@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { systemClock } from '../../../../src/base/clock.ts';
+import { systemClock } from '../../../../src/shared/base/clock.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import type { WatchResponse, WatchMessage, WatchScope } from '../../../../src/node/contract/contract.ts';

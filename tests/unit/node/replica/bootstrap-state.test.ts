@@ -11,7 +11,7 @@ import { SessionMachine } from '../../../../src/core/session/machine.ts';
 import { foundCluster } from '../../../../src/node/replica/options.ts';
 import { takeBootstrapState, type BootstrapState } from '../../../../src/node/replica/bootstrap-state.ts';
 import { createState } from '../../../../src/node/replica/replica.ts';
-import { MemoryStorage } from '../../../../src/storage/memory.ts';
+import { MemoryStorage } from '../../../../src/node/storage/memory.ts';
 import { configuration, CoreCluster, id, logOf, options } from '../../../support/core-cluster.ts';
 
 const SERVERS = { servers: [{ name: 'A' }, { name: 'B' }, { name: 'C' }] };

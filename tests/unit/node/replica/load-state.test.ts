@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { parseConfig } from '../../../../src/config/schema.ts';
+import { parseConfig } from '../../../../src/shared/config/schema.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import {
   encodeVersionOnlySnapshot,
@@ -13,10 +13,10 @@ import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { createReplica, createState } from '../../../../src/node/replica/replica.ts';
 import { loadState } from '../../../../src/node/replica/load-state.ts';
 import { raftOptions } from '../../../../src/node/replica/options.ts';
-import { applyEntry } from '../../../../src/runtime/driver/state-machine.ts';
-import type { Storage } from '../../../../src/storage/common/storage.ts';
-import { Tasks } from '../../../../src/storage/common/tasks.ts';
-import { openLogStorage } from '../../../../src/storage/wal/storage.ts';
+import { applyEntry } from '../../../../src/node/driver/state-machine.ts';
+import type { Storage } from '../../../../src/node/storage/common/storage.ts';
+import { Tasks } from '../../../../src/node/storage/common/tasks.ts';
+import { openLogStorage } from '../../../../src/node/storage/wal/storage.ts';
 import { fakeFiles } from '../../../../src/sim/disk/fake-files.ts';
 import { batch, snapshotAt } from '../../../contracts/storage-suite.ts';
 import { id } from '../../../support/core-cluster.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import { createRandom, nextInteger } from '../../../../src/core/common/random.ts';
-import type { CommandResult } from '../../../../src/runtime/session/session.ts';
+import type { CommandResult } from '../../../../src/node/session/session.ts';
 import { id, nameOf } from '../../../support/core-cluster.ts';
 import { ReleaseCluster, type Release } from '../../../support/release-cluster.ts';
 

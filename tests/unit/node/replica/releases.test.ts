@@ -3,9 +3,9 @@ import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts'
 import { versionInForce } from '../../../../src/core/raft/cluster-versions.ts';
 import type { Member } from '../../../../src/core/raft/log-entry.ts';
 import { ReleaseCluster, versionsOf, type Release } from '../../../support/release-cluster.ts';
-import { NODE_DEFAULTS } from '../../../../src/config/node-config.ts';
-import { JSON_CODEC } from '../../../../src/cluster/api/codec.ts';
-import { instructionsOf } from '../../../../src/cluster/data/writes/instructions.ts';
+import { NODE_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
+import { JSON_CODEC } from '../../../../src/tab/api/codec.ts';
+import { instructionsOf } from '../../../../src/tab/data/writes/instructions.ts';
 import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
 
 /** Opens A, B, C, … one after the other. Three of them all vote. */

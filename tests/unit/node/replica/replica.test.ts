@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { createRandom } from '../../../../src/core/common/random.ts';
 import { createReplica } from '../../../../src/node/replica/replica.ts';
 import { fakeFiles } from '../../../../src/sim/disk/fake-files.ts';
-import { MemoryStorage } from '../../../../src/storage/memory.ts';
-import { openLogStorage } from '../../../../src/storage/wal/storage.ts';
+import { MemoryStorage } from '../../../../src/node/storage/memory.ts';
+import { openLogStorage } from '../../../../src/node/storage/wal/storage.ts';
 import { id, options } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 

@@ -3,7 +3,7 @@ import type { Message } from '../../../../src/core/message.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
 import { raftRules } from '../../../../src/instruments/rules.ts';
 import { createReplica, type NodeParts } from '../../../../src/node/replica/replica.ts';
-import { MemoryStorage } from '../../../../src/storage/memory.ts';
+import { MemoryStorage } from '../../../../src/node/storage/memory.ts';
 import { bytes, configuration, id, logOf, options } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 

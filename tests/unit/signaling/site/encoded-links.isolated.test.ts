@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { AppFiles } from '../../../../signaling/site/app-files.ts';
-import { parseGuestLink } from '../../../../src/cluster/api/guest-link.ts';
-import { parseFragment } from '../../../../src/cluster/net/fragment.ts';
+import { parseGuestLink } from '../../../../src/library/api/guest-link.ts';
+import { parseFragment } from '../../../../src/tab/net/fragment.ts';
 import { KINDS, type ServedFolder, serveFolder } from '../../../support/served-folder.ts';
 
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';

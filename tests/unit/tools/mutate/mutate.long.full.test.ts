@@ -63,7 +63,7 @@ it.each([
 });
 
 it('a run without any edit is no success', () => {
-  const args = ['--import', 'tsx', 'mutate/main.ts', 'src/check/history/event-error.ts'];
+  const args = ['--import', 'tsx', 'mutate/main.ts', 'src/instruments/check/history/event-error.ts'];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   expect(stderr).toContain('There are no edits to make');
   expect(status).toBe(2);

@@ -2,7 +2,7 @@ import { html, nothing, svg } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { repeat } from 'lit/directives/repeat.js';
 import type { FaultRule } from '../../../model/api.ts';
-import { linkState } from '../../../../faults/rules.ts';
+import { linkState } from '../../../../instruments/proxy/rules.ts';
 import { isolationRules } from '../../../common/action.ts';
 import { effectsOfPreset, setLinkFault, type LinkEffects } from '../../../common/link-rules.ts';
 import * as actions from '../../../model/texts/actions.ts';

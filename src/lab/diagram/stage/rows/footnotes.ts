@@ -1,7 +1,7 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { LESSON_MARK } from '../../../common/entry-label.ts';
-import { scriptOf } from '../../../../base/script-keys.ts';
+import { scriptOf } from '../../../../shared/base/script-keys.ts';
 import { abd } from '../../../model/texts/algorithms.ts';
 import { extensionIn } from '../../findings/extensions.ts';
 import { summaryOf } from '../../findings/summary.ts';

@@ -1,5 +1,5 @@
 import type { ReactiveController } from 'lit';
-import type { TraceEvent } from '../../../../trace/events/event.ts';
+import type { TraceEvent } from '../../../../instruments/trace/events/event.ts';
 import { isCalm } from '../../../common/look/reduced-motion.ts';
 import { edgeOf } from '../../layout/places.ts';
 import type { StageHost } from '../common/host.ts';

@@ -1,5 +1,5 @@
 import type { FaultRule } from '../../../model/api.ts';
-import type { LinkFaultState } from '../../../../faults/rules.ts';
+import type { LinkFaultState } from '../../../../instruments/proxy/rules.ts';
 
 const STATES: Readonly<Record<LinkFaultState, string>> = {
   open: 'is healthy',

@@ -1,4 +1,4 @@
-import type { ScriptKind } from '../../../../base/script-keys.ts';
+import type { ScriptKind } from '../../../../shared/base/script-keys.ts';
 import { formatCount } from '../../../model/texts/format.ts';
 
 export const logs = 'Logs';

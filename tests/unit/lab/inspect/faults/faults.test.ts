@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { isolation, PRESETS, presetRules } from '../../../../../src/faults/presets.ts';
+import { isolation, PRESETS, presetRules } from '../../../../../src/instruments/proxy/presets.ts';
 import type { FaultRule } from '../../../../../src/lab/model/api.ts';
 import { amountOf, commandFor } from '../../../../../src/lab/inspect/faults/all-links.ts';
 import { faultRows } from '../../../../../src/lab/inspect/faults/fault-rows.ts';

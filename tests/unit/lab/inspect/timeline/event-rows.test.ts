@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { TraceDetail, TraceEvent } from '../../../../../src/trace/events/event.ts';
+import type { TraceDetail, TraceEvent } from '../../../../../src/instruments/trace/events/event.ts';
 import { GROUPS } from '../../../../../src/lab/inspect/timeline/groups.ts';
 import { timelineModel } from '../../../../../src/lab/inspect/timeline/model.ts';
 import {

@@ -4,7 +4,7 @@ import type { LiveNode } from '../../../../../src/lab/model/view.ts';
 import { momentAt } from '../../../../../src/lab/playback/moment-at.ts';
 import { momentOf, Moments } from '../../../../../src/lab/playback/moments.ts';
 import { gapBefore, type NodeFaults } from '../../../../../src/lab/real/tabs/event-gap.ts';
-import type { TraceEvent } from '../../../../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../../../../src/instruments/trace/events/event.ts';
 import { A, eventOf } from '../../../../support/trace-events.ts';
 import { clusterOf } from '../../../../ui/cluster-of.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { timeLabel } from '../../../../../src/lab/common/time-labels.ts';
-import type { TraceDetail, TraceEvent } from '../../../../../src/trace/events/event.ts';
-import { firstAt } from '../../../../../src/base/first-at.ts';
+import type { TraceDetail, TraceEvent } from '../../../../../src/instruments/trace/events/event.ts';
+import { firstAt } from '../../../../../src/shared/base/first-at.ts';
 import {
   groupOf,
   GROUPS,
@@ -15,7 +15,7 @@ import { summaryOf } from '../../../../../src/lab/inspect/timeline/summary.ts';
 import { summary } from '../../../../../src/lab/inspect/texts/timeline/timeline.ts';
 import { LANE_HEIGHT, Layout, stopBefore } from '../../../../../src/lab/inspect/timeline/paint.ts';
 import { centred, pan, spanOf, ticks, zoom } from '../../../../../src/lab/inspect/timeline/scale.ts';
-import { EVENT_KINDS } from '../../../../../src/trace/events/event.ts';
+import { EVENT_KINDS } from '../../../../../src/instruments/trace/events/event.ts';
 import { A, B, eventOf } from '../../../../support/trace-events.ts';
 
 const at = (

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { createTrace } from '../../../../../src/lab/real/api/trace.ts';
 import type { TraceDeps } from '../../../../../src/lab/real/api/trace-export.ts';
-import { formatEvent, RUN_LENGTH } from '../../../../../src/trace/events/event.ts';
-import { parseTrace } from '../../../../../src/trace/events/lines.ts';
+import { formatEvent, RUN_LENGTH } from '../../../../../src/instruments/trace/events/event.ts';
+import { parseTrace } from '../../../../../src/instruments/trace/events/lines.ts';
 import { id } from '../../../../support/core-cluster.ts';
 
 const BEGIN = Date.UTC(2026, 10, 28);

@@ -10,8 +10,8 @@ import {
   writeCode,
   type PairingMessage,
 } from '../../../../../src/lab/real/pairing/pairing-code.ts';
-import { createSecret, deriveKeys, type ClusterKeys } from '../../../../../src/cluster/net/secret.ts';
-import { createId } from '../../../../../src/base/base64url.ts';
+import { createSecret, deriveKeys, type ClusterKeys } from '../../../../../src/tab/net/secret.ts';
+import { createId } from '../../../../../src/shared/base/base64url.ts';
 
 const HASH = Array.from({ length: 32 }, (_, at) => (at * 7).toString(16).padStart(2, '0').toUpperCase());
 

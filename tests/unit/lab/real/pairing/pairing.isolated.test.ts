@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Connection } from '../../../../../src/cluster/mesh/paths/connection.ts';
+import type { Connection } from '../../../../../src/tab/webrtc/connection.ts';
 import type { Entered, ShownCode } from '../../../../../src/lab/model/pairing.ts';
 import { toSdp } from '../../../../../src/lab/real/pairing/description.ts';
-import { fragmentWithOffer } from '../../../../../src/cluster/net/fragment.ts';
+import { fragmentWithOffer } from '../../../../../src/tab/net/fragment.ts';
 import { Pairing } from '../../../../../src/lab/real/pairing/pairing.ts';
-import { createSecret, deriveKeys, type ClusterKeys } from '../../../../../src/cluster/net/secret.ts';
-import { createId } from '../../../../../src/base/base64url.ts';
+import { createSecret, deriveKeys, type ClusterKeys } from '../../../../../src/tab/net/secret.ts';
+import { createId } from '../../../../../src/shared/base/base64url.ts';
 
 let keys: ClusterKeys;
 beforeEach(async () => {

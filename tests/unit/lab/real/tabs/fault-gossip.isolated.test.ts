@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { presetRules } from '../../../../../src/faults/presets.ts';
+import { presetRules } from '../../../../../src/instruments/proxy/presets.ts';
 import type { FaultRule } from '../../../../../src/lab/model/api.ts';
 import { FaultGossip } from '../../../../../src/lab/real/tabs/fault-gossip.ts';
 import {

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { WatchTurns } from '../../../../../src/lab/real/tabs/in-turn.ts';
 import { LiveFeed, newest } from '../../../../../src/lab/real/tabs/live.ts';
-import type { TraceEvent } from '../../../../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../../../../src/instruments/trace/events/event.ts';
 import type { LabStatus } from '../../../../../src/lab/node/contract.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';
 

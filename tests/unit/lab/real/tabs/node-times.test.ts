@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { createRandom, nextFraction } from '../../../../../src/core/common/random.ts';
 import { NodeTimes } from '../../../../../src/lab/real/tabs/node-times.ts';
-import type { TraceEvent } from '../../../../../src/trace/events/event.ts';
+import type { TraceEvent } from '../../../../../src/instruments/trace/events/event.ts';
 import { id } from '../../../../support/core-cluster.ts';
 import { ownTime, sleepyTrace, START_MS, type SleepyNode } from '../../../../support/sleepy-trace.ts';
 

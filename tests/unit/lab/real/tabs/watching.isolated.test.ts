@@ -6,7 +6,7 @@ import { detailOf } from '../../../../../src/lab/node/detail.ts';
 import { LiveFeed, type LiveDeps } from '../../../../../src/lab/real/tabs/live.ts';
 import { parseLabMessage, type LabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
 import { nameOf } from '../../../../../src/sim/world/world.ts';
-import { sample } from '../../../../../src/trace/events/sample.ts';
+import { sample } from '../../../../../src/instruments/trace/events/sample.ts';
 import { isolate, Played, write } from '../../node/played.ts';
 
 beforeEach(() => {

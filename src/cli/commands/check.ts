@@ -1,0 +1,228 @@
+import { writeFile } from 'node:fs/promises';
+import { parseArgs } from 'node:util';
+import type { HistoryProblem, ParsedHistory, ValidHistory } from '../../instruments/check/history/history.ts';
+import { checkFile, type CheckedFile, type FileVerdict } from '../../instruments/check/check-file.ts';
+import { describeOperation } from '../../instruments/check/describe.ts';
+import { explanationOf } from '../../instruments/check/explain.ts';
+import {
+  foreignOperation,
+  isModelName,
+  MODELS,
+  type ModelName,
+} from '../../instruments/check/history/models.ts';
+import { parseInitial } from '../../instruments/check/formats/initial-value.ts';
+import { HistoryReader } from '../../instruments/check/formats/read-history.ts';
+import { renderHtml } from '../../instruments/check/visualize.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import { plural } from '../../shared/text/plural.ts';
+import { HOME } from './home/checkout.ts';
+import { ProgressLine } from './output.ts';
+import { readChunks } from './read-text.ts';
+import { durationOf, exitStatusOf, UsageError, usageOf } from './usage.ts';
+
+const HELP = `${usageOf('check', '[--model kv|register|cas-register] [--initial VALUE] [--time-limit 30s]\n[--html FILE] [--json] HISTORY...')}
+
+Checks whether client histories are linearizable. A history is a file of events: JSON lines, one
+JSON array, or the EDN of Jepsen, Knossos and Porcupine. "-" is standard input.
+See ${HOME.doc('testing/checker.md')}.
+
+  --model NAME       kv (all operations), register (get, put) or cas-register (get, put, cas);
+                     each key is a separate register (default: kv)
+  --initial VALUE    the value of every key before the first operation, such as nil, 0 or '""'
+                     (default: nil, a missing key; "" in Porcupine's key-value histories)
+  --time-limit TIME  the limit per history, such as 500ms, 30s or 2m (default: 30s); if it is reached,
+                     the verdict is unknown
+  --html FILE        write a page that shows the histories and the verdicts
+  --json             print one JSON object per file instead of text${HOME.aboutJson}
+  --help             print this text
+
+Exit status: 0 all histories are linearizable; 1 one is not; 2 bad usage, or a file cannot be read,
+is ambiguous or has no successful operation; 3 a verdict is unknown; 130 interrupted.`;
+
+const SUPPORTED_FORMATS = `The supported formats are JSON Lines, a JSON array, and the EDN of Jepsen, Knossos and Porcupine.
+See ${HOME.doc('testing/checker.md')}.`;
+
+// SIGINT has no handler on purpose. A handler would have to wait for the search, which never yields. The system ends
+// the process at once, and shells report status 130.
+process.exitCode = await exitStatusOf('check', main);
+
+interface Options {
+  readonly model: ModelName;
+  readonly timeLimitMs: number;
+  readonly initial: string | undefined;
+}
+
+interface Judged extends FileVerdict {
+  readonly file: string;
+  readonly ms: number;
+  readonly ignored: readonly string[] | undefined;
+}
+
+async function main(): Promise<number> {
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: {
+      model: { type: 'string', default: 'kv' },
+      'time-limit': { type: 'string', default: '30s' },
+      initial: { type: 'string' },
+      html: { type: 'string' },
+      json: { type: 'boolean', default: false },
+      help: { type: 'boolean', short: 'h', default: false },
+    },
+  });
+  if (values.help) {
+    console.log(HELP);
+    return 0;
+  }
+  if (!isModelName(values.model))
+    throw new UsageError(
+      `--model: expected one of ${Object.keys(MODELS).join(', ')}, received "${values.model}"`,
+    );
+  if (positionals.length === 0) throw new UsageError('Expected a history.');
+  const timeLimitMs = durationOf('--time-limit', values['time-limit'], 1, 86_400_000);
+  const judged: Judged[] = [];
+  let isUnreadable = false;
+  for (const file of positionals) {
+    const one = await judge(file, { model: values.model, timeLimitMs, initial: values.initial });
+    if (one === null) isUnreadable = true;
+    else {
+      judged.push(one);
+      console.log(values.json ? asJson(one) : asText(one));
+    }
+  }
+  if (values.html !== undefined && !(await writeHtml(values.html, judged))) isUnreadable = true;
+  if (isUnreadable) return 2;
+  const verdicts = judged.map(({ result }) => result.verdict);
+  if (verdicts.includes('not linearizable')) return 1;
+  return verdicts.includes('unknown') ? 3 : 0;
+}
+
+async function judge(file: string, options: Options): Promise<Judged | null> {
+  const { model } = options;
+  const reader = new HistoryReader();
+  let history: ParsedHistory;
+  try {
+    history = await read(file, reader);
+  } catch (error) {
+    console.error(`${file}: cannot be read: ${messageOf(error)}`);
+    return null;
+  }
+  if (!history.ok) {
+    report(file, history);
+    if (!reader.hasEvents) console.error(SUPPORTED_FORMATS);
+    return null;
+  }
+  if (history.operations.length === 0) {
+    console.error(`${file}: the history contains no operations`);
+    return null;
+  }
+  const foreign = foreignOperation(MODELS[model], history.operations);
+  if (foreign !== null) {
+    console.error(`${file}:${foreign.line}: the model ${model} has no ${foreign.f}`);
+    return null;
+  }
+  if (!history.operations.some(({ outcome }) => outcome === 'ok')) {
+    console.error(
+      `${file}: no operation succeeded, so the history is trivially linearizable and tests nothing`,
+    );
+    return null;
+  }
+  const began = performance.now();
+  const checked = check(file, history, options);
+  if (!checked.ok) {
+    report(file, checked);
+    return null;
+  }
+  return { ...checked, file, ms: Math.round(performance.now() - began), ignored: history.ignored };
+}
+
+function report(file: string, { line, column, reason }: HistoryProblem): void {
+  console.error(`${file}:${line}:${column}: ${reason}`);
+}
+
+async function read(file: string, reader: HistoryReader): Promise<ParsedHistory> {
+  const progress = new ProgressLine();
+  let characters = 0;
+  try {
+    for await (const piece of readChunks(file)) {
+      if (!reader.add(piece)) break;
+      characters += piece.length;
+      progress.show(`${file}: ${(characters / 1e6).toFixed(1)} million characters read`);
+    }
+    return reader.finish();
+  } finally {
+    progress.clear();
+  }
+}
+
+function initialOf(argument: string | undefined, { notation }: ValidHistory): string | null | undefined {
+  try {
+    return argument === undefined ? undefined : parseInitial(argument, notation);
+  } catch (error) {
+    throw new UsageError(messageOf(error));
+  }
+}
+
+function check(file: string, history: ValidHistory, { timeLimitMs, initial }: Options): CheckedFile {
+  const progress = new ProgressLine();
+  const began = performance.now();
+  // The search never yields, so no timer can show its progress. It does read the clock often.
+  const now = (): number => {
+    const time = performance.now();
+    const spent = `${Math.floor((time - began) / 1000)} s of at most ${timeLimitMs / 1000} s`;
+    progress.show(`${file}: checking ${plural(history.operations.length, 'operation')}, ${spent}`);
+    return time;
+  };
+  const result = checkFile(history, { timeLimitMs, now }, initialOf(initial, history));
+  progress.clear();
+  return result;
+}
+
+function asText({ file, result, ms, chosen, hint, ignored }: Judged): string {
+  const lines = [`${file}: ${result.verdict} (${plural(result.operations, 'operation')}, ${ms} ms)`];
+  if (chosen !== undefined) lines.push(`  ${chosen}`);
+  if (hint !== undefined) lines.push(`  ${hint}`);
+  if (ignored !== undefined) lines.push(`  ignored fields: ${ignored.join(', ')}`);
+  return [...lines, ...explanationOf(result)].join('\n');
+}
+
+function asJson({ file, result, ms, chosen, hint, ignored }: Judged): string {
+  const keys = result.keys.map(({ key, title, verdict, operations, linearization, failure }) => ({
+    key,
+    title,
+    verdict,
+    operations: operations.length,
+    linearization: linearization?.map(({ id }) => id) ?? null,
+    failure:
+      failure === null
+        ? null
+        : {
+            line: failure.error.line,
+            process: failure.error.process,
+            operation: describeOperation(failure.error, key),
+            isFirst: failure.isFirst,
+            prefix: failure.prefix.map(({ id }) => id),
+            longest: failure.longest.map((order) => order.map(({ id }) => id)),
+          },
+  }));
+  return JSON.stringify({
+    file,
+    verdict: result.verdict,
+    operations: result.operations,
+    ms,
+    chosen,
+    hint,
+    ignored,
+    keys,
+  });
+}
+
+async function writeHtml(file: string, judged: readonly Judged[]): Promise<boolean> {
+  try {
+    await writeFile(file, renderHtml(judged));
+    return true;
+  } catch (error) {
+    console.error(`${file}: cannot be written: ${messageOf(error)}`);
+    return false;
+  }
+}

@@ -1,0 +1,338 @@
+import { writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { parseArgs } from 'node:util';
+import type { TestReport } from '../../lab/model/api.ts';
+import { formatHistory } from '../../instruments/check/history/history.ts';
+import type { Algorithm } from '../../lab/model/endpoint.ts';
+import { countOf, endOf } from '../../lab/consistency/report.ts';
+import { runTest } from '../../lab/consistency/runner.ts';
+import { findTest, SCENARIOS, TESTS } from '../../lab/consistency/common/catalog.ts';
+import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
+import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
+import { startServer, type RunningServer } from '../../../signaling/http.ts';
+import { readConfig } from '../../../signaling/site/services.ts';
+import { plural } from '../../shared/text/plural.ts';
+import { HOME } from './home/checkout.ts';
+import type { ToolAssets } from './home/home.ts';
+import { NodeLogs, ProgressLine } from './output.ts';
+import { durationOf, exitStatusOf, integerOf, shellWord, UsageError, usageOf } from './usage.ts';
+
+const FAULTS = FAULT_KINDS.map(({ name }) => name);
+
+const USAGE = `[--url URL] [--tabs N] [--algorithm raft|abd|both] [--test NAME]... [--seed N]
+[--duration TIME] [--fault KIND]... [--config FILE] [--log-dir DIR] [--json]`;
+
+const helpOf = (assets: ToolAssets): string => `${usageOf('client', USAGE)}
+
+Opens tabs in an installed browser, with a separate profile, and runs consistency tests on the cluster
+that they form. Without --url, it also serves the page. It needs Playwright and Chromium, and tries
+CHROMIUM_PATH, Playwright's browser and the system's, in that order.
+
+  --url URL          the address of a running server (${HOME.serverCommand})
+  --tabs N           the number of tabs, from 1 to 9 (default: 3)
+  --algorithm NAME   raft, abd or both (default: both)
+  --test NAME        run only this test; may be repeated (default: all tests that N tabs can run, until one
+                     finds a safety violation):
+${TESTS.map(({ name, about }) => `                     ${name}:\n                       ${about}`).join('\n')}
+  --seed N           the seed for the random choices of the tests (default: a random one)
+  --duration TIME    how long the nemesis injects faults, such as 30s or 2m (default: 30s)
+  --fault KIND       a kind of fault for the nemesis; may be repeated (default: all):
+                     ${FAULTS.slice(0, 9).join(', ')},
+                     ${FAULTS.slice(9).join(', ')}
+  --config FILE      the configuration of the server that it starts (default: ${basename(assets.configFile ?? 'the built-in one')})
+  --log-dir DIR      the directory for histories and logs (default: logs)
+  --json             print one JSON object per test${HOME.aboutJson}; the steps then go to
+                     standard error
+  --help             print this text
+
+Files in DIR:
+  history-ALGORITHM-TEST-SEED.jsonl  the history of a test, for ${HOME.command('check')}
+  NAME.log                           the console output of a node
+  NAME.trace.jsonl                   the events of a node, for ${HOME.command('monitor')}
+  NAME.recording.jsonl               the last inputs of a node's cores, for ${HOME.command('replay')};
+                                     written only for nodes that are still running at the end
+Each run first removes the previous run's node files.
+
+WebRTC needs a network interface besides loopback (${HOME.doc('testing/consistency-tests.md')}).
+
+Exit status: 0 all tests passed; 1 a test failed or was inconclusive, the cluster did not form, or Playwright
+or the browser is missing; 2 bad usage; 130 interrupted.`;
+
+const ENDS = {
+  passed: 'passed',
+  failed: 'FAILED',
+  inconclusive: 'inconclusive',
+  cancelled: 'cancelled',
+} as const;
+
+const RESPONSE_TIMEOUT_MS = 10_000;
+
+const interrupt = new AbortController();
+
+/** Runs the command with the arguments of this process, and sets its exit code. */
+export async function runClient(assets: ToolAssets): Promise<void> {
+  for (const signal of ['SIGINT', 'SIGTERM'] as const)
+    process.on(signal, () => {
+      // A second signal ends the process without healing the faults.
+      if (interrupt.signal.aborted) process.exit(130);
+      console.error('Interrupted: healing the faults …');
+      interrupt.abort();
+    });
+  // The terminal has closed. Without a handler, this process would end without killing its browser.
+  process.on('SIGHUP', () => process.exit(129));
+  process.exitCode = await exitStatusOf('client', () => main(assets));
+}
+
+interface Options {
+  readonly url: string | undefined;
+  readonly tabs: number;
+  readonly algorithms: readonly Algorithm[];
+  /** Null: all tests that this number of tabs can run. */
+  readonly tests: readonly string[] | null;
+  readonly seed: number;
+  readonly durationMs: number;
+  /** Empty: all kinds. */
+  readonly faults: readonly string[];
+  readonly config: string | undefined;
+  readonly logDir: string;
+  readonly json: boolean;
+}
+
+interface Planned {
+  readonly test: Exclude<ReturnType<typeof findTest>, string>;
+  readonly algorithm: Algorithm;
+}
+
+async function main(assets: ToolAssets): Promise<number> {
+  const { values } = parseArgs({
+    options: {
+      url: { type: 'string' },
+      tabs: { type: 'string', default: '3' },
+      algorithm: { type: 'string', default: 'both' },
+      test: { type: 'string', multiple: true },
+      seed: { type: 'string', default: String(Math.floor(Math.random() * 1_000_000)) },
+      duration: { type: 'string', default: '30s' },
+      fault: { type: 'string', multiple: true, default: [] },
+      config: { type: 'string' },
+      'log-dir': { type: 'string', default: 'logs' },
+      json: { type: 'boolean', default: false },
+      help: { type: 'boolean', short: 'h', default: false },
+    },
+  });
+  if (values.help) {
+    console.log(helpOf(assets));
+    return 0;
+  }
+  const { url, config, json } = values;
+  if (url !== undefined && !/^https?:\/\/[^#]+$/.test(url))
+    throw new UsageError(`--url: expected http:// or https://, without a fragment, received "${url}"`);
+  if (url !== undefined && config !== undefined)
+    throw new UsageError('--config cannot be combined with --url');
+  if (config !== undefined) expectConfig(config);
+  const unknown = values.fault.find((kind) => !FAULTS.includes(kind));
+  if (unknown !== undefined)
+    throw new UsageError(`--fault: expected one of ${FAULTS.join(', ')}, received "${unknown}"`);
+  const algorithms = algorithmsOf(values.algorithm);
+  return run(assets, {
+    url,
+    json,
+    algorithms,
+    tests: values.test ?? null,
+    tabs: integerOf('--tabs', values.tabs, 1, 9),
+    seed: integerOf('--seed', values.seed, 0, Number.MAX_SAFE_INTEGER),
+    durationMs: durationOf('--duration', values.duration, 1000, 3_600_000),
+    faults: values.fault,
+    config,
+    logDir: values['log-dir'],
+  });
+}
+
+/** Checks the configuration before the page is built. */
+function expectConfig(file: string): void {
+  const checked = readConfig(file);
+  if (!checked.ok) throw new UsageError(`--config: ${checked.problems.join('; ')}`);
+}
+
+function algorithmsOf(text: string): Algorithm[] {
+  if (text === 'both') return ['raft', 'abd'];
+  if (text === 'raft' || text === 'abd') return [text];
+  throw new UsageError(`--algorithm: expected raft, abd or both, received "${text}"`);
+}
+
+/** The chosen tests, each with every algorithm that it supports. */
+function planOf({ tests, algorithms, tabs }: Options): Planned[] {
+  if (tests === null)
+    return TESTS.filter(({ voters }) => voters <= tabs).flatMap(({ name }) => plansOf(name, algorithms));
+  return tests.flatMap((name) => {
+    const plans = plansOf(name, algorithms);
+    const needs = plans[0]?.test.voters ?? 0;
+    if (needs > tabs) throw new UsageError(`--tabs: ${name} needs at least ${needs}`);
+    if (plans.length > 0) return plans;
+    const rejection = findTest(name, algorithms[0] ?? '');
+    throw new UsageError(typeof rejection === 'string' ? rejection : `--test: ${name} cannot be run`);
+  });
+}
+
+function plansOf(name: string, algorithms: readonly Algorithm[]): Planned[] {
+  return algorithms.flatMap((algorithm): Planned[] => {
+    const test = findTest(name, algorithm);
+    return typeof test === 'string' ? [] : [{ test, algorithm }];
+  });
+}
+
+async function run(assets: ToolAssets, options: Options): Promise<number> {
+  const plan = planOf(options);
+  const executablePath = await assets.browser();
+  const log = new NodeLogs(options.logDir);
+  let server: RunningServer | null = null;
+  let cluster: DrivenCluster | null = null;
+  try {
+    if (options.url === undefined) server = await serve(assets, options.config);
+    else await expectServer(options.url);
+    const url = options.url ?? `http://localhost:${server?.port ?? 0}/`;
+    log.clear();
+    console.error(`Opening ${plural(options.tabs, 'tab')} at ${url} …`);
+    cluster = await DrivenCluster.open({
+      executablePath,
+      url,
+      tabs: options.tabs,
+      onNotice: (text) => console.error(text),
+      onLine: (name, line) => log.write(name, line),
+      onTrace: (name, lines) => log.writeTrace(name, lines),
+    });
+    const reports = await runAll(options, cluster, plan);
+    for (const { name, text } of await cluster.recordings()) log.writeRecording(name, text);
+    if (!options.json) summarize(reports);
+    if (interrupt.signal.aborted) return 130;
+    return reports.every(({ passed }) => passed) ? 0 : 1;
+  } finally {
+    await cluster?.close();
+    await server?.close();
+  }
+}
+
+/** Checks that the server answers, because a browser would report a missing one only after a long time. */
+async function expectServer(url: string): Promise<void> {
+  const problem = await fetch(url, { signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) }).then(
+    ({ ok, status, statusText }) => (ok ? null : `it answered ${status} ${statusText}`),
+    (error: unknown) => reasonOf(error),
+  );
+  if (problem !== null)
+    throw new Error(`There is no page at ${url}: ${problem}. Is the server running (${HOME.serverCommand})?`);
+}
+
+/** The reason for a failed fetch, which is in its `cause`. */
+function reasonOf(error: unknown): string {
+  if (!(error instanceof Error)) return String(error);
+  return error.cause instanceof Error ? error.cause.message : error.message;
+}
+
+async function serve(assets: ToolAssets, configFile = assets.configFile): Promise<RunningServer> {
+  return startServer({ port: 0, host: null, distDir: await assets.page(), configFile });
+}
+
+async function runAll(
+  options: Options,
+  cluster: DrivenCluster,
+  plan: readonly Planned[],
+): Promise<TestReport[]> {
+  const isDefault = options.tests === null;
+  const reports: TestReport[] = [];
+  for (const [at, planned] of plan.entries()) {
+    if (interrupt.signal.aborted) break;
+    const { name } = planned.test;
+    if (
+      isDefault &&
+      cluster.traces.eventCount === 0 &&
+      SCENARIOS.some((scenario) => scenario.name === name)
+    ) {
+      console.error(`Skipping ${name}, because tracing is off.`);
+      continue;
+    }
+    const report = await runOne(options, cluster, planned, `test ${at + 1} of ${plan.length}`);
+    reports.push(report);
+    if (isDefault && report.violations !== undefined && at + 1 < plan.length) {
+      console.error('Skipping the remaining tests, because the violation may have corrupted the cluster.');
+      break;
+    }
+  }
+  return reports;
+}
+
+async function runOne(
+  options: Options,
+  cluster: DrivenCluster,
+  planned: Planned,
+  place: string,
+): Promise<TestReport> {
+  const { seed, durationMs, faults, json, logDir } = options;
+  const { test, algorithm } = planned;
+  const tell = json ? console.error : console.log;
+  const progress = new ProgressLine();
+  tell(`\n${test.name} (${algorithm}, seed ${seed})`);
+  const { report, history } = await runTest(
+    test,
+    { algorithm, seed, durationMs, faults },
+    {
+      port: cluster,
+      actions: DRIVEN_ACTIONS,
+      traces: cluster.traces,
+      addVoter: () => cluster.addVoter(),
+      signal: interrupt.signal,
+      onStep: (text) => {
+        progress.clear();
+        tell(`  ${text}`);
+      },
+      onProgress: ({ fraction, text }) =>
+        progress.show(`  ${place}: ${Math.round(100 * fraction)} %, ${text}`),
+    },
+  );
+  progress.clear();
+  if (history.length > 0) {
+    const file = join(logDir, `history-${algorithm}-${test.name}-${seed}.jsonl`);
+    writeFileSync(file, formatHistory(history));
+    tell(`  history: ${file}`);
+  }
+  if (json) console.log(JSON.stringify(report));
+  if (report.passed) tell(`  passed in ${(report.durationMs / 1000).toFixed(1)} s`);
+  else tell(`  ${ENDS[endOf(report)]}: ${report.error}\n  again: ${repeating(options, planned)}`);
+  return report;
+}
+
+/** The command that repeats a test. */
+function repeating(
+  { url, config, tabs, seed, durationMs, faults }: Options,
+  { test, algorithm }: Planned,
+): string {
+  const args = [
+    ...(url === undefined ? [] : [`--url ${shellWord(url)}`]),
+    ...(config === undefined ? [] : [`--config ${shellWord(config)}`]),
+    `--tabs ${tabs} --algorithm ${algorithm} --test ${test.name} --seed ${seed}`,
+    ...(test.name === 'nemesis'
+      ? [`--duration ${durationMs / 1000}s`, ...faults.map((kind) => `--fault ${kind}`)]
+      : []),
+  ];
+  return HOME.command('client', args.join(' '));
+}
+
+function summarize(reports: readonly TestReport[]): void {
+  console.log('');
+  const ends = reports.map(endOf);
+  const width = Math.max(...ends.map((end) => end.length));
+  for (const report of reports) {
+    const { name, algorithm, durationMs, verdict, violations } = report;
+    const columns = [
+      ENDS[endOf(report)].padEnd(width),
+      algorithm.padEnd(4),
+      name.padEnd(31),
+      plural(countOf(report), 'operation').padStart(16),
+      `${(durationMs / 1000).toFixed(1)} s`.padStart(8),
+      violations === undefined
+        ? (verdict ?? '')
+        : `violates ${violations.map(({ property }) => property).join(', ')}`,
+    ];
+    console.log(columns.join('  ').trimEnd());
+  }
+  const named = [...new Set(['passed', 'failed', ...ends])];
+  console.log(named.map((end) => `${ends.filter((other) => other === end).length} ${end}`).join(', '));
+}

@@ -1,0 +1,142 @@
+import { statSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { messageOf } from '../../core/common/error-text.ts';
+import { TRACE_FORMATS, traceFormat } from '../../instruments/trace/merging/formats.ts';
+import { HOME } from './home/checkout.ts';
+import type { ToolAssets } from './home/home.ts';
+import { mergeFiles, type MergeOutput, type MonitorReport } from './merge-files.ts';
+import { describeReport } from './monitor-report.ts';
+import { AtomicFile, ProgressLine } from './output.ts';
+import { findTraceFiles } from './trace-files.ts';
+import { CORRECTED_EVENTS, TraceHtmlPage } from './trace-page.ts';
+import { exitStatusOf, UsageError, usageOf } from './usage.ts';
+
+const HELP = `${usageOf('monitor', '[--log-dir DIR] [--output FILE] [--format text|jsonl|shiviz|html] [--json]')}
+
+Merges the recorded events of a cluster's nodes into one trace. It orders them by causality, then by time,
+and corrects the differences between the nodes' clocks. It reports missing and damaged events, and the
+Raft invariants that the trace violates. See ${HOME.doc('testing/traces.md')}.
+
+  --log-dir DIR    the directory with each node's NAME.trace.jsonl and optional NAME.log
+                   (default: logs); ${HOME.command('client')} and ${HOME.command('sim', '--record DIR')} write such files;
+                   traces that the page has exported as jsonl are read too
+  --output FILE    the file for the merged trace (default: standard output)
+  --format NAME    text: one line per event, with the nodes' log messages in between (default);
+                   jsonl: one JSON line per event; shiviz: for ShiViz, with its default expression;
+                   html: a page with the space-time diagram of the last 100,000 events
+  --json           print the report as one JSON object; needs --output
+  --help           print this text
+
+With --output the report goes to standard output, otherwise to standard error. Its last line is the verdict.
+A terminal gets the merged trace only with --format. A pipe or a file always gets it.
+
+Exit status: 0 the trace shows no violated invariant; 1 it shows one; 2 bad usage; 130 interrupted.
+Missing and damaged events do not change the exit status.`;
+
+const FORMATS = [...TRACE_FORMATS, 'html'] as const;
+type Format = (typeof FORMATS)[number];
+
+interface Options {
+  readonly directory: string;
+  /** Null: standard output. */
+  readonly output: string | null;
+  readonly format: Format;
+  readonly json: boolean;
+  /** The merged trace is checked, but not written. */
+  readonly isReportOnly: boolean;
+}
+
+const HOW_TO_SEE_EVENTS = 'To see the events, add --format text, or --format html --output trace.html.';
+
+let isInterrupted = false;
+
+/** Runs the command with the arguments of this process, and sets its exit code. */
+export async function runMonitor(assets: ToolAssets): Promise<void> {
+  process.once('SIGINT', () => {
+    isInterrupted = true;
+  });
+  process.exitCode = await exitStatusOf('monitor', () => main(assets));
+}
+
+async function main(assets: ToolAssets): Promise<number> {
+  const { values } = parseArgs({
+    options: {
+      'log-dir': { type: 'string', default: 'logs' },
+      output: { type: 'string' },
+      format: { type: 'string' },
+      json: { type: 'boolean', default: false },
+      help: { type: 'boolean', short: 'h', default: false },
+    },
+  });
+  if (values.help) {
+    console.log(HELP);
+    return 0;
+  }
+  const format = FORMATS.find((name) => name === (values.format ?? 'text'));
+  if (format === undefined)
+    throw new UsageError(`--format: expected ${FORMATS.join(', ')}, received "${values.format}"`);
+  if (values.json && values.output === undefined) throw new UsageError('--json requires --output');
+  const output = values.output ?? null;
+  // Thousands of events would bury the report.
+  const isReportOnly = output === null && values.format === undefined && process.stdout.isTTY;
+  return monitor({ directory: values['log-dir'], output, format, json: values.json, isReportOnly }, assets);
+}
+
+async function monitor(options: Options, assets: ToolAssets): Promise<number> {
+  const { directory, output, format, isReportOnly } = options;
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new UsageError(`--log-dir: there is no directory ${directory}`);
+  const files = findTraceFiles(directory, output);
+  for (const line of files.skipped) console.error(line);
+  if (files.traces.length === 0)
+    throw new UsageError(
+      `--log-dir: ${directory} has no NAME.trace.jsonl or exported trace; create traces with ${HOME.command('client')}, or export them from the page as jsonl`,
+    );
+  const target = output === null ? null : openOutput(output);
+  const write = (text: string): void => {
+    if (isReportOnly) return;
+    if (target === null) process.stdout.write(text);
+    else target.write(text);
+  };
+  const page = format === 'html' ? new TraceHtmlPage() : null;
+  const progress = new ProgressLine();
+  const report = await mergeFiles(files, outputOf(format), {
+    write: (text) => {
+      if (page === null) write(text);
+      else page.add(text);
+    },
+    onProgress: (text) => progress.show(text),
+    isInterrupted: () => isInterrupted,
+  });
+  if (report === null) {
+    progress.clear();
+    target?.discard();
+    return 130;
+  }
+  if (page !== null) write(page.finish(describeReport(report), await assets.timeline()));
+  progress.clear();
+  target?.finish();
+  tell(report, options);
+  return report.verdicts.some(({ verdict }) => verdict === 'violated') ? 1 : 0;
+}
+
+function openOutput(file: string): AtomicFile {
+  try {
+    return new AtomicFile(file);
+  } catch (error) {
+    throw new UsageError(`--output: ${file} cannot be written: ${messageOf(error)}`);
+  }
+}
+
+function outputOf(format: Format): MergeOutput {
+  return {
+    withMessages: format === 'text',
+    format: (names) => (format === 'html' ? CORRECTED_EVENTS : traceFormat(format, names)),
+  };
+}
+
+function tell(report: MonitorReport, { output, json, isReportOnly }: Options): void {
+  if (json) console.log(JSON.stringify(report));
+  else if (output !== null) console.log(describeReport(report, [`Merged trace: ${output}`]));
+  else console.error(describeReport(report, isReportOnly ? [HOW_TO_SEE_EVENTS] : []));
+}

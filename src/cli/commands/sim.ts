@@ -1,0 +1,348 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import {
+  algorithmOfMutant,
+  findMutant,
+  MUTANTS,
+  profileOfMutant,
+  SWEPT_MUTANTS,
+} from '../../sim/mutants/catalog.ts';
+import type { Mutant } from '../../sim/common/mutant.ts';
+import { run } from '../../sim/run.ts';
+import { ALGORITHMS, drawFaults, isOfTabs, type SimAlgorithm } from '../../sim/common/schedule.ts';
+import { SWEEP_PROFILES, type SweepProfile } from '../../sim/common/seed-profiles.ts';
+import {
+  MIN_SEEDS_FOR_FULL_COVERAGE,
+  seedOptionsOf,
+  sweep,
+  sweepMutants,
+  type MutantOptions,
+  type MutantResult,
+  type SweepResult,
+} from '../../sim/sweep.ts';
+import { SimTraces } from '../../sim/common/traces.ts';
+import { nameOf } from '../../sim/world/world.ts';
+import { plural } from '../../shared/text/plural.ts';
+import { HOME } from './home/checkout.ts';
+import { ProgressLine } from './output.ts';
+import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
+import type { RunResult, SeedOptions } from '../../sim/invariants/result.ts';
+import { describeFailure, describeInvariants, reportFailure, type FailureReport } from './sim-report.ts';
+
+const USAGE = usageOf(
+  'sim',
+  '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME] [--json]',
+  '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME]',
+  '--mutants [--sweeps N] [--max-seeds N] [--from N] [--profile NAME] [--json]',
+  '--invariants | --mutant list',
+);
+
+const HELP = `${USAGE}
+
+Runs the production code of a cluster with simulated time, network and disks. Each seed is one run with
+its own faults. Raft's invariants are checked after every step. See ${HOME.doc('testing/simulator.md')}.
+
+  --seeds N       the number of runs (default: 100)
+  --from N        the first seed (default: 1)
+  --keep LIST     run one seed with only these of its faults, such as 2,5, or "none"
+  --nodes 3|5     the number of voters at the start (default: the seed chooses)
+  --algorithm A   the workload (default: raft):
+                    raft          reads and writes through Raft
+                    abd           the quorum registers
+                    coordination  locks, sessions and watches
+                    both          a mix: of eight seeds, one uses abd, one coordination and the others raft
+                    tabs          the public API, in whole simulated tabs
+                    days          users who join and leave over several days
+                    guests        guests, with invitations that expire or are revoked
+                    waits         call latency on slow networks and after absences
+                    copies        browsers that are cloned or restored from backups
+                    advice        users who follow status.advice after outages, forks and deployments
+                    rest          faults in an idle room
+                    uplink        bulk transfers over slow lines
+  --profile P     the protocol options of raft, abd, coordination and both:
+                    shipped       each seed chooses lab or room (default; a mutant has its own)
+                    lab           the lab's options
+                    room          the options of an app's room; abd seeds use lab, since rooms have no registers
+                    released      replays seeds of 0.7.0 and earlier (default if --from selects a single seed)
+  --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
+  --trace         run one seed and print everything that happens
+  --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and
+                  the inputs of its cores, for ${HOME.command('replay')}
+  --mutants       run each mutant in turn and print how soon it is caught
+  --sweeps N      with --mutants: the number of sweeps for each mutant, from different seeds (default: 5)
+  --max-seeds N   with --mutants: the largest number of seeds in a sweep (default: 3000)
+  --invariants    list the invariants, each with the mutants that must violate it
+  --json          print one JSON object instead of text${HOME.aboutJson}
+  --help          print this text
+
+Exit status: 0 success; 1 an invariant was violated, a mutant survived, or a sweep of ${MIN_SEEDS_FOR_FULL_COVERAGE} seeds or
+more had insufficient coverage; 2 bad usage; 130 interrupted. A failure prints the command that repeats it, and a
+link to its moment in the lab.`;
+
+let isInterrupted = false;
+process.once('SIGINT', () => {
+  isInterrupted = true;
+});
+
+process.exitCode = await exitStatusOf('sim', main);
+
+interface Settings {
+  readonly from: number;
+  readonly seeds: number;
+  readonly nodes: number | null;
+  readonly algorithm: SimAlgorithm | null;
+  readonly profile: SweepProfile;
+  readonly mutant: Mutant | null;
+  readonly keep: readonly number[] | undefined;
+  readonly json: boolean;
+}
+
+async function main(): Promise<number> {
+  const text = { type: 'string' } as const;
+  const flag = { type: 'boolean', default: false } as const;
+  const { values } = parseArgs({
+    options: {
+      seeds: text,
+      from: text,
+      keep: text,
+      nodes: text,
+      algorithm: text,
+      profile: text,
+      mutant: text,
+      record: text,
+      sweeps: text,
+      'max-seeds': text,
+      mutants: flag,
+      invariants: flag,
+      trace: flag,
+      json: flag,
+      help: { ...flag, short: 'h' },
+    },
+  });
+  if (values.help) return print(HELP);
+  if (values.invariants) return print(describeInvariants());
+  if (values.mutant === 'list')
+    return print(MUTANTS.map(({ name, bug }) => `${name.padEnd(25)} ${bug}`).join('\n'));
+  if (!values.mutants && (values.sweeps !== undefined || values['max-seeds'] !== undefined))
+    throw new UsageError('--sweeps and --max-seeds need --mutants');
+  if (
+    values.mutants &&
+    (values.trace || values.record !== undefined || values.seeds !== undefined || values.mutant !== undefined)
+  )
+    throw new UsageError('--mutants cannot be used with --seeds, --mutant, --trace or --record');
+  if (values.keep !== undefined && (values.mutants || (values.seeds ?? '1') !== '1'))
+    throw new UsageError(
+      '--keep names the faults of one seed, and cannot be used with more seeds or --mutants',
+    );
+  const isWatched = values.trace || values.record !== undefined;
+  if (isWatched && values.json)
+    throw new UsageError('--trace and --record print text and cannot be used with --json');
+  const from = integerOf('--from', values.from ?? '1', 1);
+  if (values.mutants) {
+    const sweeps = integerOf('--sweeps', values.sweeps ?? '5', 1);
+    const maxSeeds = integerOf('--max-seeds', values['max-seeds'] ?? '3000', 1);
+    return runMutants({ sweeps, maxSeeds, from, profile: readProfile(values.profile, null) }, values.json);
+  }
+  const mutant = values.mutant === undefined ? null : findMutant(values.mutant);
+  if (values.mutant !== undefined && mutant === null)
+    throw new UsageError(`--mutant: there is no "${values.mutant}"; "--mutant list" prints all names`);
+  if (values.nodes !== undefined && values.nodes !== '3' && values.nodes !== '5')
+    throw new UsageError(`--nodes: expected 3 or 5, received "${values.nodes}"`);
+  const nodes = values.nodes === undefined ? null : Number(values.nodes);
+  const algorithm = readAlgorithm(values.algorithm, mutant);
+  if (isOfTabs(algorithm) && values.record !== undefined)
+    throw new UsageError(`--record cannot be used with ${algorithm}: the nodes of apps keep no traces`);
+  const seeds = integerOf(
+    '--seeds',
+    values.seeds ?? (isWatched || values.keep !== undefined ? '1' : '100'),
+    1,
+  );
+  const isReplay = values.from !== undefined && (seeds === 1 || isWatched);
+  const profile = readProfile(values.profile, algorithm) ?? defaultProfile(isReplay, mutant);
+  const chosen = { from, seeds, nodes, algorithm, profile, mutant };
+  const settings = { ...chosen, keep: readKeep(values.keep, seedOptionsOf(from, chosen)) };
+  if (!isWatched) return runSweep({ ...settings, json: values.json });
+  return watchSeed(settings, values.trace, values.record ?? null);
+}
+
+/** Null: all of them. The default for a mutant is the algorithm that it belongs to. */
+function readAlgorithm(text: string | undefined, mutant: Mutant | null): SimAlgorithm | null {
+  if (text === undefined) return mutant === null ? 'raft' : algorithmOfMutant(mutant);
+  if (text === 'both') return null;
+  const algorithm = ALGORITHMS.find((name) => name === text);
+  if (algorithm !== undefined) return algorithm;
+  throw new UsageError(`--algorithm: expected ${ALGORITHMS.join(', ')} or both, received "${text}"`);
+}
+
+function readProfile(text: string | undefined, algorithm: SimAlgorithm | null): SweepProfile | undefined {
+  if (text === undefined) return undefined;
+  const profile = SWEEP_PROFILES.find((name) => name === text);
+  if (profile === undefined)
+    throw new UsageError(`--profile: expected one of ${SWEEP_PROFILES.join(', ')}, received "${text}"`);
+  if (isOfTabs(algorithm) && (profile === 'lab' || profile === 'released'))
+    throw new UsageError(
+      `--profile ${profile} cannot be used with ${algorithm}: whole tabs always form a room`,
+    );
+  return profile;
+}
+
+/** The replay commands that earlier releases printed have no --profile. */
+function defaultProfile(isReplay: boolean, mutant: Mutant | null): SweepProfile {
+  if (isReplay) return 'released';
+  return mutant === null ? 'shipped' : profileOfMutant(mutant);
+}
+
+function readKeep(text: string | undefined, { seed, algorithm, profile }: SeedOptions): number[] | undefined {
+  if (text === undefined) return undefined;
+  if (text === 'none') return [];
+  const { length } = drawFaults(seed, algorithm, profile);
+  if (length === 0) throw new UsageError(`--keep: seed ${seed} of ${algorithm} has no scheduled faults`);
+  const numbers = text.split(',').map((number) => integerOf('--keep', number, 1, length));
+  return [...new Set(numbers)].sort((a, b) => a - b);
+}
+
+/** Node handles SIGINT only in the event loop, and a run uses only microtasks. */
+async function mayGoOn(): Promise<boolean> {
+  await new Promise(setImmediate);
+  return !isInterrupted;
+}
+
+function print(text: string): number {
+  console.log(text);
+  return 0;
+}
+
+// ── A sweep ─────────────────────────────────────────────────────────────────────────────────────
+
+async function runSweep({ json, ...settings }: Settings): Promise<number> {
+  const began = performance.now();
+  const progress = new ProgressLine();
+  const result = await sweep({
+    ...settings,
+    onSeed: (done) => {
+      progress.show(`${done} of ${settings.seeds} seeds`);
+      return mayGoOn();
+    },
+  });
+  const realMs = performance.now() - began;
+  const failure = result.failure === null ? null : await explain(settings, result.failure, progress);
+  progress.clear();
+  if (json) printJson(result, realMs, failure);
+  else printSweep(result, realMs, failure);
+  if (isInterrupted) return 130;
+  return result.failure !== null || coveredTooLittle(result) ? 1 : 0;
+}
+
+function coveredTooLittle({ seeds, shortcomings }: SweepResult): boolean {
+  return shortcomings.length > 0 && seeds >= MIN_SEEDS_FOR_FULL_COVERAGE;
+}
+
+function explain(
+  settings: Omit<Settings, 'json'>,
+  failed: RunResult,
+  progress: ProgressLine,
+): Promise<FailureReport> {
+  const { seed, violation } = failed;
+  return reportFailure(seedOptionsOf(seed, settings), violation?.invariant ?? '', (left) => {
+    progress.show(`seed ${seed} failed; shrinking, ${plural(left, 'fault')} left`);
+    return mayGoOn();
+  });
+}
+
+function printSweep(result: SweepResult, realMs: number, failure: FailureReport | null): void {
+  const virtualS = result.virtualMs / 1000;
+  const ratio = Math.round(virtualS / (realMs / 1000));
+  console.log(`${plural(result.seeds, 'seed')}, ${plural(result.steps, 'step')}`);
+  console.log(
+    `${Math.round(virtualS)} s of virtual time in ${(realMs / 1000).toFixed(1)} s (${ratio} times real time)`,
+  );
+  console.log(
+    `${plural(result.operations, 'operation')}, ${result.acknowledged} acknowledged, ${plural(result.committed, 'entry', 'entries')} committed, ${plural(result.elections, 'election')}`,
+  );
+  if (result.lost > 0) console.log(`${plural(result.lost, 'cluster')} permanently lost quorum`);
+  console.log(`faults: ${counts(result.faults)}`);
+  console.log(`coverage: ${counts(result.coverage)}`);
+  const label = coveredTooLittle(result) ? 'INSUFFICIENT COVERAGE' : 'warning (short sweep)';
+  for (const shortcoming of result.shortcomings) console.log(`${label}: ${shortcoming}`);
+  if (failure !== null) console.log(`\n${describeFailure(failure)}`);
+}
+
+function counts(counters: Readonly<Record<string, number>>): string {
+  return (
+    Object.entries(counters)
+      .map(([what, count]) => `${what} ${count}`)
+      .join(', ') || 'none'
+  );
+}
+
+function printJson(result: SweepResult, realMs: number, failure: FailureReport | null): void {
+  const ratio = result.virtualMs / realMs;
+  console.log(JSON.stringify({ ...result, failure: undefined, realMs, ratio, violation: failure }));
+}
+
+/** Runs one seed and prints or records it, whether it fails or not. */
+async function watchSeed(
+  settings: Omit<Settings, 'json'>,
+  isTold: boolean,
+  directory: string | null,
+): Promise<number> {
+  const traces = directory === null ? null : new SimTraces(nameOf);
+  const { violation, hash } = await run({
+    ...seedOptionsOf(settings.from, settings),
+    ...(isTold && { narrate: (line) => console.log(line) }),
+    ...(traces !== null && { traces }),
+  });
+  if (traces !== null && directory !== null) writeFiles(directory, traces.files());
+  console.log(
+    violation === null ? `no violations, trace ${hash}` : `${violation.invariant}: ${violation.detail}`,
+  );
+  return violation === null ? 0 : 1;
+}
+
+function writeFiles(
+  directory: string,
+  files: readonly { readonly name: string; readonly text: string }[],
+): void {
+  mkdirSync(directory, { recursive: true });
+  for (const { name, text } of files) writeFileSync(join(directory, name), text);
+  console.log(`${files.length} files written to ${directory}`);
+}
+
+// ── Mutants ─────────────────────────────────────────────────────────────────────────────────────
+
+async function runMutants(
+  options: Omit<MutantOptions, 'onSeed' | 'onSweep'>,
+  json: boolean,
+): Promise<number> {
+  const { sweeps, maxSeeds } = options;
+  const progress = new ProgressLine();
+  const placeOf = (mutant: Mutant, count: number): string =>
+    `${mutant.name} (${SWEPT_MUTANTS.indexOf(mutant) + 1} of ${SWEPT_MUTANTS.length}), sweep ${count + 1} of ${sweeps}`;
+  const results = await sweepMutants({
+    ...options,
+    onSeed: (mutant, count, done) => {
+      progress.show(`${placeOf(mutant, count)}: ${done} of at most ${maxSeeds} seeds`);
+      return mayGoOn();
+    },
+    onSweep: (mutant, count, seeds) => {
+      const outcome =
+        seeds === null ? `survived ${plural(maxSeeds, 'seed')}` : `caught after ${plural(seeds, 'seed')}`;
+      progress.clear();
+      console.error(`${placeOf(mutant, count)}: ${outcome}`);
+    },
+  });
+  progress.clear();
+  if (json) console.log(JSON.stringify(results));
+  else for (const result of results) console.log(row(result, sweeps));
+  if (isInterrupted) return 130;
+  return results.every(({ median }) => median !== null) ? 0 : 1;
+}
+
+function row({ name, bug, caughtBy, seedsNeeded, median }: MutantResult, sweeps: number): string {
+  const caught =
+    median === null
+      ? `SURVIVED (${seedsNeeded.length} of ${plural(sweeps, 'sweep')})`
+      : plural(median, 'seed');
+  return `${name.padEnd(26)}${caught.padEnd(14)}${(caughtBy ?? '').padEnd(48)}${bug}`;
+}

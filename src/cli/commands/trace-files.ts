@@ -1,0 +1,146 @@
+import { readdirSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import { indexOfInvalid, INVALID_REASON } from '../../shared/text/decode.ts';
+import { jsonError } from '../../shared/text/json.ts';
+import { parseEvent } from '../../instruments/trace/events/lines.ts';
+import { readLines } from './read-text.ts';
+
+const MESSAGE = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+Z) (\S+) (.*)$/;
+
+/** Whether a file starts like a node's text log. */
+export function isNodeLog(file: string): boolean {
+  const [, , , text = ''] = MESSAGE.exec(firstLinesOf(file, 1)[0] ?? '') ?? [];
+  return text.startsWith(`${basename(file, '.log')}: `) || text.startsWith('tabraft: ');
+}
+
+/** Empty if the file cannot be read. */
+function firstLinesOf(file: string, count: number): string[] {
+  const lines: string[] = [];
+  try {
+    for (const { line } of readLines(file)) if (lines.push(line) === count) break;
+  } catch {
+    // It is a directory, or this user may not read it.
+  }
+  return lines;
+}
+
+/** A line that cannot be parsed. `line` counts from 1. */
+export interface DamagedLine {
+  readonly file: string;
+  readonly line: number;
+  readonly reason: string;
+}
+
+type OnDamaged = (damaged: DamagedLine) => void;
+
+/** A message from a node's text log, with all of its lines. */
+export interface LogMessage {
+  readonly time: number;
+  readonly name: string;
+  readonly text: string;
+}
+
+export interface TraceFiles {
+  /** Files of events, as JSON lines. */
+  readonly traces: readonly string[];
+  /** Text logs of nodes. */
+  readonly logs: readonly string[];
+}
+
+export interface FoundFiles extends TraceFiles {
+  /** A line for each file that looks like a trace but is not read, with the reason. */
+  readonly skipped: readonly string[];
+}
+
+/** The extensions under which the page, a browser or a user may save a trace as JSON Lines. */
+const MAY_BE_TRACE = /\.(jsonl|ndjson|json|txt)$/i;
+/** The lab names an export after the time at which it starts. */
+const EXPORT_NAME = /^trace-\d{4}-/;
+/** The page's other export formats describe the events in prose, which lacks the fields that the checks need. */
+const RENDERED_EXPORT = /^trace.*\.(text|shiviz)(\.txt)?$/i;
+/** A file is a trace if one of this many first lines is an event. */
+const SAMPLED_LINES = 10;
+
+/** Finds the nodes' traces by name, and exported ones by content. `output` is the file that the monitor will write. */
+export function findTraceFiles(directory: string, output: string | null): FoundFiles {
+  const files = readdirSync(directory)
+    .sort()
+    .map((name) => join(directory, name));
+  const isOfNode = (file: string): boolean => file.endsWith('.trace.jsonl');
+  const hasNodeTraces = files.some(isOfNode);
+  const traces: string[] = [];
+  const skipped: string[] = [];
+  for (const file of files) {
+    if (isOfNode(file)) traces.push(file);
+    else if (output !== null && resolve(file) === resolve(output)) continue;
+    else if (RENDERED_EXPORT.test(basename(file)))
+      skipped.push(`Skipped ${file}: this format cannot be checked. Export the trace as jsonl.`);
+    else if (!hasEvents(file)) continue;
+    // Merging the monitor's output from an earlier run with this run's traces could show false violations.
+    else if (hasNodeTraces && !EXPORT_NAME.test(basename(file)))
+      skipped.push(
+        `Skipped ${file}: it may be from an earlier merge. To include it, rename it to NAME.trace.jsonl.`,
+      );
+    else traces.push(file);
+  }
+  return { traces, logs: files.filter((file) => file.endsWith('.log')), skipped };
+}
+
+function hasEvents(file: string): boolean {
+  return MAY_BE_TRACE.test(file) && firstLinesOf(file, SAMPLED_LINES).some((line) => parseEvent(line).ok);
+}
+
+/** Reads the events of a file in order: those of all nodes, or of one. Only a part of the file is in memory. */
+export function* readEvents(
+  file: string,
+  node: MemberId | null,
+  onDamaged: OnDamaged = () => undefined,
+): Generator<TraceEvent> {
+  // Lines of other nodes need no parsing, unless a tool has changed their spacing.
+  const mark = node === null ? null : `"node":${JSON.stringify(node)}`;
+  for (const { line, number } of readLines(file)) {
+    if (line.trim() === '' || (mark !== null && !line.includes(mark) && line.includes('"node":"'))) continue;
+    const parsed = parseEvent(line);
+    // JSON.parse would accept the `INVALID` marker inside a string.
+    if (!parsed.ok || indexOfInvalid(line) !== -1)
+      onDamaged({ file, line: number, reason: problemOf(line, parsed.ok ? INVALID_REASON : parsed.reason) });
+    else if (node === null || parsed.event.node === node) yield parsed.event;
+  }
+}
+
+function problemOf(line: string, reason: string): string {
+  const error = jsonError(line);
+  return error === null ? reason : `it is not JSON: column ${error.place.column}: ${error.reason}`;
+}
+
+/** Reads the messages of a text log. A line without a time belongs to the message before it. */
+export function* readMessages(file: string, onDamaged: OnDamaged): Generator<LogMessage> {
+  const name = basename(file, '.log');
+  let message: LogMessage | null = null;
+  for (const { line, number } of readLines(file)) {
+    const invalid = indexOfInvalid(line);
+    if (invalid !== -1) {
+      onDamaged({ file, line: number, reason: `column ${invalid + 1}: ${INVALID_REASON}` });
+      continue;
+    }
+    const [, when = '', level, text] = MESSAGE.exec(line) ?? [];
+    const time = Date.parse(when);
+    if (!Number.isNaN(time)) {
+      if (message !== null) yield message;
+      message = { time, name, text: `${level ?? ''}: ${text ?? ''}` };
+    } else if (when !== '') {
+      if (message !== null) yield message;
+      message = null;
+      onDamaged({ file, line: number, reason: `invalid timestamp ${when}` });
+    } else if (message !== null) message = continued(message, line);
+    else if (line !== '')
+      onDamaged({ file, line: number, reason: 'no timestamp, and no previous message to continue' });
+  }
+  if (message !== null) yield message;
+}
+
+function continued(message: LogMessage, line: string): LogMessage {
+  return { ...message, text: `${message.text}\n${line}` };
+}

@@ -1,0 +1,88 @@
+import { readFile } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { GUEST_KEYS_KEY } from '../../core/kv/reserved.ts';
+import { decodeText } from '../../shared/text/decode.ts';
+import { roomOfBackup, type RoomBackups } from '../keeper/backups.ts';
+import { LINE_END } from '../keeper/links.ts';
+import { causeOf } from '../keeper/room-state.ts';
+import type { KeeperDeps } from './keeper.ts';
+
+// Finds the room that the file of `--restore` belongs to. The app's page validates the file, because the app may use
+// another release than the command.
+
+type Fields = Partial<Record<string, unknown>>;
+
+export interface BackupFile {
+  readonly path: string;
+  readonly bytes: Buffer;
+  /** Empty: the file is not JSON. */
+  readonly records: readonly Fields[];
+  /** Null: the header has none, as in release 0.6.0 and older. */
+  readonly roomId: string | null;
+  /** False for a rollback, and for an `export()` that did not include invitations. */
+  readonly hasInvitations: boolean;
+}
+
+export async function readBackupFile(path: string): Promise<BackupFile> {
+  const bytes = await readFile(path).catch((error: unknown) => {
+    throw new Error(`--restore: ${causeOf(error)}`);
+  });
+  const records = recordsIn(decodeText(bytes));
+  const { roomId, version } = records[0] ?? {};
+  // The id becomes part of file names and patterns.
+  const isId = typeof roomId === 'string' && /^[\da-f]{8}$/.test(roomId);
+  return { path, bytes, records, roomId: isId ? roomId : null, hasInvitations: version !== 1 };
+}
+
+/** Like the library, this accepts one object per line, or one array of objects. */
+function recordsIn(text: string): Fields[] {
+  try {
+    const values = text.trimStart().startsWith('[')
+      ? (JSON.parse(text) as unknown[])
+      : text
+          .split(LINE_END)
+          .filter((line) => line.trim() !== '')
+          .map((line): unknown => JSON.parse(line));
+    return values.map((value) => Object(value) as Fields);
+  } catch {
+    return [];
+  }
+}
+
+/**
+ * Returns the kept rooms that this backup belongs to, which restoring it as a separate room would fork. A direct match
+ * of the room id takes precedence over weaker evidence, such as matching backup contents.
+ */
+export async function keptRoomsOf(backup: BackupFile, deps: KeeperDeps): Promise<string[]> {
+  const kept = (await deps.file.rooms()).map(({ id }) => id);
+  const named = [backup.roomId, roomOfBackup(backup.path)];
+  const direct = named.flatMap((id) => kept.filter((each) => each === id));
+  if (direct.length > 0) return direct.slice(0, 1);
+
+  const resembles = matcherOf(backup);
+  const isNamed = (id: string): boolean => id === backup.roomId || basename(backup.path).includes(id);
+  const related: string[] = [];
+  for (const room of kept) {
+    const ids = [room, ...(await deps.file.predecessorsOf(room))];
+    // An unreadable backup folder must not prevent a restore.
+    const matches = await Promise.all(ids.map((id) => resembles(deps.backupsOf(id)).catch(() => false)));
+    if (ids.some(isNamed) || matches.includes(true)) related.push(room);
+  }
+  return related;
+}
+
+/**
+ * Returns a test of whether a room's stored backups include this one, or have the same key for guests. That key survives
+ * restores and `startAnew()`, so it also identifies a room whose id has changed.
+ */
+function matcherOf({ records }: BackupFile): (stored: RoomBackups) => Promise<boolean> {
+  const lineOf = (record: Fields): string => `${JSON.stringify(record)}\n`;
+  const asExported = Buffer.from(records.map(lineOf).join(''));
+  const guestKeys = records.find(({ key }) => key === GUEST_KEYS_KEY);
+  return async (stored) => {
+    if (await stored.includes(asExported)) return true;
+    const newest = await stored.newest();
+    if (guestKeys === undefined || newest === null) return false;
+    return (await readFile(newest)).includes(lineOf(guestKeys));
+  };
+}

@@ -1,0 +1,168 @@
+import { mkdir, open, readFile, realpath, type FileHandle } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { decodeText, indexOfInvalid } from '../../shared/text/decode.ts';
+import { LINE_END, parseLink, parseLinks, roomsIn, type BadLink, type RoomLink } from '../keeper/links.ts';
+import { writePrivateFile } from '../keeper/private-file.ts';
+
+/** With these errors, the file cannot be replaced, but may be writable: it is mounted, or its folder is not ours. */
+const NOT_REPLACEABLE = ['EBUSY', 'EXDEV', 'EACCES', 'EPERM', 'EROFS'];
+
+const RESTORED = /^# Room (\w{8}) was restored as (\w{8})/gm;
+
+/** The replacement for a room's line. */
+export interface Retirement {
+  /** The line becomes a comment that starts with this. Null: it is deleted, with all comments that have its link. */
+  readonly note: string | null;
+  /** The link that follows the comment. */
+  readonly successor?: string | undefined;
+}
+
+/** The file of links. Edits are idempotent, and leave other lines unchanged. */
+export class LinkFile {
+  #editing: Promise<unknown> = Promise.resolve();
+
+  constructor(readonly path: string) {}
+
+  async text(): Promise<string> {
+    return (await this.#read()).text;
+  }
+
+  /** A file that does not exist has no lines. */
+  async lines(): Promise<(RoomLink | BadLink)[]> {
+    return parseLinks(await this.#textIfAny());
+  }
+
+  /** The lines that name a room. */
+  async rooms(): Promise<RoomLink[]> {
+    return (await this.lines()).filter((line) => 'id' in line);
+  }
+
+  /** Null: no line names this room. */
+  async find(id: string): Promise<RoomLink | null> {
+    return (await this.rooms()).find((link) => link.id === id) ?? null;
+  }
+
+  /** The comment that a restore or a release of the room has left. */
+  async noteOf(
+    id: string,
+  ): Promise<{ readonly text: string; readonly isRestored: boolean; readonly link: RoomLink | null } | null> {
+    const pattern = new RegExp(`^# (Room ${id} was (restored)?[\\w ]+)(?:: (\\S+))?`, 'm');
+    const [, text, restored, url = ''] = pattern.exec(await this.#textIfAny()) ?? [];
+    const link = parseLink(url, 0);
+    return text === undefined
+      ? null
+      : { text, isRestored: restored !== undefined, link: 'id' in link ? link : null };
+  }
+
+  /** The rooms that were restored as this one, directly or not, and are not listed again. The oldest comes first. */
+  async predecessorsOf(id: string): Promise<string[]> {
+    const notes = [...(await this.#textIfAny()).matchAll(RESTORED)];
+    const listed = (await this.rooms()).map((link) => link.id);
+    const chain = new Set([id]);
+    for (const room of chain)
+      for (const [, former = '', next] of notes)
+        if (next === room && !listed.includes(former)) chain.add(former);
+    return [...chain].slice(1).reverse();
+  }
+
+  /** A command calls this before it changes a room. */
+  async expectWritable(mayCreate: boolean): Promise<void> {
+    try {
+      await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
+      await (await open(this.path, mayCreate ? 'a' : 'r+', 0o600)).close();
+      // Windows can open a directory for writing. Reading one fails there too.
+      await readFile(this.path);
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      throw new Error(`${this.path} cannot be written (${code}), so nothing was changed.`, { cause: error });
+    }
+  }
+
+  /** `check` gets the present lines, and returns whether the link must be added. No other edit comes in between. */
+  add(url: string, check: (lines: readonly (RoomLink | BadLink)[]) => boolean): Promise<void> {
+    return this.#edit((lines) => (check(parseLinks(lines.join('\n'))) ? appended(lines, [url]) : lines));
+  }
+
+  retire(id: string, { note, successor }: Retirement): Promise<void> {
+    const isActive = (line: string): boolean =>
+      parseLinks(line).some((link) => 'id' in link && link.id === id);
+    return this.#edit((lines) => {
+      if (note === null) {
+        const isComment = (line: string): boolean => parseLinks(line).length === 0;
+        const names = (line: string): boolean =>
+          roomsIn(line).includes(id) || line.startsWith(`# Room ${id} was`);
+        return lines.filter((line) => !isActive(line) && !(isComment(line) && names(line)));
+      }
+      const first = lines.findIndex(isActive);
+      const added = successor === undefined || lines.includes(successor) ? [] : [successor];
+      if (first === -1) return added.length === 0 ? lines : appended(lines, [`# ${note}`, ...added]);
+      const changed = lines.map((line) => (isActive(line) ? `# ${note}: ${line}` : line));
+      return changed.toSpliced(first + 1, 0, ...added);
+    });
+  }
+
+  #edit(change: (lines: string[]) => string[]): Promise<void> {
+    const done = this.#editing.then(async () => {
+      const { text, encoding } = await this.#read();
+      const changed = change(text.split(LINE_END)).join(LINE_END.exec(text)?.[0] ?? '\n');
+      if (changed !== text) await this.#write(Buffer.from(changed, encoding));
+    });
+    this.#editing = done.catch(() => undefined);
+    return done;
+  }
+
+  /** In a legacy encoding, only comments have non-ASCII bytes. Reading them as Latin-1 preserves them on write. */
+  async #read(): Promise<{ readonly text: string; readonly encoding: 'utf8' | 'latin1' }> {
+    const bytes = await readFile(this.path);
+    const text = decodeText(bytes);
+    const isOlder = indexOfInvalid(text) !== -1 && !bytes.includes(0);
+    return isOlder ? { text: bytes.toString('latin1'), encoding: 'latin1' } : { text, encoding: 'utf8' };
+  }
+
+  async #write(bytes: Buffer): Promise<void> {
+    const path = await realpath(this.path);
+    try {
+      await writePrivateFile(path, bytes);
+    } catch (error) {
+      if (!NOT_REPLACEABLE.includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      await overwrite(path, bytes);
+    }
+  }
+
+  #textIfAny(): Promise<string> {
+    return this.text().catch((error: unknown) => {
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
+      throw error;
+    });
+  }
+}
+
+/** Ends the file with a newline, so that its owner can also append a link. */
+function appended(lines: readonly string[], added: readonly string[]): string[] {
+  return [...(lines.at(-1) === '' ? lines.slice(0, -1) : lines), ...added, ''];
+}
+
+/**
+ * One write covers all of the old content, so a kill before the truncation leaves only empty lines. The file first
+ * grows by empty lines, so that a full disk cannot cut that write short.
+ */
+async function overwrite(path: string, bytes: Buffer): Promise<void> {
+  const handle = await open(path, 'r+');
+  try {
+    const { size } = await handle.stat();
+    const padded = Buffer.alloc(Math.max(bytes.length, size), '\n');
+    await writeFrom(handle, padded, size);
+    bytes.copy(padded);
+    await writeFrom(handle, padded, 0);
+    await handle.truncate(bytes.length);
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+async function writeFrom(handle: FileHandle, content: Buffer, position: number): Promise<void> {
+  const length = content.length - position;
+  const { bytesWritten } = await handle.write(content, position, length, position);
+  if (bytesWritten < length) throw new Error('The disk is full.');
+}

@@ -1,0 +1,27 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { BackupPolicy } from '../keeper/backups.ts';
+import type { LinkLimits } from '../keeper/links.ts';
+import { writePrivateFile } from '../keeper/private-file.ts';
+
+/** The flags of a keeper. All paths are absolute. */
+export interface KeeperSettings extends LinkLimits {
+  readonly links: string;
+  readonly backups: BackupPolicy;
+  readonly deployEveryMs: number;
+  readonly timeoutMs: number;
+}
+
+const FILE = 'settings.json';
+
+/** A command for a keeper that is stopped uses the settings of its last run. */
+export function saveSettings(profile: string, settings: KeeperSettings): Promise<void> {
+  return writePrivateFile(join(profile, FILE), JSON.stringify(settings, null, 2));
+}
+
+/** Null: no keeper of this release has run on the profile. */
+export function loadSettings(profile: string): Promise<KeeperSettings | null> {
+  return readFile(join(profile, FILE), 'utf8')
+    .then((text) => JSON.parse(text) as KeeperSettings)
+    .catch(() => null);
+}

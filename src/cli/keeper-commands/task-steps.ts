@@ -1,0 +1,170 @@
+import type { Diagnosis } from '../../library/index.ts';
+import type { Keeper } from './keeper.ts';
+import { parseLink, roomIdOf, roomsIn, type RoomLink } from '../keeper/links.ts';
+import { pollPage } from '../keeper/poll-page.ts';
+import type { RoomPage } from '../keeper/room-page.ts';
+import { causeOf, stateOf, withoutSecrets } from '../keeper/room-state.ts';
+
+// The steps of the commands that change a room. `TaskJournal` records the next step, so that an interrupted command can
+// resume.
+
+/** Only one restore creates a room at a time, so that undoing it cannot delete another restore's room. */
+export const FOUNDING = 'founding';
+/** A release gives up after leaving this many times. Deploys leave a profile with only a few replicas of a room. */
+const MAX_LEAVES = 8;
+
+/**
+ * Runs the room's remaining steps. Throws if the command has to be undone, or cannot continue now. If only the deletion
+ * of a copy fails, it resolves with a sentence about that, and a later call tries again.
+ */
+export async function finishTask(keeper: Keeper, id: string): Promise<string | null> {
+  const { journal, file } = keeper.deps;
+  let leftover: string | null = null;
+  for (let task = await journal.read(id); task !== null; task = await journal.read(id)) {
+    if (task.step === 'leave') await takeLeaveStep(keeper, linkOf(task.url));
+    else if (task.step === 'unlist') {
+      await keeper.close(id);
+      if (task.note === null) {
+        // Each comment leads to the next older room, so the oldest goes first.
+        for (const room of await file.predecessorsOf(id))
+          leftover = (await forgetPredecessor(keeper, room)) ?? leftover;
+        await keeper.deps.backupsOf(id).deleteAll();
+      }
+      await file.retire(id, task);
+      await journal.write(id, task.url === null ? null : { step: 'erase', url: task.url });
+    } else {
+      try {
+        await erase(keeper, linkOf(task.url), task.step === 'found' ? task.stored : null);
+      } catch (error) {
+        return `The profile still has a copy, which the keeper will delete as soon as possible: ${causeOf(error)}`;
+      }
+      await journal.write(id, null);
+    }
+  }
+  return leftover;
+}
+
+/** A restore keeps the replica that it cannot back up, so a replaced room may have more than backups. */
+function forgetPredecessor(keeper: Keeper, id: string): Promise<string | null> {
+  const { journal, file } = keeper.deps;
+  return keeper.exclusively(id, async () => {
+    const url = (await file.noteOf(id))?.link?.url ?? (await journal.read(id))?.url ?? null;
+    await journal.write(id, { step: 'unlist', url, note: null });
+    return finishTask(keeper, id);
+  });
+}
+
+/**
+ * Hands the votes over. The journal then has the next step, or none if the room stays.
+ *
+ * Only the library knows whether the room still needs a replica, because the other members may leave at any moment. So
+ * the keeper leaves with each of its replicas, until the library has deleted them all.
+ */
+export async function takeLeaveStep(keeper: Keeper, link: RoomLink): Promise<void> {
+  const { id, url } = link;
+  await keeper.close(id);
+  for (let leaves = 0; leaves < MAX_LEAVES; leaves += 1)
+    if (await withPage(keeper, link, (page) => leaveOnce(keeper, link, page)))
+      return keeper.deps.journal.write(id, { step: 'unlist', url, note: `Room ${id} was released` });
+  return refuseRelease(keeper, id, 'The profile still has a replica. Run the command again.');
+}
+
+/** Leaves with one replica. Returns whether the profile has no other one. */
+async function leaveOnce(keeper: Keeper, link: RoomLink, page: RoomPage): Promise<boolean> {
+  const { journal } = keeper.deps;
+  const { id, url } = link;
+  const deps = keeper.deps.depsOf(link);
+  const hasBegun = (await journal.read(id))?.step === 'leave';
+  await page.load(link, 'leave');
+  const deadline = deps.clock.now() + deps.timeoutMs;
+  for await (const state of pollPage(page, deps)) {
+    if (state.kind !== 'open') continue;
+    const obstacle = obstacleToLeaving(state.diagnosis);
+    if (obstacle === null) break;
+    if (deps.clock.now() < deadline) continue;
+    return (hasBegun && hasNoReplica(state.diagnosis)) || refuseRelease(keeper, id, obstacle);
+  }
+  const backups = keeper.deps.backupsOf(id);
+  await backups.add(await page.export());
+  // Leaving erases the browser's rollbacks.
+  await page.withRollbacks((rollbacks) => backups.addRollbacks(rollbacks));
+  await journal.write(id, { step: 'leave', url });
+  return page.leave().catch((error: unknown) => {
+    if (hasBegun) return refuseRelease(keeper, id, causeOf(error));
+    throw error;
+  });
+}
+
+/** A missing name is not enough, because a node that cannot load its replica has none either. */
+function hasNoReplica({ phase, node, links }: Diagnosis): boolean {
+  return phase === 'joining' && node?.lastIndex === 0 && !links.some(({ channel }) => channel === 'local');
+}
+
+async function refuseRelease(keeper: Keeper, id: string, obstacle: string): Promise<never> {
+  if (!keeper.isStopped) await keeper.deps.journal.write(id, null);
+  throw new Error(`The room was not released. ${obstacle}`);
+}
+
+export function obstacleToLeaving(diagnosis: Diagnosis): string | null {
+  if (diagnosis.phase !== 'ready') return stateOf(diagnosis).message ?? 'It is not ready.';
+  const hasHeir = diagnosis.links.some(
+    ({ name, state, channel }) => name !== null && state === 'connected' && channel !== 'local',
+  );
+  return hasHeir ? null : 'No other member has it open.';
+}
+
+/**
+ * Deletes the link's room. With `stored`, it instead deletes the rooms that are neither among these nor in the file.
+ */
+async function erase(keeper: Keeper, link: RoomLink, stored: readonly string[] | null): Promise<void> {
+  const { file, journal } = keeper.deps;
+  if (stored === null) {
+    // The owner may have put the line back meanwhile.
+    const isListed = (await file.find(link.id)) !== null;
+    return isListed ? undefined : withLendingPage(keeper, link, (page) => page.erase(link.secret));
+  }
+  const undo = async (page: RoomPage): Promise<void> => {
+    // Another restore may be about to list its room.
+    const steps = await Promise.all((await journal.rooms()).map((id) => journal.read(id)));
+    const successors = steps.flatMap((task) => (task?.step === 'unlist' ? (task.successor ?? []) : []));
+    const listed = roomsIn([...successors, await file.text()].join('\n'));
+    const current = await page.storedRooms();
+    // A kept room that has moved to a successor has a new secret too, and cannot be distinguished from the restored
+    // one.
+    if ((await file.rooms()).some(({ secret }) => stored.includes(secret) && !current.includes(secret)))
+      return;
+    for (const secret of current)
+      if (!stored.includes(secret) && !listed.includes(roomIdOf(secret))) await page.erase(secret);
+  };
+  return keeper.exclusively(FOUNDING, () => withLendingPage(keeper, link, undo));
+}
+
+/** Runs `task` in a page that opens no room, and only provides the app's options. */
+export function withLendingPage<T>(
+  keeper: Keeper,
+  link: RoomLink,
+  task: (page: RoomPage) => Promise<T>,
+): Promise<T> {
+  return withPage(keeper, link, async (page) => {
+    await page.load(link, 'restore');
+    for await (const { kind } of pollPage(page, keeper.deps.depsOf(link))) if (kind === 'opening') break;
+    return task(page);
+  });
+}
+
+async function withPage<T>(keeper: Keeper, link: RoomLink, task: (page: RoomPage) => Promise<T>): Promise<T> {
+  const page = await keeper.deps.depsOf(link).newPage();
+  try {
+    return await task(page);
+  } catch (error) {
+    throw new Error(withoutSecrets(causeOf(error), link.secret), { cause: error });
+  } finally {
+    await page.close();
+  }
+}
+
+export function linkOf(url: string): RoomLink {
+  const link = parseLink(url, 0);
+  if ('problem' in link) throw new Error(link.problem);
+  return link;
+}

@@ -1,0 +1,45 @@
+import { plural } from '../../shared/text/plural.ts';
+import { describeOperation } from './describe.ts';
+import type { HistoryOperation } from './history/history.ts';
+import type { CheckResult, KeyResult } from './linearizability.ts';
+
+/** How many operations an explanation lists. */
+const MAX_LINES = 5;
+
+/** Indented lines that explain each key that is not linearizable. */
+export function explanationOf({ keys }: CheckResult): string[] {
+  return keys.filter(({ verdict }) => verdict !== 'linearizable').flatMap(explain);
+}
+
+function explain({ key, title, verdict, operations, failure }: KeyResult): string[] {
+  if (failure === null) return [`  ${title}: ${verdict}`];
+  const { error, isFirst, prefix, longest } = failure;
+  const describe = (operation: HistoryOperation): string => {
+    const whole = operations.find(({ id }) => id === operation.id) ?? operation;
+    // An operation that had not returned by then counts as unknown, whatever its later outcome.
+    return `${describeOperation(whole, key)}${whole.outcome === operation.outcome ? '' : ' (not returned yet)'}`;
+  };
+  const lines = (some: readonly HistoryOperation[]): string[] =>
+    some.map((operation) => `    ${operation.process}: ${describe(operation)}`);
+  const explained = [
+    `  ${title}: no valid order exists for the first ${plural(prefix.length, 'operation')}, once the call at ${placeOf(error)} returns:`,
+    ...lines([error]),
+  ];
+  if (!isFirst) explained.push('  an earlier violation may exist: the search for it timed out');
+  const [best = []] = longest;
+  if (best.length === 0) return explained;
+  const missing = prefix.filter((operation) => operation.outcome === 'ok' && !best.includes(operation));
+  return [
+    ...explained,
+    `  the longest partial order has ${best.length} of them, and ends with`,
+    ...lines(best.slice(-MAX_LINES)),
+    '  these operations do not fit into it:',
+    ...lines(missing.slice(0, MAX_LINES)),
+    ...(missing.length > MAX_LINES ? [`    and ${missing.length - MAX_LINES} more`] : []),
+  ];
+}
+
+/** The column is needed, because all events may be in one line. */
+function placeOf({ line, column }: HistoryOperation): string {
+  return column === 1 ? `line ${line}` : `line ${line}, column ${column}`;
+}

@@ -1,0 +1,117 @@
+import { visit } from 'jsonc-parser';
+import { parseJson } from '../../../shared/text/json.ts';
+import { placeIn, TextError, type TextPlace } from '../../../shared/text/place.ts';
+import { EventError } from '../history/event-error.ts';
+import type { HistoryEvent } from '../history/history.ts';
+import { eventOf, optionalFieldsOf } from './parse-event.ts';
+import type { UnusedFields } from './unused-fields.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const EVENT_FIELDS = new Set([
+  'index',
+  'time',
+  'process',
+  'type',
+  'f',
+  'key',
+  'value',
+  'applied',
+  'revision',
+]);
+const ITEM_FIELDS = new Set(['key', 'value', 'revision']);
+/** Arguments and results that belong inside `value`. An event with them at the top level would be misread. */
+const PARTS_OF_VALUE: Readonly<Record<string, readonly string[]>> = {
+  'invoke acquire': ['mode', 'ifAvailable', 'steal'],
+  'invoke entries': ['limit', 'after', 'reverse'],
+  'ok get': ['result', 'output'],
+};
+
+/** Converts JSON objects to events. */
+export class JsonEvents {
+  #index = 0;
+
+  constructor(private readonly unused: UnusedFields) {}
+
+  /** Throws a `TextError` or an `EventError`. */
+  parse(text: string, place: TextPlace): HistoryEvent {
+    const parsed = jsonAt(text, place);
+    const event = eventOf(parsed, this.#index);
+    this.#index = event.index;
+    // `eventOf` has checked the shape of the event and of its items.
+    const fields = parsed as Fields;
+    if (mostFieldsIn(text) > fieldsOf(fields)) rejectDuplicates(text, place);
+    this.checkOtherFields(fields, event);
+    return event;
+  }
+
+  /** Collects the fields that `eventOf` has not used. Throws an `EventError` if one could change the event's meaning. */
+  checkOtherFields(fields: Fields, event: HistoryEvent): void {
+    for (const name of Object.keys(fields)) {
+      if (EVENT_FIELDS.has(name)) continue;
+      if (isMisplaced(name, fields, event))
+        throw new EventError(`${name}: the checker reads only value, so it would misread this event`);
+      const missing = optionalFieldsOf(event).filter((field) => !(field in fields));
+      this.unused.add(name, fields[name], missing);
+    }
+    if (event.f === 'entries' && event.type === 'ok')
+      for (const item of fields['value'] as readonly Fields[]) this.#addUnusedOf(item);
+  }
+
+  #addUnusedOf(item: Fields): void {
+    const missing = 'revision' in item ? [] : ['revision'];
+    for (const [name, value] of Object.entries(item))
+      if (!ITEM_FIELDS.has(name)) this.unused.add(`value[].${name}`, value, missing);
+  }
+}
+
+function isMisplaced(name: string, fields: Fields, { type, f }: HistoryEvent): boolean {
+  if (PARTS_OF_VALUE[`${type} ${f}`]?.includes(name) !== true || fields[name] === null) return false;
+  const value = fields['value'] ?? {};
+  return typeof value === 'object' && !(name in value);
+}
+
+function jsonAt(text: string, place: TextPlace): unknown {
+  try {
+    return parseJson(text, place);
+  } catch (error) {
+    throw error instanceof TextError ? new TextError(error.place, `it is not JSON: ${error.reason}`) : error;
+  }
+}
+
+/** An upper bound, because a string may also contain a quote and a colon. It spares most events the slow second pass. */
+function mostFieldsIn(text: string): number {
+  // An escaped quote does not end a field name.
+  return text.match(/"(?<![^\\]\\")\s*:/g)?.length ?? 0;
+}
+
+/** Counts the fields at all depths. */
+function fieldsOf(root: object): number {
+  let count = 0;
+  const objects = [root];
+  for (const object of objects) {
+    const values: unknown[] = Object.values(object);
+    if (!Array.isArray(object)) count += values.length;
+    for (const value of values) if (typeof value === 'object' && value !== null) objects.push(value);
+  }
+  return count;
+}
+
+/** `JSON.parse` silently keeps the last of two fields with one name. */
+function rejectDuplicates(text: string, place: TextPlace): void {
+  const objects: Set<string>[] = [];
+  try {
+    visit(text, {
+      onObjectBegin: () => void objects.push(new Set()),
+      onObjectEnd: () => void objects.pop(),
+      onObjectProperty: (name, offset) => {
+        const names = objects.at(-1);
+        if (names?.has(name) === true)
+          throw new TextError(placeIn(text, offset, place), `${name}: this field appears twice`);
+        names?.add(name);
+      },
+    });
+  } catch (error) {
+    throw error instanceof RangeError ? new TextError(place, 'it is nested too deeply') : error;
+  }
+}

@@ -1,0 +1,164 @@
+import { LineSplitter } from '../../../shared/text/lines.ts';
+import { TextError, type TextPlace } from '../../../shared/text/place.ts';
+import { needsStrings, withPlainStrings } from './edn-strings.ts';
+import { FormSplitter } from './forms.ts';
+import { OperationsBuilder, type ParsedHistory, type ValidHistory } from '../history/history.ts';
+import { JepsenEvents } from './jepsen.ts';
+import { EventError } from '../history/event-error.ts';
+import { JsonEvents } from './json-event.ts';
+import { Stamps } from './stamps.ts';
+import { UnusedFields } from './unused-fields.ts';
+
+/** Splits the text of one format into events. Both functions throw a `TextError`. */
+interface Format {
+  add(piece: string): void;
+  finish(): void;
+}
+
+type FormatName = 'json-lines' | 'json-maps' | 'edn';
+/** Gets the text of one event, and where it begins. */
+type OnEvent = (text: string, place: TextPlace) => void;
+
+/** Parses a history: JSON lines, a JSON array, or EDN. The content tells which one it is. */
+export function parseHistory(text: string): ParsedHistory {
+  const reader = new HistoryReader();
+  reader.add(text);
+  return reader.finish();
+}
+
+/** Reads a history chunk by chunk. Only its operations stay in memory. */
+export class HistoryReader {
+  readonly #builder = new OperationsBuilder();
+  readonly #unused = new UnusedFields();
+  readonly #stamps = new Stamps();
+  #format: Format | null = null;
+  /** Null unless the format is EDN. */
+  #edn: JepsenEvents | null = null;
+  #latestTime = 0;
+  /** The text so far, while the format is not known. */
+  #begin = '';
+  #error: TextError | null = null;
+
+  /** Whether any event was valid. If none was, the text may be in an unsupported format. */
+  get hasEvents(): boolean {
+    return this.#builder.operations.length > 0;
+  }
+
+  /** False: the history has an error, so the rest of it does not matter. */
+  add(piece: string): boolean {
+    this.#try(() => {
+      if (this.#format === null) {
+        this.#begin += piece;
+        const name = formatOf(this.#begin);
+        if (name !== null) this.#start(name);
+      } else {
+        this.#format.add(piece);
+      }
+    });
+    return this.#error === null;
+  }
+
+  finish(): ParsedHistory {
+    try {
+      if (this.#error !== null) throw this.#error;
+      if (this.#format === null) this.#start('json-lines');
+      this.#format?.finish();
+      return this.#history();
+    } catch (error) {
+      if (!(error instanceof TextError)) throw error;
+      return { ok: false, ...error.place, reason: error.reason };
+    }
+  }
+
+  /** Throws a `TextError`. */
+  #history(): ValidHistory {
+    const edn = this.#edn;
+    const parsed = this.#builder.operations;
+    const notation = edn === null || edn.isPorcupine || parsed.some(needsStrings) ? 'strings' : 'edn';
+    const operations = edn !== null && notation === 'strings' ? withPlainStrings(parsed) : parsed;
+    const ignored = this.#unused.names;
+    const reordered = this.#stamps.reorder(operations);
+    return {
+      ok: true,
+      operations,
+      convention: edn === null ? 'json' : edn.isPorcupine ? 'porcupine' : 'jepsen',
+      notation,
+      ...(ignored.length > 0 && { ignored }),
+      ...(reordered !== null && { reordered }),
+    };
+  }
+
+  #start(name: FormatName): void {
+    const isEdn = name === 'edn';
+    if (isEdn) this.#edn = new JepsenEvents(this.#unused);
+    const events = this.#edn ?? new JsonEvents(this.#unused);
+    const onEvent: OnEvent = (text, place) => {
+      const event = eventAt(place, () => events.parse(text, place));
+      if (event === null) return;
+      this.#stamps.add(event, place);
+      // Only Jepsen's times may decrease. The picture of a history needs times in the order of the file.
+      this.#latestTime = Math.max(this.#latestTime, event.time);
+      this.#builder.add(isEdn ? { ...event, time: this.#latestTime } : event, place);
+    };
+    this.#format = name === 'json-lines' ? new JsonLines(onEvent) : new FormSplitter(isEdn, onEvent);
+    this.#format.add(this.#begin);
+    this.#begin = '';
+  }
+
+  #try(read: () => void): void {
+    if (this.#error !== null) return;
+    try {
+      read();
+    } catch (error) {
+      if (!(error instanceof TextError)) throw error;
+      this.#error = error;
+    }
+  }
+}
+
+/** Null: there is too little text to tell. */
+function formatOf(text: string): FormatName | null {
+  const [, first = '', second = '', third = ''] = FIRST_SIGNS.exec(text) ?? [];
+  const inMap = first === '[' ? third : second;
+  if (first === '') return null;
+  if (';(#'.includes(first) || (first === '[' && second !== '' && ';(#'.includes(second))) return 'edn';
+  if (first !== '[' && first !== '{') return 'json-lines';
+  if (second === '' || (second === '{' && first === '[' && third === '')) return null;
+  if (inMap === ':') return 'edn';
+  return first === '[' || SPREAD.test(text) ? 'json-maps' : 'json-lines';
+}
+
+/** The first three characters that are not whitespace. EDN counts commas as whitespace. */
+const FIRST_SIGNS = /([^\s,])[\s,]*([^\s,])?[\s,]*([^\s,])?/;
+
+/** Matches pretty-printed JSON, whose first line has only the opening brace. */
+const SPREAD = /^\s*\{\s*?[\r\n]/;
+
+class JsonLines implements Format {
+  readonly #lines = new LineSplitter();
+  #line = 0;
+
+  constructor(private readonly onEvent: OnEvent) {}
+
+  add(piece: string): void {
+    for (const line of this.#lines.split(piece, false)) this.#read(line);
+  }
+
+  finish(): void {
+    for (const line of this.#lines.split('', true)) this.#read(line);
+  }
+
+  #read(line: string): void {
+    this.#line += 1;
+    if (line === '' || line.trim() === '') return;
+    this.onEvent(line, { line: this.#line, column: 1 });
+  }
+}
+
+function eventAt<T>(place: TextPlace, parse: () => T): T {
+  try {
+    return parse();
+  } catch (error) {
+    throw error instanceof EventError ? new TextError(place, error.message) : error;
+  }
+}

@@ -1,0 +1,43 @@
+import type { TextPlace } from '../../../shared/text/place.ts';
+import type { HistoryEvent, HistoryOperation, Reordered } from '../history/history.ts';
+
+/**
+ * The order that the events claim: by time, and then by index. It may differ from their order in the file, because the
+ * threads of a recorder read the clock before they append.
+ */
+export class Stamps {
+  readonly #times: number[] = [];
+  readonly #indexes: number[] = [];
+  #firstBackwards: Omit<Reordered, 'operations'> | null = null;
+
+  add({ time, index }: HistoryEvent, place: TextPlace): void {
+    const position = this.#times.length;
+    this.#times.push(time);
+    this.#indexes.push(index);
+    if (position > 0 && this.#compare(position - 1, position) > 0)
+      this.#firstBackwards ??= { field: time === this.#times[position - 1] ? 'index' : 'time', place };
+  }
+
+  /** Null: the file has the order that its events claim. */
+  reorder(operations: readonly HistoryOperation[]): Reordered | null {
+    if (this.#firstBackwards === null) return null;
+    const sorted = [...this.#times.keys()].sort((one, other) => this.#compare(one, other));
+    const ranks = new Uint32Array(sorted.length);
+    for (const [rank, position] of sorted.entries()) ranks[position] = rank;
+    const moved = operations.map((operation) => {
+      const ends = [operation.call, operation.return].map((end) => ranks[end] ?? Number.POSITIVE_INFINITY);
+      // The clock may have been set back during the operation.
+      return { ...operation, call: Math.min(...ends), return: Math.max(...ends) };
+    });
+    moved.sort((one, other) => one.call - other.call);
+    return { ...this.#firstBackwards, operations: moved.map((operation, id) => ({ ...operation, id })) };
+  }
+
+  #compare(one: number, other: number): number {
+    return differenceIn(this.#times, one, other) || differenceIn(this.#indexes, one, other);
+  }
+}
+
+function differenceIn(numbers: readonly number[], one: number, other: number): number {
+  return (numbers[one] ?? 0) - (numbers[other] ?? 0);
+}

@@ -1,0 +1,374 @@
+import type { MemberId } from '../../../core/common/ids.ts';
+import { countOf, runOf, type TraceEvent } from '../../trace/events/event.ts';
+import { Column } from './column.ts';
+import { Recent } from './recent.ts';
+
+/** Identifies an event: its node, and its place in the trace. */
+export interface EventReference {
+  readonly node: MemberId;
+  readonly name: string | null;
+  readonly seq: number;
+  readonly time: number;
+}
+
+export interface TraceViolation {
+  readonly text: string;
+  /** The events that show the violation. The last one broke the invariant. */
+  readonly events: readonly EventReference[];
+}
+
+export const TRACE_INVARIANTS = {
+  electionSafety: { name: 'election safety', section: '§5.2', about: 'at most one leader in a term' },
+  oneVote: {
+    name: 'one vote a term',
+    section: '§5.2',
+    about: 'no node votes for two candidates in one term',
+  },
+  logMatching: {
+    name: 'log matching',
+    section: '§5.3',
+    about: 'entries with the same index and term are equal, and so are all earlier ones',
+  },
+  leaderCompleteness: {
+    name: 'leader completeness',
+    section: '§5.4',
+    about: 'the leader of a term has all entries committed in earlier terms',
+  },
+  stateMachineSafety: {
+    name: 'state machine safety',
+    section: '§5.4.3',
+    about: 'no two nodes commit different entries at one index, and committed entries are never removed',
+  },
+  commitMonotonic: {
+    name: 'commit index never falls',
+    section: 'Figure 2',
+    about: 'within one run of a node',
+  },
+} as const;
+export type TraceInvariant = keyof typeof TRACE_INVARIANTS;
+
+/**
+ * `unknown`: the trace has nothing to compare. `checked`: the number of comparisons. Events that are missing from the
+ * trace may hide a violation, but never cause a false one.
+ */
+export interface TraceVerdict {
+  readonly invariant: TraceInvariant;
+  readonly verdict: 'holds' | 'violated' | 'unknown';
+  readonly checked: number;
+  readonly violations: readonly TraceViolation[];
+}
+
+const MAX_VIOLATIONS = 20;
+/** At least this many entries are remembered. Older ones are no longer compared. */
+const KEPT_ENTRIES = 100_000;
+/** The lower limit for live monitoring, which needs only recent events and shares the page with rendering. */
+const KEPT_LIVE = 10_000;
+
+/** The known state of one node. */
+interface NodeState {
+  run: number;
+  count: number;
+  /** The terms of the entries in its log. */
+  readonly terms: Column;
+  /** The last index of its log. Null: unknown, because events are missing. */
+  lastIndex: number | null;
+  /** The commit index within this run. Null: unknown. */
+  commitIndex: number | null;
+}
+
+interface KnownEntry {
+  readonly term: number;
+  readonly digest: number;
+  readonly prevTerm: number | null;
+  readonly by: EventReference;
+  /** An entry with the same index and another term. */
+  other: KnownEntry | null;
+}
+
+interface KnownVote {
+  readonly candidate: MemberId;
+  readonly by: EventReference;
+  /** A message has announced the vote, so it was durable. */
+  isTold: boolean;
+}
+
+interface Committed {
+  readonly term: number;
+  /** The term in which the entry was first seen to be committed. */
+  readonly inTerm: number;
+  readonly by: EventReference;
+}
+
+/**
+ * Checks Raft's guarantees (Figure 3) on a trace. The events must come in causal order. Where events of a node are
+ * missing, its log is unknown from there on.
+ */
+export class TraceInvariants {
+  readonly #checked: Record<TraceInvariant, number> = {
+    electionSafety: 0,
+    oneVote: 0,
+    logMatching: 0,
+    leaderCompleteness: 0,
+    stateMachineSafety: 0,
+    commitMonotonic: 0,
+  };
+  readonly #violations = new Map<TraceInvariant, TraceViolation[]>();
+  readonly #nodes = new Map<MemberId, NodeState>();
+  readonly #leaders = new Map<number, EventReference>();
+  /** By node and term. */
+  readonly #votes = new Map<MemberId, Map<number, KnownVote>>();
+  /** The known entries by index. */
+  readonly #entries: Recent<KnownEntry>;
+  readonly #committed: Recent<Committed>;
+
+  /** `isSampled`: unimportant events may be missing between others, as in a live view. */
+  constructor(
+    private readonly isSampled = false,
+    kept = isSampled ? KEPT_LIVE : KEPT_ENTRIES,
+  ) {
+    this.#entries = new Recent(kept);
+    this.#committed = new Recent(kept);
+  }
+
+  feed(event: TraceEvent): void {
+    const node = this.#follow(event);
+    switch (event.kind) {
+      case 'start':
+        this.#onStart(node, event);
+        return;
+      case 'role':
+        this.#onRole(node, event);
+        return;
+      case 'vote':
+        if (!event.preVote) this.#onVote(event, event.candidate, event.term);
+        return;
+      case 'send':
+        if (event.message === 'voteRequest' || (event.message === 'voteResponse' && event.facts['granted']))
+          this.#onVoteTold(event.node, event.facts['term']);
+        return;
+      case 'append':
+        this.#onAppend(node, event);
+        return;
+      case 'truncate':
+        this.#onTruncate(node, event);
+        return;
+      case 'snapshot':
+        if (event.origin === 'installed') onInstalled(node, event.index, event.term);
+        return;
+      case 'commit':
+        this.#onCommit(node, event);
+        return;
+      default:
+    }
+  }
+
+  /** Called when an unknown number of the node's events is missing. */
+  forget(id: MemberId): void {
+    const node = this.#nodes.get(id);
+    if (node === undefined) return;
+    forgetLog(node);
+    node.commitIndex = null;
+  }
+
+  verdicts(): TraceVerdict[] {
+    return (Object.keys(TRACE_INVARIANTS) as TraceInvariant[]).map((invariant) => {
+      const violations = this.#violations.get(invariant) ?? [];
+      const checked = this.#checked[invariant];
+      const verdict = violations.length > 0 ? 'violated' : checked > 0 ? 'holds' : 'unknown';
+      return { invariant, verdict, checked, violations };
+    });
+  }
+
+  /** The node's state before this event. A new run or a gap makes parts of it unknown. */
+  #follow({ node: id, seq }: TraceEvent): NodeState {
+    let node = this.#nodes.get(id);
+    if (node === undefined) {
+      const terms = new Column();
+      node = { run: 0, count: 0, terms, lastIndex: null, commitIndex: null };
+      this.#nodes.set(id, node);
+    }
+    const run = runOf(seq);
+    const count = countOf(seq);
+    if (run !== node.run) {
+      node.commitIndex = null;
+      this.#forgetUntold(id);
+    }
+    const isWhole = run === node.run ? count === node.count + 1 : count === 1;
+    if (!isWhole && !this.isSampled) forgetLog(node);
+    node.run = run;
+    node.count = count;
+    return node;
+  }
+
+  /**
+   * The start event names only the end of the log. If that agrees with the known log, so do all earlier entries
+   * (§5.3).
+   */
+  #onStart(node: NodeState, event: TraceEvent & { kind: 'start' }): void {
+    const { lastIndex, lastTerm } = event;
+    if (lastTerm === null || node.terms.get(lastIndex) !== lastTerm) node.terms.clear();
+    else node.terms.clearFrom(lastIndex + 1);
+    if (lastTerm !== null && lastIndex > 0) node.terms.set(lastIndex, lastTerm);
+    node.lastIndex = lastIndex;
+    node.commitIndex = event.commitIndex;
+  }
+
+  #onRole(node: NodeState, event: TraceEvent & { kind: 'role' }): void {
+    // A candidate votes for itself (§5.2).
+    if (event.role === 'candidate') this.#onVote(event, event.node, event.term);
+    if (event.role !== 'leader') return;
+    this.#checked.electionSafety += 1;
+    const other = this.#leaders.get(event.term);
+    if (other === undefined) this.#leaders.set(event.term, referenceTo(event));
+    else if (other.node !== event.node)
+      this.#violate(
+        'electionSafety',
+        `${nameOf(event)} and ${nameOf(other)} are both leaders in term ${event.term}`,
+        [other, referenceTo(event)],
+      );
+    this.#checkCompleteness(node, event);
+  }
+
+  /** The new leader must have the entries that were known as committed in an earlier term. */
+  #checkCompleteness({ terms, lastIndex }: NodeState, event: TraceEvent & { kind: 'role' }): void {
+    let checked = 0;
+    for (const [index, { term, inTerm, by }] of this.#committed) {
+      if (inTerm >= event.term) continue;
+      const own = terms.get(index);
+      const isMissing = lastIndex !== null && index > lastIndex;
+      if (own === null && !isMissing) continue;
+      checked += 1;
+      if (own === term) continue;
+      const has = own === null ? 'its log ends before that' : `it has one of term ${own}`;
+      const text = `${nameOf(event)}, elected in term ${event.term}, lacks entry ${index} of term ${term}, which was committed in term ${inTerm}: ${has}`;
+      this.#violate('leaderCompleteness', text, [by, referenceTo(event)]);
+      break;
+    }
+    this.#checked.leaderCompleteness += checked;
+  }
+
+  #onVote(event: TraceEvent, candidate: MemberId, term: number): void {
+    const votes = this.#votes.get(event.node) ?? new Map<number, KnownVote>();
+    this.#votes.set(event.node, votes);
+    const earlier = votes.get(term);
+    this.#checked.oneVote += 1;
+    if (earlier === undefined) votes.set(term, { candidate, by: referenceTo(event), isTold: false });
+    else if (earlier.candidate !== candidate)
+      this.#violate('oneVote', `${nameOf(event)} votes for two candidates in term ${term}`, [
+        earlier.by,
+        referenceTo(event),
+      ]);
+  }
+
+  #onVoteTold(node: MemberId, term: unknown): void {
+    const vote = typeof term === 'number' ? this.#votes.get(node)?.get(term) : undefined;
+    if (vote !== undefined) vote.isTold = true;
+  }
+
+  /** A node may end before a vote is durable. It has not announced that vote, so it may vote for another candidate. */
+  #forgetUntold(node: MemberId): void {
+    const votes = this.#votes.get(node);
+    for (const [term, { isTold }] of votes ?? []) if (!isTold) votes?.delete(term);
+  }
+
+  #onAppend(node: NodeState, event: TraceEvent & { kind: 'append' }): void {
+    const { first, terms, digests } = event;
+    node.terms.clearFrom(first);
+    const by = referenceTo(event);
+    let prevTerm = event.prevTerm;
+    for (const [offset, term] of terms.entries()) {
+      const index = first + offset;
+      this.#match(index, { term, digest: digests[offset] ?? 0, prevTerm, by, other: null });
+      node.terms.set(index, term);
+      prevTerm = term;
+    }
+    node.lastIndex = first + terms.length - 1;
+  }
+
+  #match(index: number, entry: KnownEntry): void {
+    let known = this.#entries.get(index) ?? null;
+    if (known === null) {
+      this.#entries.set(index, entry);
+      return;
+    }
+    while (known.term !== entry.term && known.other !== null) known = known.other;
+    if (known.term !== entry.term) {
+      known.other = entry;
+      return;
+    }
+    this.#checked.logMatching += 1;
+    const isSameBefore =
+      known.prevTerm === null || entry.prevTerm === null || known.prevTerm === entry.prevTerm;
+    if (known.digest === entry.digest && isSameBefore) return;
+    const what = isSameBefore ? 'hold different commands' : 'follow entries of different terms';
+    const where = `at ${nameOf(entry.by)} and at ${nameOf(known.by)}`;
+    this.#violate('logMatching', `entries ${index} of term ${entry.term} ${where} ${what}`, [
+      known.by,
+      entry.by,
+    ]);
+  }
+
+  #onTruncate(node: NodeState, event: TraceEvent & { kind: 'truncate' }): void {
+    const { from } = event;
+    if (node.commitIndex !== null && from <= node.commitIndex) {
+      const text = `${nameOf(event)} truncates its log from entry ${from}, although it has committed up to ${node.commitIndex}`;
+      this.#violate('stateMachineSafety', text, [referenceTo(event)]);
+    }
+    node.terms.clearFrom(from);
+    node.lastIndex = from - 1;
+  }
+
+  #onCommit(node: NodeState, event: TraceEvent & { kind: 'commit' }): void {
+    const known = node.commitIndex;
+    this.#checked.commitMonotonic += 1;
+    if (event.to < event.from || (known !== null && event.to < known)) {
+      const text = `the commit index of ${nameOf(event)} falls from ${Math.max(event.from, known ?? 0)} to ${event.to}`;
+      this.#violate('commitMonotonic', text, [referenceTo(event)]);
+    }
+    // `within` returns only known indexes. A corrupt event from a file or another tab may name a huge range.
+    for (const index of node.terms.within(event.from + 1, event.to)) this.#commitEntry(node, event, index);
+    node.commitIndex = event.to;
+  }
+
+  #commitEntry({ terms }: NodeState, event: TraceEvent & { kind: 'commit' }, index: number): void {
+    const term = terms.get(index);
+    if (term === null) return;
+    const other = this.#committed.get(index);
+    if (other === undefined) {
+      this.#committed.set(index, { term, inTerm: event.term, by: referenceTo(event) });
+      return;
+    }
+    this.#checked.stateMachineSafety += 1;
+    if (other.term === term) return;
+    const text = `${nameOf(event)} has committed entry ${index} of term ${term}, but ${nameOf(other.by)} committed one of term ${other.term}`;
+    this.#violate('stateMachineSafety', text, [other.by, referenceTo(event)]);
+  }
+
+  #violate(invariant: TraceInvariant, text: string, events: readonly EventReference[]): void {
+    const violations = this.#violations.get(invariant) ?? [];
+    this.#violations.set(invariant, violations);
+    if (violations.length < MAX_VIOLATIONS) violations.push({ text, events });
+  }
+}
+
+function forgetLog(node: NodeState): void {
+  node.terms.clear();
+  node.lastIndex = null;
+}
+
+/** Removes the entries that do not follow the snapshot (§7). */
+function onInstalled(node: NodeState, index: number, term: number): void {
+  if (node.terms.get(index) !== term) {
+    node.terms.clear();
+    node.lastIndex = index;
+  }
+  node.terms.set(index, term);
+}
+
+function referenceTo({ node, name, seq, time }: TraceEvent): EventReference {
+  return { node, name, seq, time };
+}
+
+function nameOf({ name, node }: Pick<EventReference, 'name' | 'node'>): string {
+  return name ?? node;
+}

@@ -1,0 +1,111 @@
+import {
+  BLOCKING_KINDS,
+  FAULTS,
+  type BlockingKind,
+  type FaultKind,
+  type FaultRule,
+} from '../../shared/config/fault-rule.ts';
+import { nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
+
+/** What happens to one message. `rule` is the id of the rule that decided. */
+export type FaultVerdict =
+  { readonly action: 'pass' } | { readonly action: BlockingKind; readonly rule: string } | Disturbance;
+
+/** The message is delivered, but later or twice. */
+export interface Disturbance {
+  readonly action: 'disturb';
+  /** Null: no delay. A delayed message keeps its place among the messages of its link. */
+  readonly delayMs: number | null;
+  /** How much later the message comes, so that others can overtake it. Null: it keeps its place. */
+  readonly reorderMs: number | null;
+  /** How long after the message a copy follows. Null: no copy. */
+  readonly copyAfterMs: number | null;
+}
+
+/** The sender and the receiver by display name. Null: the member has no name yet. */
+export interface FaultRoute {
+  readonly from: string | null;
+  readonly to: string | null;
+  readonly type: string;
+}
+
+/**
+ * Applies all rules to one message. A `drop` takes precedence, followed by a `hold`. The delays of all other rules add
+ * up. Random numbers are drawn only for matching rules, so that a rule for other links does not change a seeded run.
+ * Calls `onHit` for each rule that applies.
+ */
+export function judge(
+  rules: readonly FaultRule[],
+  route: FaultRoute,
+  random: Random,
+  onHit?: (rule: FaultRule) => void,
+): FaultVerdict {
+  const struck = rules.filter(
+    (rule) =>
+      matches(rule, route) && (rule.probability === undefined || nextFraction(random) < rule.probability),
+  );
+  if (struck.length === 0) return { action: 'pass' };
+  for (const rule of struck) onHit?.(rule);
+  for (const action of BLOCKING_KINDS) {
+    const rule = struck.find(({ kind }) => kind === action);
+    if (rule !== undefined) return { action, rule: rule.id };
+  }
+  const drawn = (kind: FaultKind): number | null => {
+    const otherwise = FAULTS[kind].defaultDelayMs ?? ([0, 0] as const);
+    const bounds = struck.filter((rule) => rule.kind === kind).map(({ delayMs }) => delayMs ?? otherwise);
+    if (bounds.length === 0) return null;
+    return bounds.reduce((sum, [min, max]) => sum + nextInteger(random, min, max), 0);
+  };
+  // Seeded runs depend on the order of these draws.
+  const ms: Record<Exclude<FaultKind, BlockingKind>, number | null> = {
+    delay: drawn('delay'),
+    reorder: drawn('reorder'),
+    duplicate: drawn('duplicate'),
+  };
+  return { action: 'disturb', delayMs: ms.delay, reorderMs: ms.reorder, copyAfterMs: ms.duplicate };
+}
+
+function matches(rule: FaultRule, { from, to, type }: FaultRoute): boolean {
+  return names(rule.from, from) && names(rule.to, to) && (rule.messages?.includes(type) ?? true);
+}
+
+/** Whether a rule applies to this member: it names the member, or no member at all. */
+export function concerns({ from, to }: FaultRule, member: string | null): boolean {
+  if (from === undefined && to === undefined) return true;
+  return [from, to].some((wanted) => wanted !== undefined && names(wanted, member));
+}
+
+function names(wanted: FaultRule['from'], name: string | null): boolean {
+  if (wanted === undefined) return true;
+  return name !== null && (typeof wanted === 'string' ? wanted === name : wanted.includes(name));
+}
+
+/** An error text for the first name that no member has. Null: all names are known. */
+export function strangerAmong(names: readonly string[], members: readonly string[]): string | null {
+  const stranger = names.find((name) => !members.includes(name));
+  return stranger === undefined ? null : `There is no member "${stranger}", only ${members.join(', ')}.`;
+}
+
+export type LinkFaultState = 'open' | 'cut' | 'holding' | 'lossy' | 'slow' | 'shuffled';
+
+/** The worst effect that the rules have on one directed link, and the rules that affect it. */
+export function linkState(
+  rules: readonly FaultRule[],
+  from: string,
+  to: string,
+): { readonly state: LinkFaultState; readonly rules: readonly FaultRule[] } {
+  const own = rules.filter((rule) => names(rule.from, from) && names(rule.to, to) && rule.probability !== 0);
+  const isWhole = ({ messages, probability = 1 }: FaultRule): boolean =>
+    messages === undefined && probability === 1;
+  const has = (state: LinkFaultState, whole = false): boolean =>
+    own.some((rule) => FAULTS[rule.kind].linkState === state && (!whole || isWhole(rule)));
+  const worstFirst: readonly (readonly [LinkFaultState, boolean])[] = [
+    ['cut', has('lossy', true)],
+    ['holding', has('holding')],
+    ['lossy', has('lossy')],
+    ['slow', has('slow')],
+    ['shuffled', own.length > 0],
+  ];
+  const [state] = worstFirst.find(([, isSo]) => isSo) ?? ['open' as const];
+  return { state, rules: own };
+}

@@ -1,0 +1,36 @@
+import type { Payload } from '../../../core/raft/log-entry.ts';
+import { TraceHash, wordAt } from './hash.ts';
+
+export const NOOP_DIGEST = 0;
+const HEAD_BYTES = 16;
+const TAIL_BYTES = 8;
+
+/**
+ * A digest of an entry's content. It distinguishes two entries with the same index and term. It has 30 bits, because
+ * the engine would allocate an object for a larger number. It covers a command's length, its start (with session and
+ * number) and its end.
+ */
+export function payloadDigest(payload: Payload): number {
+  if (payload.kind === 'noop') return NOOP_DIGEST;
+  if (payload.kind === 'command') return commandDigest(payload.command) >>> 2;
+  const hash = new TraceHash();
+  hash.text(JSON.stringify(payload.kind === 'level' ? payload.level : payload.configuration));
+  return hash.high >>> 2;
+}
+
+/** Reads only a few words, because each node digests each entry. */
+function commandDigest(command: Uint8Array): number {
+  const { length } = command;
+  const isShort = length <= HEAD_BYTES + TAIL_BYTES;
+  const head = isShort ? length : HEAD_BYTES;
+  let digest = mixed(0x811c9dc5, length);
+  for (let at = 0; at < head; at += 4) digest = mixed(digest, wordAt(command, at));
+  if (isShort) return digest;
+  digest = mixed(digest, wordAt(command, length - TAIL_BYTES));
+  return mixed(digest, wordAt(command, length - TAIL_BYTES + 4));
+}
+
+function mixed(digest: number, word: number): number {
+  const product = Math.imul(digest ^ word, 0x85ebca6b);
+  return product ^ (product >>> 13);
+}

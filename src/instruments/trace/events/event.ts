@@ -1,0 +1,213 @@
+import type { MemberId } from '../../../core/common/ids.ts';
+import type { MessageType } from '../../../core/message.ts';
+import type { RaftRole } from '../../../core/raft/interface.ts';
+
+/**
+ * Every event describes one thing that a node did. `seq` numbers the events of a node. `clock` is a vector clock
+ * (Fidge 1988, Mattern 1989): for each node, it has the number of the newest event on which this one may depend. For
+ * the event's own node, that is its own `seq`. So an event `a` happened before another event `b` exactly if
+ * `b.clock[a.node] >= a.seq`.
+ */
+export interface EventHeader {
+  readonly seq: number;
+  readonly node: MemberId;
+  /** Null: the node has no name yet. */
+  readonly name: string | null;
+  /** Milliseconds since 1970 by the node's own clock, with a fraction. */
+  readonly time: number;
+  readonly clock: VectorClock;
+}
+
+/** Nodes without a known event are absent. */
+export type VectorClock = Readonly<Record<MemberId, number>>;
+
+/**
+ * Each start of a node begins a run. The run's events are numbered from `run * RUN_LENGTH + 1`. So no number is used
+ * twice, even if the end of an earlier run was lost with its process.
+ */
+export const RUN_LENGTH = 2 ** 32;
+
+/** The run of an event, counted from 1. 0 is not a run. */
+export function runOf(seq: number): number {
+  return Math.floor(seq / RUN_LENGTH);
+}
+
+/** The number of an event within its run, counted from 1. */
+export function countOf(seq: number): number {
+  return seq % RUN_LENGTH;
+}
+
+/** The small fields of a message: indexes, terms, and whether a vote was granted. */
+export type MessageFacts = Readonly<Record<string, number | string | boolean | null>>;
+
+/** What the proxy did to a message that was sent. */
+export const PROXY_ACTS = ['dropped', 'delayed', 'held', 'duplicated', 'reordered', 'lost'] as const;
+export type ProxyAct = (typeof PROXY_ACTS)[number];
+
+export type TraceDetail =
+  /**
+   * The node begins a run with the state that it found in its storage. `lastTerm` is null if that term is no longer
+   * known.
+   */
+  | {
+      readonly kind: 'start';
+      readonly term: number;
+      readonly commitIndex: number;
+      readonly snapshotIndex: number;
+      readonly lastIndex: number;
+      readonly lastTerm: number | null;
+    }
+  /** The node stops permanently. */
+  | { readonly kind: 'stop'; readonly reason: string }
+  | { readonly kind: 'role'; readonly role: RaftRole; readonly term: number }
+  /** The node has learnt who leads, or that no leader is known. */
+  | { readonly kind: 'leader'; readonly leader: MemberId | null; readonly term: number }
+  | { readonly kind: 'vote'; readonly candidate: MemberId; readonly term: number; readonly preVote: boolean }
+  | {
+      readonly kind: 'send';
+      readonly to: MemberId;
+      readonly message: MessageType;
+      readonly facts: MessageFacts;
+    }
+  /**
+   * `sent` is the number of the sender's event, and `sentAt` its time by the sender's clock. Null: the sender keeps
+   * no trace.
+   */
+  | {
+      readonly kind: 'receive';
+      readonly from: MemberId;
+      readonly message: MessageType;
+      readonly facts: MessageFacts;
+      readonly sent: number | null;
+      readonly sentAt: number | null;
+    }
+  /** `sent`: the event in which this node sent the message. */
+  | {
+      readonly kind: 'proxy';
+      readonly act: ProxyAct;
+      readonly to: MemberId;
+      readonly message: MessageType;
+      readonly sent: number;
+    }
+  /**
+   * The node has appended entries `first` to `first + terms.length - 1`. `prevTerm` is the term of the entry before
+   * them; null: it is compacted. `digests` identify the contents (`payloadDigest`). The entries are durable only
+   * after a later `write` event.
+   */
+  | {
+      readonly kind: 'append';
+      readonly first: number;
+      readonly prevTerm: number | null;
+      readonly terms: readonly number[];
+      readonly digests: readonly number[];
+    }
+  /** The node has removed entry `from` and all later ones. */
+  | { readonly kind: 'truncate'; readonly from: number }
+  /** The node's commit index has risen from `from` to `to`, in its term `term`. */
+  | { readonly kind: 'commit'; readonly from: number; readonly to: number; readonly term: number }
+  /** The state machine has applied entries `from` to `to`. */
+  | { readonly kind: 'apply'; readonly from: number; readonly to: number }
+  /**
+   * An `installed` snapshot replaces the log up to `index`, and any later entries that do not follow the snapshot.
+   */
+  | {
+      readonly kind: 'snapshot';
+      readonly index: number;
+      readonly term: number;
+      readonly origin: 'taken' | 'installed';
+    }
+  /**
+   * The configuration of entry `index` is now in force. `outgoing`: the voters of the old configuration, while joint.
+   */
+  | {
+      readonly kind: 'configuration';
+      readonly index: number;
+      readonly voters: readonly string[];
+      readonly learners: readonly string[];
+      readonly outgoing: readonly string[] | null;
+    }
+  /** A write is durable, `ms` after the storage received it. */
+  | { readonly kind: 'write'; readonly ms: number; readonly entries: number; readonly registers: number }
+  /**
+   * Clients of this node have requested `operations` operations, all at once. They are numbered within the node's
+   * run, from `first` on. `keys`: the keys of the first few.
+   */
+  | {
+      readonly kind: 'invoke';
+      readonly first: number;
+      readonly operations: number;
+      readonly f: string;
+      readonly keys: readonly string[];
+    }
+  /** The operations ended together, with the same result. The quickest took `leastMs`, and the slowest `mostMs`. */
+  | {
+      readonly kind: 'result';
+      readonly first: number;
+      readonly operations: number;
+      readonly f: string;
+      readonly keys: readonly string[];
+      readonly leastMs: number;
+      readonly mostMs: number;
+      readonly outcome: 'ok' | 'failed' | 'unknown';
+      readonly reason: string | null;
+    }
+  /**
+   * The ids of the fault rules that are now in force at this node. `own`: those that name this member, or no member
+   * at all.
+   */
+  | { readonly kind: 'faults'; readonly rules: readonly string[]; readonly own: readonly string[] }
+  | { readonly kind: 'paused' | 'resumed' | 'campaign' }
+  /** The tab slept: nothing ran for `ms`. A device whose clock is set forward looks the same. */
+  | { readonly kind: 'gap'; readonly ms: number }
+  /** The leader stepped down because it could not reach a majority. */
+  | { readonly kind: 'quorum-lost'; readonly term: number }
+  | {
+      readonly kind: 'transfer';
+      readonly to: MemberId;
+      readonly outcome: 'begun' | 'done' | 'given-up';
+    }
+  /** The cluster has removed this node. */
+  | { readonly kind: 'removed'; readonly term: number }
+  | { readonly kind: 'link'; readonly peer: MemberId; readonly state: 'open' | 'closed' }
+  /** The node rejected an invalid message, or dropped something because a buffer was full. */
+  | { readonly kind: 'refused'; readonly what: string; readonly from: string | null; readonly reason: string }
+  | { readonly kind: 'error'; readonly message: string };
+
+export type TraceEvent = EventHeader & TraceDetail;
+export type EventKind = TraceDetail['kind'];
+
+export const EVENT_KINDS = [
+  'start',
+  'stop',
+  'role',
+  'leader',
+  'vote',
+  'send',
+  'receive',
+  'proxy',
+  'append',
+  'truncate',
+  'commit',
+  'apply',
+  'snapshot',
+  'configuration',
+  'write',
+  'invoke',
+  'result',
+  'faults',
+  'paused',
+  'resumed',
+  'campaign',
+  'gap',
+  'quorum-lost',
+  'transfer',
+  'removed',
+  'link',
+  'refused',
+  'error',
+] as const satisfies readonly EventKind[];
+
+/** Formats an event as a line that `parseEvent` can read. */
+export function formatEvent(event: TraceEvent): string {
+  return JSON.stringify(event);
+}

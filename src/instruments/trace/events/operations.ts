@@ -1,0 +1,144 @@
+import { inMicrotask } from '../../../shared/base/microtask.ts';
+import { firstKey } from '../../../core/kv/instruction.ts';
+import type { TraceDetail } from './event.ts';
+import { millis } from './fields.ts';
+
+/** The response that a client gets. */
+interface Answer {
+  readonly outcome: string;
+  readonly reason?: string;
+}
+
+/** The number of keys in one event, so that the event stays small however many operations it covers. */
+const MAX_KEYS = 5;
+/** The longest key in an event, in characters. Only the first key may be longer. */
+const MAX_SHARED_KEY = 64;
+
+/**
+ * The key of an operation, or the encoded transaction that contains it. Most transactions are never decoded, because
+ * their keys do not go into an event.
+ */
+export type Key = string | null | Uint8Array;
+
+type Outcome = (TraceDetail & { kind: 'result' })['outcome'];
+
+/** Operations with consecutive numbers, and the keys of the first few. */
+interface Burst {
+  readonly time: number;
+  readonly first: number;
+  operations: number;
+  readonly f: string;
+  readonly keys: string[];
+}
+
+interface Answered extends Burst {
+  readonly outcome: Outcome;
+  readonly reason: string | null;
+  /** When the earliest and the latest of the operations were requested. */
+  firstAsked: number;
+  lastAsked: number;
+}
+
+/**
+ * Records the operations of a node's clients. There are thousands, so one event covers many. A request event covers all
+ * operations of one task, if nothing else happens between them. A result event likewise covers all that get the same
+ * response.
+ */
+export class OperationTrace {
+  #last = 0;
+  /** Operations that are not recorded yet. At most one of the two is set. */
+  #asked: Burst | null = null;
+  #answered: Answered | null = null;
+
+  constructor(
+    private readonly now: () => number,
+    private readonly tell: (time: number, detail: TraceDetail) => void,
+  ) {}
+
+  /**
+   * Records the start of an operation. The returned function takes its result, records the client's response and passes
+   * that to `done`.
+   */
+  follow<T, R extends Answer>(
+    f: string,
+    key: Key,
+    responseOf: (result: T) => R,
+    done: (response: R) => void,
+  ): (result: T) => void {
+    this.#last += 1;
+    const number = this.#last;
+    const { time } = this.#ask(f, key);
+    return (result) => {
+      const response = responseOf(result);
+      this.#respond(number, f, key, time, response);
+      done(response);
+    };
+  }
+
+  /** Records the collected operations, before the next event of another kind. */
+  settle(): void {
+    const asked = this.#asked;
+    const answered = this.#answered;
+    this.#asked = null;
+    this.#answered = null;
+    if (asked !== null) {
+      const { time, ...what } = asked;
+      this.tell(time, { kind: 'invoke', ...what });
+    }
+    if (answered !== null) {
+      const { time, firstAsked, lastAsked, ...what } = answered;
+      const leastMs = millis(time - lastAsked);
+      const mostMs = millis(time - firstAsked);
+      this.tell(time, { kind: 'result', ...what, leastMs, mostMs });
+    }
+  }
+
+  #ask(f: string, key: Key): Burst {
+    let asked = this.#asked;
+    if (asked?.f !== f) {
+      this.#begin();
+      asked = { time: this.now(), first: this.#last, operations: 0, f, keys: [] };
+      this.#asked = asked;
+    }
+    count(asked, key);
+    return asked;
+  }
+
+  /** Other outcomes, such as that of a local read, have no event. */
+  #respond(number: number, f: string, key: Key, asked: number, response: Answer): void {
+    const { outcome, reason = null } = response;
+    if (outcome !== 'ok' && outcome !== 'failed' && outcome !== 'unknown') return;
+    const open =
+      this.#answeredLike(number, f, outcome, reason) ?? this.#respondAgain(number, f, outcome, reason, asked);
+    count(open, key);
+    if (asked < open.firstAsked) open.firstAsked = asked;
+    if (asked > open.lastAsked) open.lastAsked = asked;
+  }
+
+  /** The event that can still include this response. Null: there is none. */
+  #answeredLike(number: number, f: string, outcome: Outcome, reason: string | null): Answered | null {
+    const open = this.#answered;
+    if (open === null || number !== open.first + open.operations) return null;
+    return f === open.f && outcome === open.outcome && reason === open.reason ? open : null;
+  }
+
+  #respondAgain(first: number, f: string, outcome: Outcome, reason: string | null, asked: number): Answered {
+    this.#begin();
+    const burst = { time: this.now(), first, operations: 0, f, keys: [] };
+    return (this.#answered = { ...burst, outcome, reason, firstAsked: asked, lastAsked: asked });
+  }
+
+  #begin(): void {
+    this.settle();
+    inMicrotask(() => this.settle());
+  }
+}
+
+/** Adds one operation to the event. */
+function count(burst: Burst, key: Key): void {
+  burst.operations += 1;
+  const { keys } = burst;
+  if (key === null || keys.length === MAX_KEYS) return;
+  const text = typeof key === 'string' ? key : firstKey(key);
+  if (text !== null && (keys.length === 0 || text.length <= MAX_SHARED_KEY)) keys.push(text);
+}

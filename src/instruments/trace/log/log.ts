@@ -1,0 +1,189 @@
+import type { MemberId } from '../../../core/common/ids.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
+import { BlockWriter, isReadable, readBlock } from './block.ts';
+import { countsOf, type ClockReading } from '../events/clock.ts';
+import { formatEvent, type TraceDetail, type TraceEvent } from '../events/event.ts';
+import { millis } from '../events/fields.ts';
+import type { TraceChunk, TraceStore } from './store.ts';
+
+/** A new event waits at most this long for a batch. A killed process loses the waiting events. */
+const FLUSH_PERIOD_MS = 250;
+/** At this number of waiting events, a separate task encodes them after the node's current work. */
+const ENOUGH_WAITING = 32;
+/** At this number of waiting events, they are encoded immediately. A busy node may never become idle. */
+const MAX_WAITING = 1000;
+const MAX_BLOCK_BYTES = 48 * 1024;
+/** The newest blocks stay in memory for observers. */
+const MAX_RECENT_BLOCKS = 8;
+/** How many events are kept for an observer, and for how long. An observer polls long before these limits. */
+const MAX_WATCHED = 20_000;
+const MAX_WATCHED_MS = 5000;
+/** The length of one page of lines, in characters, so that a data channel can carry it. */
+const MAX_PAGE_LENGTH = 24_000;
+
+/** Whole JSON lines, and the number of their last event. Null: no later events are stored yet. */
+export interface TracePage {
+  lines: string;
+  next: number | null;
+  /**
+   * The number of the node's newest event. A running node may record faster than its reader asks, so a reader stops at
+   * the `newest` of its first page. A tab of 0.4.0 or earlier does not send it.
+   */
+  newest?: number;
+}
+
+export interface TraceLogDeps {
+  after(delayMs: number, callback: () => void): () => void;
+  onFailure(reason: string): void;
+}
+
+/** `clock` is a copy that never changes. */
+interface Waiting {
+  readonly seq: number;
+  readonly name: string | null;
+  readonly time: number;
+  readonly clock: ClockReading;
+  readonly detail: TraceDetail;
+}
+
+/**
+ * The newest events of a node. They are soon encoded to bytes, so that unread events leave no objects behind. Encoding
+ * each one immediately would delay the node's next step, and batches make better use of the CPU's caches.
+ */
+export class TraceLog {
+  #waiting: Waiting[] = [];
+  #block: BlockWriter | null = null;
+  #recent: TraceChunk[] = [];
+  /** The events buffered for an observer, or null if there is none. `next` is the first event it has not received. */
+  #watched: { readonly events: TraceEvent[]; readonly next: number; readonly since: number } | null = null;
+  /** The time of the newest event. */
+  #time = 0;
+  #cancelFlush: (() => void) | null = null;
+  #hasFailed = false;
+  /** The block that was read last. Its pages are requested one after the other. */
+  #opened: { readonly chunk: TraceChunk; readonly events: readonly TraceEvent[] } | null = null;
+
+  constructor(
+    private readonly node: MemberId,
+    private readonly store: TraceStore,
+    private readonly deps: TraceLogDeps,
+  ) {}
+
+  push(event: Waiting): void {
+    this.#waiting.push(event);
+    this.#flushSoon();
+    if (this.#waiting.length === ENOUGH_WAITING) this.deps.after(0, () => this.#settle());
+    else if (this.#waiting.length >= MAX_WAITING) this.#settle();
+  }
+
+  #flushSoon(): void {
+    this.#cancelFlush ??= this.deps.after(FLUSH_PERIOD_MS, () => this.flush());
+  }
+
+  /** Encodes all waiting events. */
+  #settle(): void {
+    const waiting = this.#waiting;
+    if (waiting.length === 0) return;
+    this.#waiting = [];
+    for (const event of waiting) this.#encode(event);
+  }
+
+  #encode({ seq, name, time, clock, detail }: Waiting): void {
+    if (this.#block !== null && !this.#block.fits(name, clock)) this.#store();
+    if (this.#block === null) {
+      this.#block = new BlockWriter(this.node, name, seq, time, clock);
+      this.#flushSoon();
+    }
+    this.#block.add(time, clock, detail);
+    if (this.#block.length >= MAX_BLOCK_BYTES) this.#store();
+    this.#time = time;
+    this.#keep(seq, name, time, clock, detail);
+  }
+
+  /** The events in memory with a higher number than `after`, oldest first. The store may have older ones. */
+  recent(after: number): TraceEvent[] {
+    this.#settle();
+    const kept = this.#watched;
+    // An observer usually resumes after its last event, in which case nothing needs to be decoded.
+    const isAtHand = kept !== null && (kept.events[0]?.seq ?? kept.next) <= after + 1;
+    const events = isAtHand ? kept.events.filter(({ seq }) => seq > after) : this.#decode(after);
+    this.#watched = { events: [...events], next: (events.at(-1)?.seq ?? after) + 1, since: this.#time };
+    return events;
+  }
+
+  #decode(after: number): TraceEvent[] {
+    return [...this.#recent, ...this.#current()]
+      .filter(({ last }) => last > after)
+      .flatMap(({ bytes }) => readBlock(bytes))
+      .filter(({ seq }) => seq > after);
+  }
+
+  /**
+   * Keeps an event for the observer, in the same form as after decoding. Drops an observer that has not polled for a
+   * long time.
+   */
+  #keep(seq: number, name: string | null, time: number, clock: ClockReading, detail: TraceDetail): void {
+    if (this.#watched === null) return;
+    const { events, since } = this.#watched;
+    if (events.length >= MAX_WATCHED || time - since > MAX_WATCHED_MS) {
+      this.#watched = null;
+      return;
+    }
+    events.push({ seq, node: this.node, name, time: millis(time), clock: countsOf(clock), ...detail });
+  }
+
+  /** Stores all waiting events. Events that cannot be stored are lost. */
+  flush(): void {
+    this.#settle();
+    this.#store();
+  }
+
+  #store(): void {
+    this.#cancelFlush?.();
+    this.#cancelFlush = null;
+    const [chunk] = this.#current();
+    this.#block = null;
+    if (chunk === undefined) return;
+    this.#recent.push(chunk);
+    if (this.#recent.length > MAX_RECENT_BLOCKS) this.#recent.shift();
+    if (this.#hasFailed) return;
+    try {
+      this.store.append(chunk);
+    } catch (error) {
+      this.#hasFailed = true;
+      this.deps.onFailure(messageOf(error));
+    }
+  }
+
+  /**
+   * The next page of stored events after event `after`, oldest first. It spans blocks, because a quiet node stores four
+   * small ones a second, and a reader with a longer round trip would never catch up.
+   */
+  page(after: number): TracePage {
+    let next: number | null = null;
+    let lines = '';
+    for (let chunk = this.store.next(after); chunk !== null; chunk = this.store.next(chunk.last)) {
+      // Skip only this block, so that the later ones can still be read.
+      if (!isReadable(chunk.bytes)) return { lines, next: chunk.last };
+      if (this.#opened?.chunk.last !== chunk.last) this.#opened = { chunk, events: readBlock(chunk.bytes) };
+      for (const event of this.#opened.events) {
+        if (event.seq <= after) continue;
+        const line = `${formatEvent(event)}\n`;
+        if (lines.length > 0 && lines.length + line.length > MAX_PAGE_LENGTH) return { lines, next };
+        lines += line;
+        next = event.seq;
+      }
+    }
+    return { lines, next };
+  }
+
+  close(): void {
+    this.flush();
+    this.store.close();
+  }
+
+  #current(): TraceChunk[] {
+    if (this.#block === null || this.#block.count === 0) return [];
+    return [{ last: this.#block.lastSeq, bytes: this.#block.finish() }];
+  }
+}

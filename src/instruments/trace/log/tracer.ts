@@ -1,0 +1,140 @@
+import type { MemberId } from '../../../core/common/ids.ts';
+import type { Message } from '../../../core/message.ts';
+import { RunningClock, type ClockReading } from '../events/clock.ts';
+import { RUN_LENGTH, type ProxyAct, type TraceDetail } from '../events/event.ts';
+import { messageFacts } from '../events/facts.ts';
+import { millis } from '../events/fields.ts';
+import { TraceLog } from './log.ts';
+import { OperationTrace } from '../events/operations.ts';
+import type { TraceStore } from './store.ts';
+
+/** Travels with a message, and describes the event in which the message was sent. */
+export interface Stamp {
+  readonly seq: number;
+  readonly time: number;
+  readonly clock: ClockReading;
+}
+
+/**
+ * The minimum interval between comparisons with the device's clock, which detect sleep. It is short because a message
+ * recorded after waking, but before the `gap` event, would appear to contradict the sleep.
+ */
+const COMPARE_PERIOD_MS = 1;
+/** A smaller difference may be a correction of the device's clock. */
+const LEAST_SLEEP_MS = 1000;
+
+export interface TracerDeps {
+  /** Milliseconds since 1970, with a fraction. Never runs backwards, but may stand still while the device sleeps. */
+  now(): number;
+  /** The device's clock, which also counts during sleep. Absent: `now` always counts. */
+  deviceNow?(): number;
+  after(delayMs: number, callback: () => void): () => void;
+  /** Called once, when events can no longer be stored. `reason` is for people. */
+  onFailure(reason: string): void;
+}
+
+/** Numbers the events of one node and keeps its vector clock (Fidge 1988, Mattern 1989). */
+export class Tracer {
+  readonly operations: OperationTrace;
+  readonly #log: TraceLog;
+  /** The node's display name, once it has one. */
+  name: string | null = null;
+  readonly #clock: RunningClock;
+  /** The time of the last event, and when to compare the clocks again. */
+  #time = 0;
+  #comparesAt = Number.NEGATIVE_INFINITY;
+  /** How far the device's clock was ahead when they were compared last. */
+  #deviceAheadMs = Number.POSITIVE_INFINITY;
+
+  constructor(
+    readonly node: MemberId,
+    store: TraceStore,
+    private readonly deps: TracerDeps,
+  ) {
+    this.#clock = new RunningClock(node, store.run * RUN_LENGTH);
+    this.#log = new TraceLog(node, store, deps);
+    this.operations = new OperationTrace(
+      () => deps.now(),
+      (time, detail) => this.#tell(time, detail),
+    );
+  }
+
+  /** The log with all events so far. */
+  get log(): TraceLog {
+    this.operations.settle();
+    return this.#log;
+  }
+
+  /** The number of the newest event. */
+  get seq(): number {
+    this.operations.settle();
+    return this.#clock.seq;
+  }
+
+  now(): number {
+    return this.deps.now();
+  }
+
+  /** `time`: when the event happened. By default, now. */
+  record(detail: TraceDetail, time = this.deps.now()): void {
+    this.operations.settle();
+    this.#tell(time, detail);
+  }
+
+  /** Records that a message is sent. The returned stamp travels with it. */
+  sent(message: Message): Stamp {
+    const time = this.deps.now();
+    const { to, type } = message;
+    this.operations.settle();
+    const clock = this.#tell(time, { kind: 'send', to, message: type, facts: messageFacts(message) });
+    return { seq: this.#clock.seq, time, clock };
+  }
+
+  /** Records a received message. This node now knows everything that the sender knew. */
+  received(message: Message, stamp: Stamp | null): void {
+    this.operations.settle();
+    if (stamp !== null) {
+      const { nodes, counts } = stamp.clock;
+      for (let place = 0; place < nodes.length; place += 1) {
+        const node = nodes[place];
+        if (node !== undefined) this.#clock.learn(node, counts[place] ?? 0);
+      }
+    }
+    this.record({
+      kind: 'receive',
+      from: message.from,
+      message: message.type,
+      facts: messageFacts(message),
+      sent: stamp?.seq ?? null,
+      sentAt: stamp?.time ?? null,
+    });
+  }
+
+  proxied(act: ProxyAct, { to, type }: Message, stamp: Stamp): void {
+    this.record({ kind: 'proxy', act, to, message: type, sent: stamp.seq });
+  }
+
+  /**
+   * Records a sleep that this node's clock has not counted. If all tabs have slept, only these events show when the
+   * cluster resumed.
+   */
+  #compareClocks(time: number): void {
+    this.#comparesAt = time + COMPARE_PERIOD_MS;
+    const deviceNow = this.deps.deviceNow?.();
+    if (deviceNow === undefined) return;
+    const aheadMs = deviceNow - this.deps.now();
+    const sleptMs = aheadMs - this.#deviceAheadMs;
+    this.#deviceAheadMs = aheadMs;
+    if (sleptMs > LEAST_SLEEP_MS) this.#tell(time, { kind: 'gap', ms: millis(sleptMs + time - this.#time) });
+  }
+
+  /** Records an event and returns its clock. */
+  #tell(time: number, detail: TraceDetail): ClockReading {
+    if (time >= this.#comparesAt) this.#compareClocks(time);
+    this.#time = time;
+    const seq = this.#clock.tick();
+    const clock = this.#clock.read();
+    this.#log.push({ seq, name: this.name, time, clock, detail });
+    return clock;
+  }
+}

@@ -1,0 +1,293 @@
+import type { RegisterEffect, RegisterInput, RegisterOptions } from '../../../core/abd/interface.ts';
+import type { Registers } from '../../../core/abd/registers.ts';
+import { DecodeError, Reader, Writer } from '../../../core/common/bytes.ts';
+import type { MemberId } from '../../../core/common/ids.ts';
+import { imageWithoutLog } from '../../../core/raft/image.ts';
+import type { Effect, Input } from '../../../core/raft/interface.ts';
+import type { Raft } from '../../../core/raft/state.ts';
+import { addEffects, EFFECT_CODES } from './effect-digest.ts';
+import { hexOf, TraceHash } from '../events/hash.ts';
+import { toJson } from './plain.ts';
+import { readInput, writeInput } from './step-codec.ts';
+
+/** The version of the files that `npm run replay` reads. Each file consists of JSON lines. */
+export const RECORDING_VERSION = 8;
+
+export interface RecordingHeader {
+  readonly type: 'recording';
+  readonly version: number;
+  readonly node: MemberId;
+  readonly name: string | null;
+  /** Null: the node has no registers. */
+  readonly registerOptions: RegisterOptions | null;
+}
+
+/** One step of a core: the inputs of a turn, and a summary of its effects. */
+export interface RecordedStep {
+  readonly type: 'step';
+  readonly core: 'raft' | 'abd';
+  /** Milliseconds since 1970. */
+  readonly time: number;
+  /** The number of the newest trace event after the step. 0: the node keeps no trace. */
+  readonly seq: number;
+  readonly inputs: readonly unknown[];
+  /** The kind of each effect. `digest` covers their contents. */
+  readonly effects: readonly string[];
+  readonly digest: string;
+}
+
+/** The recording of a core stopped here, because its inputs came too fast. */
+export interface RecordedRest {
+  readonly type: 'rest';
+  readonly core: 'raft' | 'abd';
+  /** Milliseconds since 1970. */
+  readonly since: number;
+}
+
+/** The state of a core at some time. `image` returns it as plain data. */
+interface State {
+  readonly image: () => unknown;
+  readonly bytes: number;
+}
+
+/** A state and the steps after it. */
+interface Segment {
+  /** Milliseconds since 1970. */
+  readonly begunAt: number;
+  readonly state: State;
+  readonly steps: Writer;
+  inputs: number;
+}
+
+/** A pause of the recording. Inputs are only counted then. */
+interface Rest {
+  /** The start of the pause, in milliseconds since 1970. */
+  readonly since: number;
+  /** The start of the current measurement, in milliseconds since 1970. `inputs` counts from then on. */
+  readonly begunAt: number;
+  inputs: number;
+  /** Recording resumes once a measurement has no more inputs than this. */
+  readonly mostInputs: number;
+}
+
+type AnyEffect = Effect | RegisterEffect;
+
+const EFFECT_TYPES = new Map(Object.entries(EFFECT_CODES).map(([type, code]) => [code, type]));
+
+/** The number of segments. It is small, because each segment's initial state retains memory that the node released. */
+const SEGMENTS = 2;
+/** The recording pauses if inputs arrive so fast that it would cover less than this time. */
+const MIN_HELD_MS = 10_000;
+/** The shortest pause, and the length of each measurement during it. */
+const REST_MS = 5000;
+
+/**
+ * Records the inputs of one core in bounded memory: the newest replace the oldest. Steps are kept as bytes, because
+ * objects would dominate the cost of garbage collection. Under high load, the recording pauses.
+ */
+class CoreRecording {
+  #segments: Segment[];
+  #rest: Rest | null = null;
+  readonly #hash = new TraceHash();
+
+  constructor(
+    private readonly core: 'raft' | 'abd',
+    private readonly state: () => State,
+    private readonly maxBytes: number,
+    time: number,
+  ) {
+    this.#segments = [this.#begin(time)];
+  }
+
+  /** Adds a step that was just done. `time`: milliseconds since 1970. */
+  add(
+    time: number,
+    seq: number,
+    inputs: readonly (Input | RegisterInput)[],
+    effects: readonly AnyEffect[],
+  ): void {
+    const room = this.maxBytes / SEGMENTS;
+    if (
+      inputs.some((input) => snapshotBytes(input) > room) ||
+      effects.some((effect) => restoredBytes(effect) > room)
+    ) {
+      this.#startAnew(time);
+      return;
+    }
+    if (this.#rest !== null) {
+      this.#onRest(this.#rest, time, inputs.length);
+      return;
+    }
+    const newest = this.#segments.at(-1);
+    if (newest === undefined) return;
+    const { steps } = newest;
+    steps.integer(Math.round(time * 1000));
+    steps.integer(seq);
+    steps.integer(inputs.length);
+    inputs.forEach((input) => writeInput(steps, input));
+    newest.inputs += inputs.length;
+    steps.integer(effects.length);
+    effects.forEach(({ type }) => steps.byte(EFFECT_CODES[type]));
+    this.#hash.clear();
+    addEffects(this.#hash, effects);
+    steps.word(this.#hash.high);
+    steps.word(this.#hash.low);
+    const full = this.maxBytes / SEGMENTS;
+    if (steps.length >= full || (steps.length >= full / 2 && isCompacting(effects))) this.#turn(time, newest);
+  }
+
+  *lines(): Generator<string> {
+    const { core } = this;
+    yield toJson({ type: 'state', core, state: this.#segments[0]?.state.image() });
+    for (const { steps } of this.#segments)
+      for (const step of stepsIn(new Reader(steps.finish()), core)) yield toJson(step);
+    if (this.#rest === null) return;
+    const rest: RecordedRest = { type: 'rest', core, since: this.#rest.since };
+    yield toJson(rest);
+  }
+
+  /** Starts a new segment when the newest one is full, or pauses the recording. */
+  #turn(time: number, { begunAt, steps, inputs }: Segment): void {
+    if (steps.length * MIN_HELD_MS > this.maxBytes * (time - begunAt)) {
+      const mostBytes = (this.maxBytes * REST_MS) / MIN_HELD_MS;
+      this.#rest = { since: time, begunAt: time, inputs: 0, mostInputs: (mostBytes * inputs) / steps.length };
+      return;
+    }
+    let total = this.#segments.reduce((sum, one) => sum + one.steps.length + one.state.bytes, 0);
+    let spare: Writer | undefined;
+    while (total > this.maxBytes && this.#segments.length > 1) {
+      const oldest = this.#segments.shift();
+      total -= (oldest?.steps.length ?? 0) + (oldest?.state.bytes ?? 0);
+      spare = oldest?.steps;
+    }
+    this.#segments.push(this.#begin(time, spare));
+  }
+
+  #onRest(rest: Rest, time: number, inputs: number): void {
+    rest.inputs += inputs;
+    if (time - rest.begunAt < REST_MS) return;
+    // Compare the rates: without input, a measurement lasts much longer than `REST_MS`.
+    if (rest.inputs * REST_MS > rest.mostInputs * (time - rest.begunAt)) {
+      this.#rest = { ...rest, begunAt: time, inputs: 0 };
+      return;
+    }
+    this.#startAnew(time);
+  }
+
+  /**
+   * Drops all segments, after the node has replaced a large snapshot or the recording has paused. The old segments
+   * would keep the former snapshot or the replaced log in memory.
+   */
+  #startAnew(time: number): void {
+    this.#rest = null;
+    // This state already includes the current step.
+    this.#segments = [this.#begin(time, this.#segments[0]?.steps)];
+  }
+
+  /**
+   * Starts a segment. It reuses the buffer of a dropped one, because allocating large buffers keeps the garbage
+   * collector busy.
+   */
+  #begin(time: number, steps = new Writer()): Segment {
+    steps.clear();
+    return { begunAt: time, state: this.state(), steps, inputs: 0 };
+  }
+}
+
+function snapshotBytes(input: Input | RegisterInput): number {
+  switch (input.type) {
+    case 'snapshotTaken':
+      return input.data.length;
+    case 'snapshotStaged':
+      return input.bytes;
+    default:
+      return 0;
+  }
+}
+
+function restoredBytes(effect: AnyEffect): number {
+  return effect.type === 'restore' ? effect.snapshot.metadata.bytes : 0;
+}
+
+/** Whether the log was just compacted. Then the log is short, and so a state needs little memory. */
+function isCompacting(effects: readonly AnyEffect[]): boolean {
+  return effects.some(
+    (effect) => effect.type === 'persist' && 'compactTo' in effect && effect.compactTo !== null,
+  );
+}
+
+function* stepsIn(reader: Reader, core: RecordedStep['core']): Generator<RecordedStep> {
+  while (!reader.isAtEnd) {
+    const time = reader.integer() / 1000;
+    const seq = reader.integer();
+    const inputs = Array.from({ length: reader.integer() }, () => readInput(reader));
+    const effects = Array.from({ length: reader.integer() }, () => effectType(reader.byte()));
+    const digest = hexOf(reader.word(), reader.word());
+    yield { type: 'step', core, time, seq, inputs, effects, digest };
+  }
+}
+
+function effectType(code: number): string {
+  const type = EFFECT_TYPES.get(code);
+  if (type === undefined) throw new DecodeError(`there is no effect ${code}`);
+  return type;
+}
+
+/** Records the inputs of both cores of a node, for a replay. */
+export class Recording {
+  readonly #raft: CoreRecording;
+  readonly #abd: CoreRecording | null;
+
+  constructor(
+    private readonly raft: Raft,
+    private readonly registers: Registers | null,
+    maxBytes: number,
+    time: number,
+  ) {
+    this.#raft = new CoreRecording('raft', () => ofRaft(raft), maxBytes / 2, time);
+    this.#abd = registers && new CoreRecording('abd', () => ofRegisters(registers), maxBytes / 2, time);
+  }
+
+  onRaftStep(inputs: readonly Input[], effects: readonly Effect[], time: number, seq: number): void {
+    this.#raft.add(time, seq, inputs, effects);
+  }
+
+  onRegisterStep(
+    inputs: readonly RegisterInput[],
+    effects: readonly RegisterEffect[],
+    time: number,
+    seq: number,
+  ): void {
+    this.#abd?.add(time, seq, inputs, effects);
+  }
+
+  /**
+   * The recording as JSON lines: a header, then the state and the steps of each core. If a core's recording is
+   * paused, a last line says so.
+   */
+  export(name: string | null): string {
+    const header: RecordingHeader = {
+      type: 'recording',
+      version: RECORDING_VERSION,
+      node: this.raft.id,
+      name,
+      registerOptions: this.registers?.options ?? null,
+    };
+    return [toJson(header), ...this.#raft.lines(), ...(this.#abd?.lines() ?? []), ''].join('\n');
+  }
+}
+
+/** The state of Raft, with the log as bytes. Its entries would be thousands of objects for the garbage collector. */
+function ofRaft(raft: Raft): State {
+  const rest = imageWithoutLog(raft);
+  const log = raft.log.copy();
+  log.pack(raft.commitIndex, Number.POSITIVE_INFINITY);
+  const bytes = log.bytesAfter(log.firstIndex - 1) + (raft.snapshot?.data?.length ?? 0);
+  return { image: () => ({ ...rest, log: log.image() }), bytes };
+}
+
+function ofRegisters(registers: Registers): State {
+  const image = registers.image();
+  const bytes = image.held.reduce((sum, { key, value }) => sum + 64 + key.length + (value?.length ?? 0), 0);
+  return { image: () => image, bytes };
+}

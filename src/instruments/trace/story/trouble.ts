@@ -1,0 +1,57 @@
+import type { MemberId } from '../../../core/common/ids.ts';
+import type { TraceEvent } from '../events/event.ts';
+import type { Span } from '../merging/export.ts';
+import { SLACK_MS, type Telling } from './telling.ts';
+
+/** Explains why the node could not work. */
+export function troubleOf(
+  events: readonly TraceEvent[],
+  node: MemberId,
+  { from, to }: Span,
+  { nameOf, clock }: Telling,
+): string[] {
+  const name = nameOf(node);
+  const own = events.filter((event) => event.node === node);
+  /** The last period of this kind that overlaps the operation. */
+  const during = (
+    isBegin: (event: TraceEvent) => boolean,
+    isEnd: (event: TraceEvent) => boolean,
+  ): { begin: TraceEvent; until: string } | null => {
+    const begin = own.findLast((event) => isBegin(event) && event.time <= to);
+    if (begin === undefined) return null;
+    const end = own.find((event) => event.time > begin.time && isEnd(event));
+    if (end !== undefined && end.time < from) return null;
+    return { begin, until: end === undefined ? '' : ` until ${clock(end.time)}` };
+  };
+  const told: string[] = [];
+  const rules = during(
+    (event) => event.kind === 'faults' && event.own.length > 0,
+    (event) => event.kind === 'faults' && event.own.length === 0,
+  );
+  if (rules !== null) told.push(`The fault ${ruleName(rules.begin)} affected its messages${rules.until}.`);
+  const paused = during(
+    (event) => event.kind === 'paused',
+    ({ kind }) => kind === 'resumed',
+  );
+  if (paused !== null) told.push(`${name} was paused${paused.until}.`);
+  const restarted = own.find((event) => event.kind === 'start' && event.time > to);
+  const last = own.findLast((event) => event.time <= to);
+  if (restarted !== undefined && last !== undefined && last.time < to - GONE_MS)
+    told.push(`${name} was down until ${clock(restarted.time)}.`);
+  const lost = own.findLast(({ kind, time }) => kind === 'quorum-lost' && time <= to + SLACK_MS);
+  if (lost !== undefined && lost.time >= from)
+    told.push(`${name} could not reach a majority and stepped down.`);
+  return told;
+}
+
+/** A node that records no event for this long is not running. */
+const GONE_MS = 1500;
+
+/** Shortens a rule's id for people: `isolate:B:out` becomes “isolate B”. */
+function ruleName(event: TraceEvent): string {
+  const [id = ''] = event.kind === 'faults' ? event.own : [];
+  const isolated = /^isolate:(.+):(?:in|out)(?::transient)?$/.exec(id)?.[1];
+  if (isolated !== undefined) return `“isolate ${isolated}”`;
+  if (id.startsWith('test:')) return 'injected by a test';
+  return id.startsWith('lesson:') ? 'injected by a lesson' : `“${id}”`;
+}

@@ -1,0 +1,356 @@
+import {
+  afterTimeout,
+  ClusterError,
+  deadlineOf,
+  dueAt,
+  encodeCall,
+  MAX_GUEST_CALLS,
+  RECEIPTS_PREFIX,
+  REQUEST_TOPIC,
+  TransferProgress,
+  VERSION_KEY,
+  type CallRequest,
+  type EncodedCall,
+  type ExecutorResponse,
+} from '../../addon.ts';
+import type { ErrorCode } from '../../index.ts';
+import {
+  describeOlderMembers,
+  executorOf,
+  reviewVersion,
+  standingOf,
+  timeOf,
+  type ActionContext,
+} from '../common/context.ts';
+import { failed, restoredError } from '../common/errors.ts';
+import { invocationOf } from '../common/invocation.ts';
+import { receiptIn, type ExecutorRecord } from '../common/stored-state.ts';
+import type { PendingCall } from './pending-call.ts';
+import { RecentRevision } from './recent-revision.ts';
+
+/** A call is sent to at most this many executors, because it may be blocking them with an endless loop. */
+const MAX_EXECUTORS = 4;
+/** A request may travel this slowly on a shared line, so a large one gets more ticks before it counts as lost. */
+const MIN_CHARS_PER_TICK = 16 * 1024;
+/** A request ends with the call that reaches this length. That call can then commit while the next ones travel. */
+const REQUEST_CHARS = 16 * 1024;
+
+const IN_DOUBT =
+  'This tab was away for so long that the cluster has forgotten whether the action was executed.';
+const RESTORED = 'The room was restored from a backup, which does not say whether the action was executed.';
+const EXECUTOR_LOST = 'The tab that executed the action has stopped responding.';
+
+/** Updates the views. Resolves once they show the change. */
+type ShowChange = (change: 'call-added' | 'calls-ended') => Promise<void>;
+
+/** This tab's calls. They are resent until their receipt is in the tab's replica. */
+export class ActionCaller {
+  /** Keyed by call number, in order and without gaps. Calls settle in the same order. */
+  readonly pending = new Map<number, PendingCall>();
+  readonly recentRevision: RecentRevision;
+  readonly #opening: string;
+  #lastNumber = 0;
+  /** Null: this tab knows of no executor yet, so it has sent nothing. */
+  #executorPage: string | null = null;
+  /** The executor that was last told of this guest's newer version. */
+  #announcedTo: string | null = null;
+  /** The last call number sent to the executor. 0: the next request starts from the oldest pending call. */
+  #sentUpTo = 0;
+  #isSendPlanned = false;
+  /**
+   * How often this tab has asked since it resent its calls, one of them ended, or the executor confirmed the oldest.
+   */
+  #unconfirmedAsks = 1;
+  /** Default timeouts count from the last executed call, or from the last progress of the tab's transfers. */
+  readonly #progress: TransferProgress;
+
+  constructor(
+    private readonly context: ActionContext,
+    private readonly showChange: ShowChange,
+  ) {
+    const { seam } = context;
+    this.#opening = seam.kind === 'guest' ? seam.opening : seam.createId();
+    seam.clock.watchCounters?.(() => ({ pendingActions: this.pending.size }));
+    this.#progress = new TransferProgress(seam.clock);
+    this.recentRevision = new RecentRevision(context, () => this.#sendIfPending());
+  }
+
+  run(action: string, args: readonly unknown[]): Promise<unknown> {
+    const { context } = this;
+    const { seam } = context;
+    const endWait = seam.beginWait();
+    let endWrite: (() => void) | undefined;
+    return new Promise((resolve, reject) => {
+      const invocation = invocationOf(context, action, args);
+      this.#checkCanCall(action);
+      endWrite = seam.openWrites.begin();
+      const timeout = context.options.timeoutMs ?? this.#progress.timeout(seam.defaultTimeoutMs());
+      this.#lastNumber += 1;
+      const call: PendingCall = {
+        number: this.#lastNumber,
+        order: seam.kind === 'member' ? seam.pendingWrites.nextOrder() : 0,
+        invocation,
+        calledAt: timeOf(context),
+        deadline: deadlineOf(timeout, seam.clock.now()),
+        since: null,
+        executors: 0,
+        prediction: null,
+        resolve,
+        reject,
+        cancelTimeout: afterTimeout(seam.clock, timeout, () => this.#onTimeout(call)),
+      };
+      this.pending.set(call.number, call);
+      this.recentRevision.renew();
+      void this.showChange('call-added');
+      this.#planSend();
+    }).finally(() => {
+      endWait();
+      endWrite?.();
+    });
+  }
+
+  /** Call this when the mirror has changed. */
+  review(): void {
+    const { context } = this;
+    if (this.#executorPage === null) this.#dropRefused();
+    const hasEnded = this.#endExecuted();
+    if (hasEnded) {
+      this.#unconfirmedAsks = 0;
+      this.#progress.onAdvanced();
+    }
+    const executor = executorOf(context);
+    // This goes first, because `outdated` says that a call has had no effect.
+    this.#failInDoubt(executor?.collected ?? 0);
+    const outdated = reviewVersion(context);
+    if (outdated !== null) this.fail('outdated', outdated);
+    const isReplaced = (executor?.page ?? null) !== this.#executorPage;
+    if (isReplaced) this.#switchTo(executor);
+    // A call that has ended makes room in the window.
+    if (isReplaced || hasEnded) this.#sendIfPending();
+  }
+
+  /**
+   * Asks the executor for a response, and resends the calls if they seem to be lost. Call it each tick while the tab
+   * waits.
+   */
+  ask(): void {
+    const { seam } = this.context;
+    if (seam.transferAdvancedAt() > this.#progress.advancedAt) this.#progress.onAdvanced();
+    if (this.#unconfirmedAsks * MIN_CHARS_PER_TICK > this.#sentChars) {
+      this.#sentUpTo = 0;
+      this.#unconfirmedAsks = 0;
+    }
+    this.#unconfirmedAsks += 1;
+    this.#send({ wantsResponse: true });
+  }
+
+  /**
+   * A guest that is newer than the room rejects its calls locally, so the executor would never see its version. This
+   * sends the version in a request, which makes a keeper check for a deploy. Call it each tick: it sends once for each
+   * executor, and again after a rejected call.
+   */
+  announceNewerVersion(): void {
+    if (this.#announcedTo === this.#executorPage || standingOf(this.context) !== 'newer') return;
+    this.#announcedTo = this.#executorPage;
+    this.#send({ wantsResponse: false });
+  }
+
+  /** The path to the executor has changed, so requests may be lost. */
+  resend(): void {
+    this.#sentUpTo = 0;
+    this.#sendIfPending();
+  }
+
+  /** A backup may have the effect of a call, and has no receipt. So a call that was sent must not be sent again. */
+  onRestore(): void {
+    const lastSent = this.#lastNumberWhere(({ since }) => since !== null);
+    this.fail('session-expired', RESTORED, lastSent);
+    this.recentRevision.forget();
+  }
+
+  onResponse({ error, last, received }: ExecutorResponse): void {
+    if (received !== undefined && this.pending.has(received)) this.#unconfirmedAsks = 0;
+    if (error !== undefined) this.fail(error.code as ErrorCode, error.message, last);
+  }
+
+  /** Null: the cluster was closed. */
+  end(error: ClusterError | null): void {
+    this.fail(error?.code ?? 'closed', error?.message ?? 'This cluster was closed.');
+  }
+
+  /** Rejects the calls up to a number. */
+  fail(code: ErrorCode, message: string, upTo = Infinity): void {
+    this.#settle(upTo, 0, (call) => {
+      // A call that was sent may still take effect. The exception is an outdated tab's call, which no executor runs.
+      const mayTakeEffect = call.since !== null && code !== 'outdated';
+      call.reject(new ClusterError(code, mayTakeEffect ? 'unknown' : 'failed', message));
+    });
+  }
+
+  #checkCanCall(action: string): void {
+    const { seam } = this.context;
+    const refusal = seam.failure() ?? this.#refusalOfGuest(action);
+    if (refusal !== null) throw refusal;
+    const outdated = reviewVersion(this.context);
+    if (outdated !== null) throw failed('outdated', outdated);
+    const maxCalls = Math.min(seam.limits.pendingCalls, seam.kind === 'guest' ? MAX_GUEST_CALLS : Infinity);
+    if (this.pending.size >= maxCalls)
+      throw failed('overloaded', `This tab has ${maxCalls} pending actions.`);
+  }
+
+  /** Null: this tab is a member, or a guest that may call the action as far as it knows. */
+  #refusalOfGuest(action: string): ClusterError | null {
+    const { seam, mirror } = this.context;
+    if (seam.kind === 'member') return null;
+    const refusal = seam.refusal({ action });
+    if (refusal !== null) return refusal;
+    // A member with a newer version becomes the executor. A guest cannot.
+    const isNewer = mirror.items.has(VERSION_KEY) && standingOf(this.context) === 'newer';
+    if (isNewer) this.#announcedTo = null;
+    // An outdated guest needs new code in any case, and is told that.
+    const isStalled = seam.lacksExecutor() && standingOf(this.context) === 'current';
+    return isNewer || isStalled ? failed('older-tabs', describeOlderMembers(this.context)) : null;
+  }
+
+  /** A guest may call before it knows its rights. Nothing was sent then, so the remaining calls can get new numbers. */
+  #dropRefused(): void {
+    const calls = [...this.pending.values()];
+    this.#lastNumber -= calls.length;
+    this.pending.clear();
+    for (const call of calls) {
+      const refusal = this.#refusalOfGuest(call.invocation.action);
+      if (refusal === null) {
+        this.#lastNumber += 1;
+        call.number = this.#lastNumber;
+        this.pending.set(call.number, call);
+      } else {
+        call.cancelTimeout();
+        call.reject(refusal);
+      }
+    }
+  }
+
+  /** The earlier calls fail too, because calls end in order. */
+  #onTimeout(call: PendingCall): void {
+    const { hasQuorum, message } = this.context.cluster.status;
+    const text = `The action timed out. ${message ?? ''}`.trim();
+    this.fail(hasQuorum ? 'timed-out' : 'no-leader', text, call.number);
+  }
+
+  /** Ends the calls that the receipt shows. Returns whether there were any. */
+  #endExecuted(): boolean {
+    const item = this.context.mirror.items.get(RECEIPTS_PREFIX + this.#opening);
+    const receipt = receiptIn(item);
+    return this.#settle(receipt.last, item?.revision ?? 0, (call) => {
+      const outcome = receipt.outcomes[call.number];
+      if (outcome?.error === undefined) call.resolve(outcome?.value);
+      else call.reject(restoredError(outcome.error));
+    });
+  }
+
+  /** A deleted receipt may have shown that these calls were executed. So no executor runs them, or responds. */
+  #failInDoubt(deletedReceiptsUpTo: number): void {
+    if (this.context.mirror.items.has(RECEIPTS_PREFIX + this.#opening)) return;
+    const upTo = this.#lastNumberWhere(({ since }) => since !== null && since < deletedReceiptsUpTo);
+    this.fail('session-expired', IN_DOUBT, upTo);
+  }
+
+  #switchTo(executor: ExecutorRecord | null): void {
+    // If the former executor was blocked, any call that it had may be the cause.
+    const maxExecutors = executor?.wasBlocked === true ? 1 : MAX_EXECUTORS;
+    const lastSuspect = this.#lastNumberWhere(({ executors }) => executors >= maxExecutors);
+    this.fail('timed-out', EXECUTOR_LOST, lastSuspect);
+    for (const call of this.pending.values()) if (call.since !== null) call.executors += 1;
+    this.#executorPage = executor?.page ?? null;
+    this.#sentUpTo = 0;
+  }
+
+  get #sentChars(): number {
+    const sent = [...this.pending.values()].filter(({ number }) => number <= this.#sentUpTo);
+    return sent.reduce((sum, { invocation }) => sum + invocation.args.length, 0);
+  }
+
+  /** 0: no pending call matches. */
+  #lastNumberWhere(matches: (call: PendingCall) => boolean): number {
+    return [...this.pending.values()].findLast(matches)?.number ?? 0;
+  }
+
+  /** The calls of one task share a request. */
+  #planSend(): void {
+    if (this.#isSendPlanned) return;
+    this.#isSendPlanned = true;
+    this.context.seam.clock.soon(() => {
+      this.#isSendPlanned = false;
+      this.#send({ wantsResponse: false });
+    });
+  }
+
+  #sendIfPending(): void {
+    if (this.pending.size > 0) this.#send({ wantsResponse: false });
+  }
+
+  #send({ wantsResponse }: { readonly wantsResponse: boolean }): void {
+    const { cluster, options, seam } = this.context;
+    if (this.#executorPage === null || seam.page() === null) return;
+    const { calls, hasMore } = this.#takeUnsent();
+    const [oldest] = this.pending.values();
+    const request: CallRequest = {
+      opening: this.#opening,
+      caller: cluster.self.id,
+      version: options.version,
+      first: oldest?.number ?? this.#lastNumber + 1,
+      since: oldest?.since ?? 0,
+      calls,
+      wantsResponse,
+    };
+    seam.send(this.#executorPage, REQUEST_TOPIC, request);
+    if (hasMore) this.#send({ wantsResponse: false });
+  }
+
+  /** Returns the next unsent calls that fit in the window, and marks them as sent. */
+  #takeUnsent(): { calls: EncodedCall[]; hasMore: boolean } {
+    const recentRevision = this.recentRevision.value;
+    const unsent: EncodedCall[] = [];
+    let chars = 0;
+    let requestChars = 0;
+    for (const call of this.pending.values()) {
+      if (chars >= this.context.seam.limits.sentCallChars) break;
+      chars += call.invocation.args.length;
+      if (call.number <= this.#sentUpTo) continue;
+      if (requestChars >= REQUEST_CHARS) return { calls: unsent, hasMore: true };
+      requestChars += call.invocation.args.length;
+      if (call.since === null) {
+        // A new call waits until the leader has confirmed a revision.
+        if (recentRevision === null) break;
+        call.since = recentRevision;
+        call.executors = 1;
+      }
+      unsent.push(encodeCall({ number: call.number, ...call.invocation }));
+      this.#sentUpTo = call.number;
+    }
+    return { calls: unsent, hasMore: false };
+  }
+
+  /**
+   * Removes the calls up to a number. Their promises settle once all views reflect both the removal and the `revision`
+   * of their writes (0: no writes). Returns whether there were any.
+   */
+  #settle(upTo: number, revision: number, settle: (call: PendingCall) => void): boolean {
+    const ended: PendingCall[] = [];
+    for (const call of this.pending.values()) {
+      if (call.number > upTo) break;
+      call.cancelTimeout();
+      this.pending.delete(call.number);
+      ended.push(call);
+    }
+    const [oldest] = ended;
+    if (oldest === undefined) return false;
+    const { seam, mirror } = this.context;
+    // The message that has brought the receipt also covers the writes of its calls.
+    const written =
+      revision > 0 ? seam.untilShown(revision, dueAt(oldest.deadline), mirror.changedInRoom) : null;
+    const shown = Promise.all([this.showChange('calls-ended'), written]);
+    void shown.then(() => ended.forEach(settle));
+    return true;
+  }
+}

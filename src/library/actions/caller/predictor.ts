@@ -1,0 +1,138 @@
+import {
+  boundsOfPrefix,
+  scopeId,
+  type KeyRange,
+  type KeyScope,
+  type MemberSeam,
+  type Mirror,
+  type Source,
+  type Write,
+} from '../../addon.ts';
+import type { RunFacts } from '../common/action-scope.ts';
+import type { ActionContext } from '../common/context.ts';
+import { invoke, type InvokeResult } from '../common/invoke.ts';
+import type { PendingCall } from './pending-call.ts';
+
+/** A member watches at most 128 scopes for a guest's actions, and the guest's views need some of them. */
+const MAX_GUEST_READ_SCOPES = 60;
+
+/** Mirror reads resolve in microtasks, so a prediction must finish before a zero-delay timer fires. */
+const PREDICTION_MS = 0;
+
+/** The predicted writes of actions by key, each with the `order` of its call. */
+export type PredictedWrites = Map<string, Write & { readonly order: number }>;
+
+/** Runs this tab's pending calls on its mirror, to learn what they will probably write. Nothing of that is stored. */
+export class Predictor {
+  /** The scopes that predictions have read outside the views, by `scopeId`. The mirror should have them. */
+  readonly readScopes = new Map<string, KeyScope>();
+  /** Lets predicted actions read this tab's earlier puts and updates. Null if no action view shows those writes. */
+  pendingWrites: MemberSeam['pendingWrites'] | null = null;
+
+  constructor(
+    private readonly context: ActionContext,
+    private readonly onReadScopes: () => void,
+  ) {}
+
+  /** Renews the call's prediction. `earlier` has the predicted writes of the calls before it. */
+  async predict(call: PendingCall, earlier: PredictedWrites, basis: number): Promise<void> {
+    const { seam } = this.context;
+    const facts = this.#factsOf(call);
+    if (facts === null) return;
+    const missing: KeyScope[] = [];
+    const source = this.#sourceFor(call, earlier, missing);
+    const result = await invoke(this.context, call.invocation, facts, { source, limitMs: PREDICTION_MS });
+
+    if (seam.kind === 'guest' && missing.some((scope) => seam.refusal(scope) !== null)) {
+      // The action reads what the guest may not, so its writes cannot be known.
+      call.prediction = { writes: [], basis };
+      return;
+    }
+    const fitsMirror = missing.length === 0 || this.#addReadScopes(missing);
+    // Stop predicting an action that awaits anything other than its reads, because it would delay the views, or one
+    // that reads too much, because it would keep adding scopes.
+    const isFinal = result.kind === 'late' || !fitsMirror;
+    call.prediction = { writes: writesOf(result, call, missing), basis: isFinal ? 'final' : basis };
+  }
+
+  /** Reads the mirror, with the predictions of everything that was called before `call` on top. */
+  #sourceFor(call: PendingCall, earlier: PredictedWrites, missing: KeyScope[]): Source {
+    const { seam, mirror } = this.context;
+    const { pendingWrites } = this;
+    const withActions = seam.layer(sourceOf(mirror, missing), earlier);
+    if (pendingWrites === null) return withActions;
+    const withWrites = (keys: readonly string[]): Source => {
+      const writes = new Map<string, Write>();
+      for (const key of keys) {
+        // An update cannot be predicted until the mirror has its key.
+        if (!earlier.has(key) && mirror.index.containing({ key }).size === 0) continue;
+        const stored = mirror.items.get(key)?.value ?? null;
+        const val = pendingWrites.predict(key, stored, mirror.revision, earlier.get(key), call.order);
+        if (val !== undefined) writes.set(key, { op: 'SET', key, val });
+      }
+      return seam.layer(withActions, writes);
+    };
+    return {
+      item: (key) => withWrites([key]).item(key),
+      range: (range) => {
+        const scope = { prefix: prefixAround(range) };
+        const keys = pendingWrites.keysIn(scope, (deleted) => [...mirror.keysIn(deleted), ...earlier.keys()]);
+        return withWrites(keys).range(range);
+      },
+    };
+  }
+
+  /** Returns false if the scopes would exceed the mirror's limit. */
+  #addReadScopes(scopes: readonly KeyScope[]): boolean {
+    const { kind, limits } = this.context.seam;
+    const maxScopes = Math.min(limits.predictedScopes, kind === 'guest' ? MAX_GUEST_READ_SCOPES : Infinity);
+    const fit = this.readScopes.size + scopes.length <= maxScopes;
+    if (fit) for (const scope of scopes) this.readScopes.set(scopeId(scope), scope);
+    else this.readScopes.clear();
+    this.onReadScopes();
+    return fit;
+  }
+
+  /** Null: this tab is a guest that does not know its invitation yet. */
+  #factsOf(call: PendingCall): RunFacts | null {
+    const { seam, cluster } = this.context;
+    const invitation = seam.kind === 'guest' ? seam.invitation() : null;
+    if (seam.kind === 'guest' && invitation === null) return null;
+    const times = { now: call.calledAt, arrivedAt: call.calledAt };
+    return { caller: cluster.self.id, invitation, ...times, timer: null, isPrediction: true };
+  }
+}
+
+function writesOf(result: InvokeResult, call: PendingCall, missing: readonly KeyScope[]): readonly Write[] {
+  if (result.kind === 'late') return [];
+  // The call keeps its last prediction until the mirror has the keys.
+  if (missing.length > 0) return call.prediction?.writes ?? [];
+  return result.kind === 'returned' ? result.writes : [];
+}
+
+/** Reads the mirror. Each read that the mirror does not cover adds its scope to `missing`. */
+function sourceOf(mirror: Mirror, missing: KeyScope[]): Source {
+  return {
+    item(key) {
+      if (mirror.index.containing({ key }).size === 0) missing.push({ key });
+      return Promise.resolve(mirror.items.get(key));
+    },
+    range(range) {
+      const prefix = prefixAround(range);
+      if (mirror.index.containing({ prefix }).size === 0) missing.push({ prefix });
+      return Promise.resolve(mirror.range(range));
+    },
+  };
+}
+
+/** The longest prefix that all keys of the range have. */
+function prefixAround({ from, to }: KeyRange): string {
+  const coversRange = (prefix: string): boolean => {
+    const end = boundsOfPrefix(prefix).to;
+    return end === null || (to !== null && to <= end);
+  };
+  let prefix = from;
+  // The empty prefix has no end, so this stops there at the latest.
+  while (!coversRange(prefix)) prefix = prefix.slice(0, -1);
+  return prefix;
+}

@@ -1,0 +1,260 @@
+import type { ClusterError, GuestSeam, KeyScope, MemberSeam, ScopeIndex, ViewParts } from '../../addon.ts';
+import type { LiveOptions } from '../../../tab/api/types.ts';
+import type { ActionContext } from '../common/context.ts';
+import { failed } from '../common/errors.ts';
+import type { ActionView } from '../common/types.ts';
+import { MirrorConfirmation } from './confirmation.ts';
+import type { PendingCall } from './pending-call.ts';
+import { Predictor, type PredictedWrites } from './predictor.ts';
+
+const MAX_GUEST_VIEWS = 64;
+/** The views that close within this time share one update of the mirror's scopes. */
+const CLOSING_MS = 50;
+
+interface OpenView extends ViewParts {
+  /** Null: the view predicts only actions. */
+  readonly pendingWrites: MemberSeam['pendingWrites'] | null;
+  stopListening: (() => void) | undefined;
+  /** The round of `MirrorConfirmation` that ends `stale`. */
+  round: number;
+}
+
+/**
+ * The live views of actions: the mirror, overlaid with the predicted writes of pending calls. The mirror includes this
+ * tab's receipt, so the real writes replace a prediction in a single snapshot.
+ */
+export class ActionViews {
+  readonly confirmation: MirrorConfirmation;
+  readonly #open = new Set<OpenView>();
+  readonly #index: ScopeIndex<OpenView>;
+  /** The views that have a touched key, or are not confirmed yet. A refresh visits no others. */
+  readonly #unsettled = new Set<OpenView>();
+  readonly #predictor: Predictor;
+  /** The predicted writes that the views show. */
+  #predicted: PredictedWrites = new Map();
+  /** The `order` of the newest call that has been predicted. 0: none is pending. */
+  #newestOrder = 0;
+  /** How many open views also show puts and updates. */
+  #mixedViews = 0;
+  #stopFollowingWrites: (() => void) | undefined;
+  /** A view has opened or closed since the mirror was told its scopes. */
+  #areScopesOutdated = false;
+  /** Grows when the mirror changes or a call ends. A prediction from an earlier generation is made again. */
+  #generation = 0;
+  #isDirty = false;
+  /** Null: the views are current. */
+  #refreshing: Promise<void> | null = null;
+  /** Why the mirror has ended. Null: it runs, or the cluster was closed. */
+  #error: ClusterError | null = null;
+
+  constructor(
+    private readonly context: ActionContext,
+    private readonly pendingCalls: () => Iterable<PendingCall>,
+    /** The additional scopes that the mirror always watches. */
+    private readonly fixedScopes: readonly KeyScope[],
+  ) {
+    this.#index = context.seam.createScopeIndex();
+    this.#predictor = new Predictor(context, () => this.updateScopes());
+    this.confirmation = new MirrorConfirmation(context, () => void this.refresh('confirmed'));
+    context.seam.onSchemas(() => this.#reparse());
+  }
+
+  open(options: LiveOptions): ActionView<unknown> {
+    const { seam, mirror } = this.context;
+    if (seam.kind === 'guest' && this.#open.size >= MAX_GUEST_VIEWS)
+      throw failed('overloaded', `A guest can have ${MAX_GUEST_VIEWS} open views of actions.`);
+    const parts = seam.createView(options);
+    const { scope } = parts;
+    const view: OpenView = {
+      ...parts,
+      pendingWrites: options.predict === true && seam.kind === 'member' ? seam.pendingWrites : null,
+      stopListening: undefined,
+      round: Infinity,
+    };
+    view.publish({ pending: false, error: this.#error });
+    this.#showCached(view);
+    for (const key of mirror.keysIn(scope)) view.items.touch({ key });
+    this.#open.add(view);
+    this.#index.add(scope, view);
+    this.#unsettled.add(view);
+    this.#areScopesOutdated = true;
+    // The views that a member opens together share one update. A guest has few, and must know at once if one is forbidden.
+    if (seam.kind === 'guest') this.updateScopes();
+    else void Promise.resolve().then(() => this.#updateOutdatedScopes());
+    view.round = this.confirmation.request();
+    if (view.pendingWrites !== null) view.stopListening = this.#followWrites(view, view.pendingWrites);
+    return { getSnapshot: view.getSnapshot, subscribe: view.subscribe, close: () => this.#close(view) };
+  }
+
+  /** Resolves once the views are current. A change of anything that actions read makes their predictions invalid. */
+  refresh(
+    change: 'call-added' | 'calls-ended' | 'mirror-changed' | 'input-changed' | 'write-changed' | 'confirmed',
+  ): Promise<void> {
+    if (change === 'calls-ended' || change === 'mirror-changed' || change === 'input-changed')
+      this.#generation += 1;
+    if (change === 'mirror-changed') this.#touchAll(this.context.mirror.changed.keys());
+    this.#isDirty = true;
+    this.#refreshing ??= Promise.resolve().then(() => this.#refreshUntilCurrent());
+    return this.#refreshing;
+  }
+
+  /** The mirror has ended. Null: the cluster was closed. */
+  end(error: ClusterError | null): void {
+    this.#error = error;
+    if (error !== null) for (const view of this.#open) view.fail(error);
+  }
+
+  /** Called once a guest knows its permissions. Avoids needless updates, whose responses would delay a receipt. */
+  dropForbiddenScopes(seam: GuestSeam): void {
+    const scopes = [...[...this.#open].map(({ scope }) => scope), ...this.#predictor.readScopes.values()];
+    if (scopes.some((scope) => seam.refusal(scope) !== null)) this.updateScopes();
+  }
+
+  /** Tells the mirror which scopes it needs. */
+  updateScopes(): void {
+    const { seam, mirror } = this.context;
+    const { readScopes } = this.#predictor;
+    this.#areScopesOutdated = false;
+    if (seam.kind === 'guest') {
+      // One forbidden scope would end the mirror's watch.
+      for (const view of this.#open) {
+        const error = seam.refusal(view.scope);
+        if (error === null) continue;
+        this.#drop(view);
+        view.fail(error);
+      }
+      for (const [id, scope] of readScopes) if (seam.refusal(scope) !== null) readScopes.delete(id);
+    }
+    if (this.#open.size === 0) readScopes.clear();
+    const viewScopes = [...this.#open].map(({ scope }) => scope);
+    mirror.watch.watchAlso([...this.fixedScopes, ...viewScopes, ...readScopes.values()]);
+  }
+
+  #updateOutdatedScopes(): void {
+    if (this.#areScopesOutdated) this.updateScopes();
+  }
+
+  #close(view: OpenView): void {
+    if (!this.#open.has(view)) return;
+    this.#drop(view);
+    if (!this.#areScopesOutdated)
+      this.context.seam.clock.after(CLOSING_MS, () => this.#updateOutdatedScopes());
+    this.#areScopesOutdated = true;
+  }
+
+  #drop(view: OpenView): void {
+    this.#open.delete(view);
+    this.#index.delete(view.scope, view);
+    this.#unsettled.delete(view);
+    view.stopListening?.();
+  }
+
+  /** Lets the view show this tab's puts and updates, and lets predicted actions read them. Returns a function that ends this. */
+  #followWrites(view: OpenView, pendingWrites: MemberSeam['pendingWrites']): () => void {
+    this.#mixedViews += 1;
+    if (this.#mixedViews === 1) {
+      this.#predictor.pendingWrites = pendingWrites;
+      this.#stopFollowingWrites = pendingWrites.listen({ prefix: '' }, (_, { order }) => {
+        if (order < this.#newestOrder) void this.refresh('input-changed');
+      });
+    }
+    const stopListening = pendingWrites.listen(view.scope, (written, { isNew }) => {
+      this.#touch(view, written);
+      view.invalidate(() => this.#showWrites(view), isNew);
+    });
+    return () => {
+      stopListening();
+      this.#mixedViews -= 1;
+      if (this.#mixedViews > 0) return;
+      this.#predictor.pendingWrites = null;
+      this.#stopFollowingWrites?.();
+      if (this.#newestOrder > 0) void this.refresh('input-changed');
+    };
+  }
+
+  /** During a refresh, the predictions of the actions may not fit the mirror. */
+  #showWrites(view: OpenView): void {
+    if (this.#refreshing !== null) void this.refresh('write-changed');
+    else if (this.#open.has(view)) this.#show(view);
+  }
+
+  #reparse(): void {
+    for (const view of this.#open) {
+      const changes = view.entries.reparse(view.items.shown);
+      if (changes !== null) view.publish({ ...changes, error: this.#error ?? changes.error });
+    }
+  }
+
+  #touchAll(keys: Iterable<string>): void {
+    for (const key of keys) for (const view of this.#index.containing({ key })) this.#touch(view, { key });
+  }
+
+  #touch(view: OpenView, scope: KeyScope): void {
+    view.items.touch(scope);
+    this.#unsettled.add(view);
+  }
+
+  async #refreshUntilCurrent(): Promise<void> {
+    while (this.#isDirty) {
+      this.#isDirty = false;
+      if (this.#open.size === 0) continue;
+      const generation = this.#generation;
+      const writes: PredictedWrites = new Map();
+      let order = 0;
+      for (const call of this.pendingCalls()) {
+        order = call.order;
+        this.#newestOrder = Math.max(this.#newestOrder, order);
+        if (needsPrediction(call, generation)) await this.#predictor.predict(call, writes, generation);
+        for (const write of call.prediction?.writes ?? []) writes.set(write.key, { ...write, order });
+      }
+      this.#newestOrder = order;
+      // If the generation has changed meanwhile, these predictions are stale. The next round makes them again.
+      if (generation !== this.#generation) continue;
+      this.#touchAll([...this.#predicted.keys(), ...writes.keys()]);
+      this.#predicted = writes;
+      for (const view of [...this.#unsettled]) if (this.#open.has(view)) this.#show(view);
+    }
+    this.#refreshing = null;
+  }
+
+  #showCached(view: OpenView): void {
+    const { seam } = this.context;
+    const cached = seam.kind === 'guest' && seam.failure() === null ? seam.cache?.load(view.scope) : null;
+    if (!cached) return;
+    const { shown } = view.items;
+    for (const item of cached.items) shown.set(item.key, item);
+    view.items.touch(view.scope);
+    const { entries, error } = view.entries.update(shown, shown.keys());
+    view.publish({ stale: true, revision: cached.revision, entries, error: this.#error ?? error });
+  }
+
+  #show(view: OpenView): void {
+    const { seam, mirror } = this.context;
+    if (!mirror.index.has(view.scope)) return;
+    const last = view.getSnapshot();
+    const wasConfirmed = last.loaded && !last.stale;
+    const stale = !wasConfirmed && !this.confirmation.isConfirmed(view.round);
+    // The cache may be ahead of the mirror. A confirmed state replaces it even then, because the room may have been restored.
+    if (seam.kind === 'guest' && stale && !last.loaded && mirror.revision < last.revision) return;
+    if (seam.kind === 'guest' && (!last.loaded || view.items.isTouched))
+      seam.cache?.save(view.scope, mirror.stateOf(view.scope));
+    const changed = view.items.update(mirror.items, (key, stored) => this.#predict(view, key, stored));
+    const pending = view.items.isPending;
+    const loaded = mirror.standing !== 'early';
+    if (loaded && !stale) this.#unsettled.delete(view);
+    if (last.loaded === loaded && last.stale === stale && last.pending === pending && changed.length === 0)
+      return;
+    const { entries, error } = view.entries.update(view.items.shown, changed);
+    view.publish({ loaded, stale, revision: mirror.revision, pending, entries, error: this.#error ?? error });
+  }
+
+  #predict(view: OpenView, key: string, stored: string | null): string | null | undefined {
+    const write = this.#predicted.get(key);
+    if (view.pendingWrites === null) return write?.val;
+    return view.pendingWrites.predict(key, stored, this.context.mirror.revision, write);
+  }
+}
+
+function needsPrediction({ prediction }: PendingCall, generation: number): boolean {
+  return prediction === null || (prediction.basis !== 'final' && prediction.basis < generation);
+}

@@ -1,0 +1,88 @@
+/** The `tx` that an action gets. */
+
+import { checkNames, RESERVED, type Invocation, type Source, type Write } from '../../addon.ts';
+import type { ActionContext } from './context.ts';
+import { check, invalid } from './errors.ts';
+import { invocationOf } from './invocation.ts';
+import { deletionOf, TIMERS_PREFIX, writeOfTimer } from './stored-state.ts';
+import type { ActionScope, Timer } from './types.ts';
+import { watchedReads, type NumberWatcher } from './watched-reads.ts';
+
+const MAX_TIMER_ID_BYTES = 1000;
+
+/** What an action can learn about its run. */
+export type RunFacts = Pick<
+  ActionScope,
+  'caller' | 'invitation' | 'now' | 'arrivedAt' | 'timer' | 'isPrediction'
+>;
+
+export interface OpenActionScope {
+  readonly tx: ActionScope<unknown>;
+  /** The action's writes and timers so far, by key. Nothing else sees them until the action has returned. */
+  readonly writes: ReadonlyMap<string, Write>;
+  /** What each of these timers will run, by its id. */
+  readonly timers: ReadonlyMap<string, Invocation>;
+  /** Later calls of `tx` throw. */
+  readonly end: () => void;
+}
+
+export function openActionScope(
+  context: ActionContext,
+  source: Source,
+  facts: RunFacts,
+  watcher?: NumberWatcher,
+): OpenActionScope {
+  const { seam } = context;
+  const scope = seam.openScope(withoutReservedKeys(source));
+  const timers = new Map<string, Invocation>();
+
+  function put(key: string, value: unknown, options?: unknown): void {
+    if (options !== undefined)
+      throw invalid('put', 'expected no options, because an action has no ephemeral keys');
+    scope.tx.put(unreserved(key), value);
+  }
+
+  function schedule(id: string, timer: Timer): void {
+    check('The timer', checkNames(timer, ['action', 'args', 'at']));
+    const { action, args = [], at } = timer;
+    if (!Number.isFinite(at) || !Array.isArray(args))
+      throw invalid('The timer', 'expected a time in at, and a list in args');
+    const invocation = invocationOf(context, action, args);
+    checkTimerId(id);
+    // Timers in the past would go before all calls, and could starve them.
+    const { caller, invitation, now } = facts;
+    const write = writeOfTimer(id, { invocation, at: Math.max(at, now), caller, invitation });
+    check('The timer', seam.checkText(write.val));
+    scope.write(write);
+    timers.set(id, invocation);
+  }
+
+  function cancel(id: string): void {
+    checkTimerId(id);
+    scope.write(deletionOf(TIMERS_PREFIX + id));
+    timers.delete(id);
+  }
+
+  function checkTimerId(id: unknown): void {
+    check('The timer’s id', seam.checkText(id, MAX_TIMER_ID_BYTES));
+  }
+
+  const remove = (key: string): void => scope.tx.delete(unreserved(key));
+  const reads = watcher === undefined ? scope.tx : watchedReads(scope.tx, scope.writes, watcher);
+  const tx = { ...reads, ...facts, put, delete: remove, schedule, cancel };
+  return { tx, writes: scope.writes, timers, end: scope.end };
+}
+
+/** A guest may choose the keys that an action uses, and the library's own keys hold the secrets of invitations. */
+function unreserved(key: string): string {
+  if (typeof key === 'string' && key.startsWith(RESERVED))
+    throw invalid('key', 'expected a key that is not reserved');
+  return key;
+}
+
+function withoutReservedKeys(source: Source): Source {
+  return {
+    item: (key) => source.item(unreserved(key)),
+    range: (range) => source.range({ ...range, from: unreserved(range.from) }),
+  };
+}

@@ -1,0 +1,80 @@
+import {
+  EXECUTOR_KEY,
+  rangeOfPrefix,
+  VERSION_KEY,
+  type ItemView,
+  type MemberSeam,
+  type Mirror,
+  type Seam,
+} from '../../addon.ts';
+import type { Cluster } from '../../index.ts';
+import { executorIn, versionIn, type ExecutorRecord } from './stored-state.ts';
+import type { TimerIndex } from './timers.ts';
+import type { ActionMap, ActionsOptions } from './types.ts';
+
+/** How often a waiting tab polls the executor. */
+export const TICK_MS = 1000;
+
+export type AnyActionsOptions = ActionsOptions<ActionMap<unknown>>;
+
+/** What the parts of one opening's actions share, in a member or in a guest. */
+export interface ActionContext {
+  readonly cluster: Pick<Cluster, 'self'> & {
+    readonly status: Pick<Cluster['status'], 'hasQuorum' | 'message'>;
+  };
+  readonly seam: Seam;
+  /** The reserved keys of actions, the keys of the views, and those that predictions read. All are at one revision. */
+  readonly mirror: Mirror;
+  /** A later call of `withActions` replaces them. */
+  options: AnyActionsOptions;
+}
+
+/** The context in a member, which can also execute. */
+export interface MemberContext extends ActionContext {
+  readonly cluster: Pick<Cluster, 'status' | 'self'>;
+  readonly seam: MemberSeam;
+  /** The mirror keeps the timers here, and not among its items. */
+  readonly timers: TimerIndex;
+}
+
+/** This tab's version of the app, compared with the highest one that has executed. */
+export type VersionStanding = 'outdated' | 'current' | 'newer';
+
+export function standingOf({ mirror, options }: ActionContext): VersionStanding {
+  const executed = versionIn(mirror.items.get(VERSION_KEY));
+  if (options.version === executed) return 'current';
+  return options.version < executed ? 'outdated' : 'newer';
+}
+
+/** Returns the error message for an outdated tab, or null. Also reports the version to the status. */
+export function reviewVersion(context: ActionContext): string | null {
+  const highest = versionIn(context.mirror.items.get(VERSION_KEY));
+  const remedy = context.seam.noteVersion(highest, standingOf(context) === 'outdated');
+  return remedy && `This page runs an older version of the app. ${remedy}`;
+}
+
+export function describeOlderMembers({ seam }: ActionContext): string {
+  return `The members run an older version of the app. ${seam.remedyForMembers()}`;
+}
+
+/** Null: no page has executed yet, or the mirror has not loaded. */
+export function executorOf({ mirror }: ActionContext): ExecutorRecord | null {
+  return executorIn(mirror.items.get(EXECUTOR_KEY));
+}
+
+export function isExecutor(context: MemberContext): boolean {
+  return executorOf(context)?.page === context.seam.page() && standingOf(context) === 'current';
+}
+
+export function isTimerDue(context: MemberContext): boolean {
+  return (context.timers.inOrder[0]?.at ?? Infinity) <= timeOf(context);
+}
+
+export function itemsUnder({ mirror }: MemberContext, prefix: string): ItemView[] {
+  return mirror.range(rangeOfPrefix(prefix));
+}
+
+/** The cluster's time, as actions get it. 0: this tab does not know it yet. */
+export function timeOf({ seam }: ActionContext): number {
+  return Math.floor(seam.clusterTime());
+}

@@ -1,0 +1,61 @@
+import { ClusterError, type StoredError } from '../../addon.ts';
+import type { ErrorCode } from '../../index.ts';
+
+const MAX_TEXT_LENGTH = 2000;
+
+export function failed(code: ErrorCode, message: string): ClusterError {
+  return new ClusterError(code, 'failed', message);
+}
+
+export function invalid(subject: string, problem: string): ClusterError {
+  return failed('invalid', `${subject}: ${problem}`);
+}
+
+/** Throws `invalid` if there is a problem with the subject. */
+export function check(subject: string, problem: string | null): void {
+  if (problem !== null) throw invalid(subject, problem);
+}
+
+/** An error reaches its caller as its name, its message and its `code`. An action can throw any value. */
+export function storedError(thrown: unknown): StoredError {
+  const { name = 'Error', message = thrown, code } = Object(thrown) as Partial<Record<string, unknown>>;
+  return { name: textOf(name), message: textOf(message), code: storedCode(code) };
+}
+
+/** Only a text or a finite number is kept. */
+function storedCode(code: unknown): unknown {
+  if (typeof code === 'string') return textOf(code);
+  return Number.isFinite(code) ? code : undefined;
+}
+
+/** `String` throws for some objects, so only texts and numbers are converted. */
+function textOf(field: unknown): string {
+  if (typeof field !== 'string' && typeof field !== 'number') return 'An action has failed.';
+  return String(field).slice(0, MAX_TEXT_LENGTH);
+}
+
+/**
+ * Errors from the library and the JavaScript engine may quote keys and values that a guest must not read, so guests
+ * receive only the messages of the app's own errors.
+ */
+export function errorForGuest(thrown: unknown, action: string): unknown {
+  const builtIn = [ClusterError, TypeError, RangeError, SyntaxError, ReferenceError, DOMException];
+  if (!builtIn.some((kind) => thrown instanceof kind)) return thrown;
+  // eslint-disable-next-line no-console -- the library's log must not contain an app's texts
+  console.error(`tabraft: the action "${action}" of a guest has failed.`, thrown);
+  return {
+    ...storedError(thrown),
+    message: `The action "${action}" has failed. A member’s console says why.`,
+  };
+}
+
+export function restoredError(stored: StoredError): Error {
+  const { name, code, message } = stored;
+  if (name === 'ClusterError') return failed(code as ErrorCode, message);
+  return Object.assign(new Error(message), stored);
+}
+
+/** Whether the cluster would reject the same commit again. */
+export function isLasting(error: unknown): error is ClusterError {
+  return error instanceof ClusterError && (error.code === 'too-large' || error.code === 'older-tabs');
+}

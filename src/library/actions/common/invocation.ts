@@ -1,0 +1,60 @@
+/** The name and the arguments of an action, on their way from the caller to the action's function. */
+
+import type { Invocation } from '../../addon.ts';
+import type { Schema, SchemaResult } from '../../index.ts';
+import type { ActionContext, AnyActionsOptions } from './context.ts';
+import { check, failed, invalid, storedError } from './errors.ts';
+
+export type ActionFunction = AnyActionsOptions['actions'][string];
+
+/** Checks a call or a timer, and copies its arguments. */
+export function invocationOf(context: ActionContext, action: string, args: readonly unknown[]): Invocation {
+  functionOf(context, action);
+  const given = [...args];
+  // JSON would turn an omitted argument into null.
+  while (given.length > 0 && given.at(-1) === undefined) given.pop();
+  return { action, args: jsonOf(context, `The arguments of "${action}"`, given) };
+}
+
+/** Throws `invalid` if the app has no such action. Inherited properties such as `toString` do not count. */
+export function functionOf({ options }: ActionContext, action: string): ActionFunction {
+  const { actions } = options;
+  const found = Object.hasOwn(actions, action) ? actions[action] : undefined;
+  if (found === undefined) throw failed('invalid', `There is no action "${action}".`);
+  return found.bind(actions);
+}
+
+/** What the action's function gets after `tx`: the outputs of its schemas, if it has any. `rethrow` gets what a schema throws. */
+export async function argumentsOf(
+  { options }: ActionContext,
+  { action, args }: Invocation,
+  rethrow: (thrown: unknown) => never,
+): Promise<unknown[]> {
+  const given = JSON.parse(args) as unknown[];
+  const allSchemas: Readonly<Record<string, readonly Schema[] | undefined>> = options.args ?? {};
+  const schemas = Object.hasOwn(allSchemas, action) ? allSchemas[action] : undefined;
+  if (schemas === undefined) return given;
+  if (given.length > schemas.length)
+    throw invalid(`The arguments of "${action}"`, `expected at most ${schemas.length}`);
+  const outputs: unknown[] = [];
+  for (const [at, schema] of schemas.entries()) {
+    const validate = async (): Promise<SchemaResult<unknown>> => schema['~standard'].validate(given[at]);
+    const result = await validate().catch(rethrow);
+    if (result.issues)
+      throw invalid(`Argument ${at + 1} of "${action}"`, result.issues[0]?.message ?? 'invalid');
+    outputs.push(result.value);
+  }
+  return outputs;
+}
+
+/** Throws `invalid` if JSON would change the value, or if the text is too long to be stored. */
+export function jsonOf({ seam }: ActionContext, subject: string, value: unknown): string {
+  let json: string;
+  try {
+    json = seam.toJson(value);
+  } catch (error) {
+    throw invalid(subject, storedError(error).message);
+  }
+  check(subject, seam.checkText(json));
+  return json;
+}

@@ -1,0 +1,104 @@
+/** One run of an action: in the executor, or as a prediction in its caller. */
+
+import type { Invocation, Source, StoredError, Write } from '../../addon.ts';
+import { openActionScope, type OpenActionScope, type RunFacts } from './action-scope.ts';
+import type { ActionContext } from './context.ts';
+import { errorForGuest, failed, invalid, storedError } from './errors.ts';
+import { argumentsOf, functionOf, jsonOf } from './invocation.ts';
+import type { NumberWatcher } from './watched-reads.ts';
+
+/** The maximum number of changes per action, including timers. */
+const MAX_CHANGES = 4096;
+
+/** Only an action that has returned has writes. `late`: it has not ended within its limit, and may still run. */
+export type InvokeResult =
+  | { readonly kind: 'returned'; readonly value: unknown; readonly writes: readonly Write[] }
+  | { readonly kind: 'threw' | 'late'; readonly error: StoredError };
+
+export interface RunSetup {
+  /** Where the action reads. */
+  readonly source: Source;
+  readonly watcher?: NumberWatcher;
+  readonly limitMs: number;
+  /** Returns true if the node caused the delay rather than the action. The time limit then restarts. */
+  readonly isExcused?: () => boolean;
+  /** Returns true if a node read has failed. The outcome is then discarded, and the action runs again. */
+  readonly isVoid?: () => boolean;
+}
+
+/** Runs an action once. It never rejects. */
+export function invoke(
+  context: ActionContext,
+  invocation: Invocation,
+  facts: RunFacts,
+  { source, watcher, limitMs, isExcused, isVoid }: RunSetup,
+): Promise<InvokeResult> {
+  const { clock } = context.seam;
+  const scope = openActionScope(context, source, facts, watcher);
+  return new Promise((resolve) => {
+    let cancelLimit = clock.after(limitMs, onLimit);
+
+    function finish(result: InvokeResult): void {
+      cancelLimit();
+      scope.end();
+      resolve(result);
+    }
+
+    function onLimit(): void {
+      if (isExcused?.() === true) {
+        cancelLimit = clock.after(limitMs, onLimit);
+        return;
+      }
+      const error = failed(
+        'timed-out',
+        `The action "${invocation.action}" did not end within ${limitMs} ms.`,
+      );
+      finish({ kind: 'late', error: storedError(error) });
+    }
+
+    const isForGuest = (): boolean => goesToGuest(facts) && isVoid?.() !== true;
+    run(context, invocation, scope, isForGuest).then(finish, (thrown: unknown) =>
+      finish({ kind: 'threw', error: storedError(thrown) }),
+    );
+  });
+}
+
+async function run(
+  context: ActionContext,
+  invocation: Invocation,
+  { tx, writes, timers }: OpenActionScope,
+  isForGuest: () => boolean,
+): Promise<InvokeResult> {
+  const { action } = invocation;
+  const body = functionOf(context, action);
+  const rethrow = (thrown: unknown): never => {
+    throw isForGuest() ? errorForGuest(thrown, action) : thrown;
+  };
+  const args = await argumentsOf(context, invocation, rethrow);
+  try {
+    const value = await body(tx, ...args);
+    if (writes.size > MAX_CHANGES)
+      throw invalid(`The action "${action}"`, `expected at most ${MAX_CHANGES} changes`);
+    const result: InvokeResult = {
+      kind: 'returned',
+      value: copyOfResult(context, action, value),
+      writes: [...writes.values()],
+    };
+    // A timer with invalid arguments could never run. `schedule` cannot check them, since schemas may be async.
+    for (const timer of [...timers.values()]) await argumentsOf(context, timer, rethrow);
+    return result;
+  } catch (thrown) {
+    return rethrow(thrown);
+  }
+}
+
+/** Whether a guest receives the run's error. Timer errors go to the members, and prediction errors are discarded. */
+function goesToGuest({ invitation, timer, isPrediction }: RunFacts): boolean {
+  return invitation !== null && timer === null && !isPrediction;
+}
+
+/** Copies the result, because the action could keep a reference and mutate it before the commit. */
+function copyOfResult(context: ActionContext, action: string, value: unknown): unknown {
+  if (value === undefined || value === null) return value;
+  return JSON.parse(jsonOf(context, `The result of "${action}"`, value));
+}

@@ -1,0 +1,115 @@
+import type { ItemView, MirrorTable, Write } from '../../addon.ts';
+import { timeOfTimer, TIMERS_PREFIX, timeSetBy } from './stored-state.ts';
+
+export interface TimerPlace {
+  readonly key: string;
+  readonly at: number;
+}
+
+interface IndexedTimer extends TimerPlace {
+  /** Timers with the same time fire in the order in which this tab has learned of them. */
+  readonly position: number;
+}
+
+/** The mirror's timers, sorted by time. They are kept separate from its other keys, so no action has to scan them. */
+export class TimerIndex implements MirrorTable {
+  readonly prefix = TIMERS_PREFIX;
+  readonly #byKey = new Map<string, IndexedTimer>();
+  /** Null while the mirror loads its state, so that the timers are sorted only once. */
+  #sorted: IndexedTimer[] | null = null;
+  #lastPosition = 0;
+
+  /** The earliest is first. */
+  get inOrder(): readonly TimerPlace[] {
+    this.#sorted ??= [...this.#byKey.values()].sort(compare);
+    return this.#sorted;
+  }
+
+  clear(): void {
+    this.#byKey.clear();
+    this.#sorted = null;
+  }
+
+  set(key: string, item: ItemView): void {
+    this.delete(key);
+    this.#lastPosition += 1;
+    const timer = { key, at: timeOfTimer(item), position: this.#lastPosition };
+    this.#byKey.set(key, timer);
+    this.#sorted?.splice(placeOf(timer, this.#sorted), 0, timer);
+  }
+
+  delete(key: string): void {
+    const timer = this.#byKey.get(key);
+    if (timer === undefined) return;
+    this.#byKey.delete(key);
+    this.#sorted?.splice(placeOf(timer, this.#sorted), 1);
+  }
+
+  /** The time of the first timer after `now`. Null: there is none. */
+  firstAfter(now: number): number | null {
+    const timers = this.inOrder as readonly IndexedTimer[];
+    return timers[placeOf({ key: '', at: now, position: Infinity }, timers)]?.at ?? null;
+  }
+}
+
+/** The timers as a batch sees them: those of the index, changed by the writes so far. */
+export class BatchTimers {
+  /** By the timer's key. Null: it is deleted. */
+  readonly #changed = new Map<string, number | null>();
+  /** `unknown`: it has to be searched again. Null: there is no timer. */
+  #first: TimerPlace | null | 'unknown' = 'unknown';
+
+  constructor(private readonly index: TimerIndex) {}
+
+  /** Null: there is no such timer. */
+  set(key: string, at: number | null): void {
+    this.#changed.set(key, at);
+    const first = this.#first;
+    if (first === 'unknown' || first?.key === key) this.#first = 'unknown';
+    else if (at !== null && at < (first?.at ?? Infinity)) this.#first = { key, at };
+  }
+
+  /** Ignores a write of any other key. */
+  noteWrite(write: Write): void {
+    if (write.key.startsWith(TIMERS_PREFIX)) this.set(write.key, timeSetBy(write));
+  }
+
+  /** The earliest timer. Null: none is due at that time. */
+  firstDue(now: number): TimerPlace | null {
+    if (this.#first === 'unknown') this.#first = this.#search();
+    return this.#first !== null && this.#first.at <= now ? this.#first : null;
+  }
+
+  /** The keys of the next stored timers that are due. */
+  dueKeys(now: number, limit: number): string[] {
+    const keys: string[] = [];
+    for (const { key, at } of this.index.inOrder) {
+      if (at > now || keys.length === limit) break;
+      if (!this.#changed.has(key)) keys.push(key);
+    }
+    return keys;
+  }
+
+  #search(): TimerPlace | null {
+    let first = this.index.inOrder.find(({ key }) => !this.#changed.has(key)) ?? null;
+    for (const [key, at] of this.#changed)
+      if (at !== null && at < (first?.at ?? Infinity)) first = { key, at };
+    return first;
+  }
+}
+
+function compare(one: IndexedTimer, other: IndexedTimer): number {
+  return one.at - other.at || one.position - other.position;
+}
+
+/** How many timers are before this one. */
+function placeOf(timer: IndexedTimer, sorted: readonly IndexedTimer[]): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (compare(sorted[middle] ?? timer, timer) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

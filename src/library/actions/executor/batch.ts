@@ -1,0 +1,417 @@
+import {
+  RECEIPTS_PREFIX,
+  type Instruction,
+  type Invocation,
+  type InvitationAt,
+  type Layer,
+  type ReadSet,
+  type Write,
+} from '../../addon.ts';
+import type { RunFacts } from '../common/action-scope.ts';
+import { executorOf, timeOf, type MemberContext } from '../common/context.ts';
+import { failed, invalid, storedError } from '../common/errors.ts';
+import { invoke } from '../common/invoke.ts';
+import {
+  deletionOf,
+  FAILURES_KEY,
+  failuresIn,
+  timerIn,
+  TIMERS_PREFIX,
+  writeOfFailures,
+  type CallOutcome,
+  type FailedTimer,
+} from '../common/stored-state.ts';
+import { BatchTimers, type TimerPlace } from '../common/timers.ts';
+import { BatchNumbers } from './batch-numbers.ts';
+import { BatchReader } from './batch-reader.ts';
+import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';
+import type { CallWatchdog } from './call-watchdog.ts';
+import type { CallerQueue } from './caller-queue.ts';
+import { EMPTY_COMMIT, grown, MAX_MEBIBYTES } from './commit-size.ts';
+import type { LostRuns } from './lost-runs.ts';
+import type { ReceiptQuota } from './receipt-quota.ts';
+import type { CallSchedule, ScheduledCall } from './schedule.ts';
+import type { TimerSuspects } from './suspects.ts';
+import type { TimerGate } from './timer-gate.ts';
+
+const DEFAULT_DEADLINE_MS = 2000;
+/** A batch stops accepting actions at either limit. Time spent waiting for reads does not count. */
+const MAX_MS = 20;
+const MAX_TRIPS = 32;
+/** The deadline is not enforced during this many read round trips. After that, delays are blamed on the action. */
+const EXCUSED_TRIPS = 32;
+/** One trip reads the receipts and grants of this many callers, or this many timers. */
+const READ_TOGETHER = 64;
+const MAX_STORED_FAILURES = 20;
+/** A command has room for this many conditions in addition to `commitInstructions` and the receipts. */
+const SPARE_CONDITIONS = 256;
+
+/** The state shared by successive batches. */
+export interface ExecutorState {
+  readonly schedule: CallSchedule;
+  readonly gate: TimerGate;
+  readonly quota: ReceiptQuota;
+  readonly lostRuns: LostRuns;
+  readonly suspects: TimerSuspects;
+  readonly watchdog: CallWatchdog;
+  /** The writes of earlier batches whose commits have not ended. */
+  readonly inFlight: ReadonlyMap<string, Write>;
+}
+
+/** A caller whose calls this batch may run. */
+interface BatchCaller {
+  readonly receipt: BatchReceipt;
+  /** Null: the caller is a member. */
+  readonly invitationAt: InvitationAt | null;
+}
+
+interface ActionRun {
+  readonly outcome: CallOutcome;
+  readonly writes: readonly Write[];
+}
+
+/**
+ * `full`: the batch takes no further action. `needs-commits`: the same, and the next action must not build on
+ * uncommitted writes, because it is large or reads their numbers. A timer's trial needs that before and after its run.
+ */
+type BatchState = 'open' | 'full' | 'needs-commits';
+
+/** Some actions that run one after the other, and commit as one transaction. */
+export class ActionBatch {
+  /** Assertions that everything the batch has read is unchanged, including receipts and guests' grants. */
+  readonly conditions: Instruction[];
+  /** The writes of the actions, and the receipts of their callers. They take effect together, so no call runs twice. */
+  readonly writes: Map<string, Write>;
+  /** The number of each queue's last call in this batch. */
+  readonly served = new Map<CallerQueue, number>();
+  /** The queues with a call whose outcome exceeds its invitation's quota. That call has no effect. */
+  readonly rejected = new Set<CallerQueue>();
+  /** An id for each call and timer in this batch. It stays the same across retries. */
+  readonly runIds: string[] = [];
+  state: BatchState = 'open';
+  readonly #reader: BatchReader;
+  readonly #reads: ReadSet;
+  /** Reads see this batch's writes, then those in flight, and then the tab's copy. */
+  readonly #layer: Layer;
+  /** The batch keeps these writes after their commits, because its reader may have cached older values. */
+  readonly #inFlight: Map<string, Write>;
+  readonly #numbers: BatchNumbers;
+  readonly #timers: BatchTimers;
+  readonly #callers = new Map<CallerQueue, BatchCaller>();
+  /** The queues that may run no more calls in this batch. They do not delay timers. */
+  readonly #skipped = new Set<CallerQueue>();
+  readonly #startedAt: number;
+  #size = EMPTY_COMMIT;
+  /** The number of conditions that `#size` includes. */
+  #measuredConditions = 0;
+  /** The number of conditions on which the writes and outcomes so far depend. Nothing may remove these. */
+  #requiredConditions = 0;
+  #dependsOnCallsInFlight = false;
+  #actions = 0;
+  #chars = 0;
+
+  constructor(
+    private readonly context: MemberContext,
+    private readonly executor: ExecutorState,
+  ) {
+    const { seam } = context;
+    const inFlight = new Map(executor.inFlight);
+    this.#inFlight = inFlight;
+    this.#reader = new BatchReader(seam, (isReading) =>
+      executor.watchdog.report(isReading ? 'waiting' : 'running'),
+    );
+    this.#reads = seam.readSet(this.#reader, inFlight);
+    this.conditions = this.#reads.conditions;
+    this.#layer = seam.layer(this.#reads);
+    this.writes = this.#layer.writes;
+    this.#numbers = new BatchNumbers(this.writes, inFlight);
+    this.#startedAt = seam.clock.now();
+    this.#timers = new BatchTimers(context.timers);
+    for (const write of inFlight.values()) {
+      // If a timer's commit fails, nothing that came after it may succeed.
+      if (write.key.startsWith(TIMERS_PREFIX))
+        this.conditions.push({ op: 'ASSERT', key: write.key, val: write.val });
+      this.#timers.noteWrite(write);
+    }
+  }
+
+  /** A read has failed. An action may have caught that error, so no outcome of this batch counts. */
+  get isBroken(): boolean {
+    return this.#reader.hasFailed;
+  }
+
+  /** Runs the waiting calls and the timers that are due, until the batch is full. */
+  async run(): Promise<void> {
+    while (this.#takesMore) {
+      const timer = this.#timers.firstDue(timeOf(this.context));
+      const next = this.executor.schedule.next(timer, this.#skipped);
+      if (next !== null) await this.#serve(next, timer !== null);
+      else if (timer !== null && !this.executor.gate.holds(timer.at)) await this.#fire(timer);
+      else break;
+    }
+    for (const [queue, { receipt }] of this.#callers) if (this.served.has(queue)) this.#write(receipt.write);
+  }
+
+  get #takesMore(): boolean {
+    const { seam } = this.context;
+    if (this.state !== 'open' || this.isBroken || !seam.isSureOfTime()) return false;
+    // The first action always runs, however long the reads before it took.
+    if (this.#actions === 0) return true;
+    const { trips, waitedMs } = this.#reader;
+    const { batchActions, batchChars } = seam.limits;
+    const ownMs = seam.clock.now() - this.#startedAt - waitedMs;
+    return ownMs <= MAX_MS && trips < MAX_TRIPS && this.#actions < batchActions && this.#chars < batchChars;
+  }
+
+  async #serve(next: ScheduledCall, delaysTimer: boolean): Promise<void> {
+    const { queue, call, arrivedAt } = next;
+    const caller = this.#callers.get(queue);
+    // The receipt may show that this call was executed, so the schedule then chooses again.
+    if (caller === undefined) return this.#readCaller(queue);
+    const facts = this.#factsIfInvited(queue, caller, arrivedAt);
+    if (facts === null) {
+      this.#skipped.add(queue);
+      return;
+    }
+    const { clock } = this.context.seam;
+    const startedAt = clock.now();
+    const run = await this.#attemptCall(`${receiptKeyOf(queue)} ${call.number}`, call.invocation, facts);
+    if (run === null) {
+      if (delaysTimer) this.executor.schedule.notePostponed(next, startedAt);
+      return;
+    }
+    this.executor.schedule.noteRun(next, delaysTimer ? startedAt : null);
+
+    const { receipt } = caller;
+    const growth = receipt.growthBy(run.outcome, !this.served.has(queue));
+    if (facts.invitation !== null && growth > 0 && !this.executor.quota.take(facts.invitation.id, growth)) {
+      queue.rejected = call.number;
+      this.rejected.add(queue);
+      return;
+    }
+    for (const write of run.writes) this.#write(write);
+    const charsBefore = this.served.has(queue) ? receipt.chars : 0;
+    receipt.add(call.number, facts.now, run.outcome);
+    this.#requireConditions();
+    this.#chars += receipt.chars - charsBefore;
+    queue.continueAfter(call.number);
+    this.served.set(queue, call.number);
+  }
+
+  /** Null: the call has to wait for a later batch. */
+  async #attemptCall(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
+    const { watchdog } = this.executor;
+    if (watchdog.hasBlocked(id)) return blockingRun(invocation.action);
+    watchdog.beginCall(id, invocation.action);
+    try {
+      return await this.#attempt(id, invocation, facts);
+    } finally {
+      watchdog.endCall();
+    }
+  }
+
+  /** The read of a grant becomes a condition of the commit. So no call of a guest takes effect after its revocation. */
+  async #readCaller(queue: CallerQueue): Promise<void> {
+    const { seam } = this.context;
+    const { grant } = queue.header;
+    const upcoming = this.#reader.hasRead(receiptKeyOf(queue)) ? null : this.#readUpcomingCallers();
+    const [item, invitationAt] = await Promise.all([
+      this.#layer.item(receiptKeyOf(queue)),
+      grant === undefined ? null : seam.readGrant(grant, this.#layer),
+      upcoming,
+    ]);
+    const collected = executorOf(this.context)?.collected ?? 0;
+    const receipt = new BatchReceipt(queue, item, collected, seam.limits.outcomeChars);
+    queue.continueAfter(receipt.last);
+    this.#callers.set(queue, { receipt, invitationAt });
+    queue.isHeld = !receipt.isUsable;
+    if (queue.isHeld) this.#skipped.add(queue);
+  }
+
+  /** These prefetches add no conditions, because the batch may end before it serves their callers. */
+  #readUpcomingCallers(): Promise<unknown> {
+    const reader = this.#reader;
+    const queues = this.executor.schedule.upcoming(
+      READ_TOGETHER,
+      (each) => !reader.hasRead(receiptKeyOf(each)),
+    );
+    const readsOf = (queue: CallerQueue): unknown[] => {
+      const { grant } = queue.header;
+      const invitationAt = grant === undefined ? null : this.context.seam.readGrant(grant, reader);
+      return [reader.item(receiptKeyOf(queue)), invitationAt];
+    };
+    return Promise.all(queues.flatMap(readsOf));
+  }
+
+  /** Null: the caller is a guest whose grant has ended. */
+  #factsIfInvited(
+    { header }: CallerQueue,
+    { invitationAt }: BatchCaller,
+    arrivedAt: number,
+  ): RunFacts | null {
+    const now = timeOf(this.context);
+    const invitation = invitationAt?.(now) ?? null;
+    if (invitationAt !== null && invitation === null) return null;
+    // The cluster's time may have been corrected since the arrival.
+    const times = { now, arrivedAt: Math.min(arrivedAt, now) };
+    return { caller: header.caller, invitation, ...times, timer: null, isPrediction: false };
+  }
+
+  /** A timer is deleted even if its action fails, so that it does not fire again. */
+  async #fire({ key, at }: TimerPlace): Promise<void> {
+    // The previous call must not be blamed for this timer.
+    this.executor.watchdog.disarm();
+    const reader = this.#reader;
+    const upcoming = reader.hasRead(key) ? [] : this.#timers.dueKeys(timeOf(this.context), READ_TOGETHER);
+    const [item] = await Promise.all([this.#layer.item(key), ...upcoming.map((each) => reader.item(each))]);
+    const timer = item === undefined ? null : timerIn(item);
+    const now = timeOf(this.context);
+    // The mirror may be behind the copy, so the timer may have been moved or deleted.
+    if (timer?.at !== at || at > now) {
+      this.#timers.set(key, timer?.at ?? null);
+      return;
+    }
+
+    await this.#dependOnCallsInFlight();
+    const id = key.slice(TIMERS_PREFIX.length);
+    const { invocation, caller, invitation } = timer;
+    const facts = { caller, invitation, now, arrivedAt: at, timer: id, isPrediction: false };
+    const run = await this.#attemptTimer(`${key} ${at}`, invocation, facts);
+    if (run === null) return;
+    for (const write of [deletionOf(key), ...run.writes]) this.#write(write);
+    const { error } = run.outcome;
+    if (error !== undefined) await this.#storeFailure({ timer: id, action: invocation.action, error });
+  }
+
+  /** Null: the timer has to wait for a later batch. */
+  async #attemptTimer(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
+    const { suspects, lostRuns } = this.executor;
+    const { action } = invocation;
+    const standing = suspects.standingOf(id, facts.arrivedAt);
+    // The commit that begins a trial counts as the timer's, so the timer fails if the cluster keeps rejecting that.
+    if (standing === 'suspect' && lostRuns.errorOf(id, action) === null) {
+      this.#write(suspects.beginTrial(id));
+      this.runIds.push(id);
+      this.state = 'needs-commits';
+      return null;
+    }
+    suspects.noteRun(facts.arrivedAt);
+    const run = standing === 'guilty' ? guiltyRun(action) : await this.#attempt(id, invocation, facts);
+    if (run !== null && standing !== 'trusted') {
+      this.#write(suspects.endTrial(id));
+      // An action that blocked the page before this commit would leave the blame on the timer.
+      this.state = 'needs-commits';
+    }
+    return run;
+  }
+
+  /** A call whose commit fails runs again, and a timer must not overtake it. So its receipt becomes a condition. */
+  async #dependOnCallsInFlight(): Promise<void> {
+    if (this.#dependsOnCallsInFlight) return;
+    this.#dependsOnCallsInFlight = true;
+    const receiptKeys = [...this.#inFlight.keys()].filter((key) => key.startsWith(RECEIPTS_PREFIX));
+    await Promise.all(receiptKeys.map((key) => this.#reads.item(key)));
+  }
+
+  async #storeFailure(failure: Omit<FailedTimer, 'number'>): Promise<void> {
+    const earlier = failuresIn(await this.#layer.item(FAILURES_KEY));
+    const number = (earlier.at(-1)?.number ?? 0) + 1;
+    this.#write(writeOfFailures([...earlier, { number, ...failure }].slice(-MAX_STORED_FAILURES)));
+  }
+
+  /** Runs the action, unless it has lost too many commits. Null: it has to wait for a later batch. */
+  async #attempt(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
+    const { lostRuns } = this.executor;
+    if (lostRuns.mustRunAlone(id)) {
+      this.state = 'full';
+      if (this.#actions > 0) return null;
+    }
+    const error = lostRuns.errorOf(id, invocation.action);
+    const run = error === null ? await this.#runAction(invocation, facts) : failedRun(error);
+    if (run !== null) this.runIds.push(id);
+    return run;
+  }
+
+  /** Null: the action does not fit into this batch, and has to run again. */
+  async #runAction(invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
+    const reader = this.#reader;
+    const conditionsBefore = this.conditions.length;
+    const tripsBefore = reader.trips;
+    reader.beginAction();
+    const result = await invoke(this.context, invocation, facts, {
+      source: this.#layer,
+      watcher: this.#numbers,
+      limitMs: this.context.options.deadlineMs ?? DEFAULT_DEADLINE_MS,
+      isVoid: () => this.isBroken,
+      isExcused: () => reader.isReading && reader.trips - tripsBefore <= EXCUSED_TRIPS,
+    });
+    // A read that the action has not awaited still adds a condition.
+    if (reader.isReading) await this.#reads.settled();
+    this.#actions += 1;
+
+    const writes = result.kind === 'returned' ? result.writes : [];
+    if (this.#numbers.hasReadUnknown) return this.#postpone('needs-commits');
+    if (!writes.every((write) => this.#numbers.canMerge(write))) return this.#postpone('full');
+    const added = [...this.conditions.slice(this.#measuredConditions), ...writes];
+    // An action must not fail because of the batch's own reads, such as the grants of the callers that it has skipped.
+    const spare = this.#isActionAlone ? Math.min(conditionsBefore, SPARE_CONDITIONS) : 0;
+    const size = grown(this.#size, added, this.context.seam.limits.commitInstructions + spare);
+    if (size === null) return this.#dropTooLarge(invocation, conditionsBefore);
+    this.#size = size;
+    this.#measuredConditions = this.conditions.length;
+    return {
+      outcome: result.kind === 'returned' ? { value: result.value } : { error: result.error },
+      writes,
+    };
+  }
+
+  /** The action that has just run builds on no other, so a later batch would have no more room for it. */
+  get #isActionAlone(): boolean {
+    return this.#actions === 1 && this.#inFlight.size === 0;
+  }
+
+  /** Ends the batch without the action that has just run. */
+  #postpone(state: BatchState): null {
+    this.conditions.length = this.#requiredConditions;
+    this.state = state;
+    return null;
+  }
+
+  /**
+   * The batch ends, because a later read of the same keys would add no condition. The action fails only if it was
+   * alone.
+   */
+  #dropTooLarge({ action }: Invocation, conditionsBefore: number): ActionRun | null {
+    if (!this.#isActionAlone) return this.#postpone('needs-commits');
+    this.conditions.length = conditionsBefore;
+    this.state = 'full';
+    const problem = `expected at most ${this.context.seam.limits.commitInstructions} reads and changes, with ${MAX_MEBIBYTES} MiB together`;
+    return failedRun(invalid(`The action "${action}"`, problem));
+  }
+
+  #write(write: Write): void {
+    this.#chars += write.key.length + (write.val?.length ?? 0);
+    this.writes.set(write.key, write);
+    this.#timers.noteWrite(write);
+    this.#requireConditions();
+  }
+
+  /** A write or an outcome depends on everything read before it, even if no action has run for it. */
+  #requireConditions(): void {
+    this.#requiredConditions = this.conditions.length;
+  }
+}
+
+function blockingRun(action: string): ActionRun {
+  const message = `The tab that executed the action "${action}" has stopped responding. The action may have an endless loop.`;
+  return failedRun(failed('timed-out', message));
+}
+
+function guiltyRun(action: string): ActionRun {
+  const message = `Two executors stopped before the action "${action}" had ended. It may have an endless loop.`;
+  return failedRun(failed('conflict', message));
+}
+
+function failedRun(error: Error): ActionRun {
+  return { outcome: { error: storedError(error) }, writes: [] };
+}

@@ -1,0 +1,136 @@
+import {
+  EXECUTOR_KEY,
+  HIDES_KEYS,
+  RECEIPTS_PREFIX,
+  unchangedIn,
+  VERSION_KEY,
+  type ClusterError,
+  type Instruction,
+  type ItemView,
+} from '../../addon.ts';
+import {
+  executorOf,
+  isTimerDue,
+  itemsUnder,
+  standingOf,
+  TICK_MS,
+  timeOf,
+  type MemberContext,
+} from '../common/context.ts';
+import { isLasting } from '../common/errors.ts';
+import { deletionOf, receiptIn, writeOf } from '../common/stored-state.ts';
+
+const RETRY_MS = 1000;
+/** How long after its own takeover a leader waits to reclaim the role. The tab that replaced it may not reach it. */
+const REPLACED_MS = 10_000;
+const MAX_STALE_CHARS = 256 * 1024;
+
+/** `blocked`: the executor's node responds, and its page does not. An action may be the cause. */
+type TakeoverReason = 'blocked' | 'other';
+
+/** Decides when this tab becomes the executor. It takes over by replacing the `ExecutorRecord`. */
+export class ExecutorElection {
+  /** The number of consecutive ticks in which the executor has not responded. */
+  #silentTicks = 0;
+  #isTakingOver = false;
+  /** After a failed takeover, the next one waits until this time. */
+  #retryAt = -Infinity;
+  #tookOverAt = -Infinity;
+
+  constructor(
+    private readonly context: MemberContext,
+    /** Called if the cluster rejects the takeover, which means that no call can be executed. */
+    private readonly onRejected: (error: ClusterError) => void,
+  ) {}
+
+  /** Call this after a change of the status or the mirror, and each tick. */
+  review(): void {
+    const { seam, cluster, mirror } = this.context;
+    const page = seam.page();
+    const isMirrorLoaded = mirror.standing !== 'early';
+    if (page === null || !isMirrorLoaded || !cluster.status.hasQuorum || !this.#mayTakeOver) return;
+    const reason = this.#reasonToTakeOver(page);
+    if (reason !== null) void this.#takeOver(page, reason);
+  }
+
+  /** `isAsking`: this tab waits for the executor, and would notice its response. */
+  onTick(isAsking: boolean): void {
+    this.#silentTicks = isAsking ? this.#silentTicks + 1 : 0;
+  }
+
+  /** The executor has responded, or another page has become the executor. */
+  resetSilence(): void {
+    this.#silentTicks = 0;
+  }
+
+  /** Once the stale receipts are many or large, the executor takes over from itself to delete them. */
+  collectReceipts(page: string): void {
+    const stale = this.#staleReceipts();
+    const chars = stale.reduce((sum, { value }) => sum + value.length, 0);
+    const isWorthIt = stale.length === this.context.seam.limits.staleReceipts || chars >= MAX_STALE_CHARS;
+    if (this.#mayTakeOver && isWorthIt) void this.#takeOver(page, 'other');
+  }
+
+  get #mayTakeOver(): boolean {
+    return !this.#isTakingOver && this.context.seam.clock.now() >= this.#retryAt;
+  }
+
+  /** Null: the executor stays. */
+  #reasonToTakeOver(ownPage: string): TakeoverReason | null {
+    const { seam, cluster } = this.context;
+    const executor = executorOf(this.context);
+    const standing = standingOf(this.context);
+    if (standing === 'outdated') return null;
+    if (executor === null || standing === 'newer') return 'other';
+    if (executor.page === ownPage) return null;
+
+    // The leader is preferred, because its commits take one round trip less.
+    const isLeader = cluster.status.role === 'leader';
+    if (!seam.isReachable(executor.page)) return isLeader || this.#silentTicks > 1 ? 'other' : null;
+    if (this.#silentTicks * TICK_MS > seam.patienceMs()) return 'blocked';
+    // A takeover while a timer is running would make that timer a suspect for blocking the executor.
+    if (isTimerDue(this.context)) return null;
+    return isLeader && seam.clock.now() > this.#tookOverAt + REPLACED_MS ? 'other' : null;
+  }
+
+  #staleReceipts(): ItemView[] {
+    const { receiptAgeMs, staleReceipts } = this.context.seam.limits;
+    const staleBefore = timeOf(this.context) - receiptAgeMs;
+    return itemsUnder(this.context, RECEIPTS_PREFIX)
+      .filter((item) => receiptIn(item).at < staleBefore)
+      .slice(0, staleReceipts);
+  }
+
+  async #takeOver(page: string, reason: TakeoverReason): Promise<void> {
+    const { seam } = this.context;
+    const instructions = this.#instructionsOf(page, reason);
+    this.#isTakingOver = true;
+    try {
+      const { applied } = await seam.commit(instructions, 'first');
+      if (applied) this.#tookOverAt = seam.clock.now();
+    } catch (error) {
+      if (isLasting(error)) this.onRejected(error);
+      this.#retryAt = seam.clock.now() + RETRY_MS;
+    }
+    this.#isTakingOver = false;
+  }
+
+  /** Of two tabs that take over at once, only one succeeds. */
+  #instructionsOf(page: string, reason: TakeoverReason): Instruction[] {
+    const { context } = this;
+    const isUnchanged = (key: string): Instruction => unchangedIn(context.mirror.items, key);
+    const stale = this.#staleReceipts();
+    const collected = Math.max(executorOf(context)?.collected ?? 0, ...stale.map(({ revision }) => revision));
+    const wasBlocked = reason === 'blocked' && executorOf(context)?.hasWatchdog !== true;
+    const instructions = [
+      // This fails in a cluster whose version would show reserved keys to apps.
+      HIDES_KEYS,
+      isUnchanged(EXECUTOR_KEY),
+      isUnchanged(VERSION_KEY),
+      ...stale.flatMap(({ key }) => [isUnchanged(key), deletionOf(key)]),
+      writeOf(EXECUTOR_KEY, { page, collected, wasBlocked, hasWatchdog: true, since: timeOf(context) }),
+    ];
+    if (standingOf(context) === 'newer') instructions.push(writeOf(VERSION_KEY, context.options.version));
+    return instructions;
+  }
+}

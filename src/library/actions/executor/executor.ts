@@ -1,0 +1,279 @@
+import {
+  ClusterError,
+  EXECUTOR_KEY,
+  GUEST_RESPONSE_TOPIC,
+  RESPONSE_TOPIC,
+  sleep,
+  unchangedIn,
+  type CallRequest,
+  type Claim,
+  type ExecutorResponse,
+  type Instruction,
+  type Write,
+} from '../../addon.ts';
+import type { TransactionResult } from '../../../tab/api/types.ts';
+import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
+import { failed, isLasting, storedError } from '../common/errors.ts';
+import type { ExecutorRecord } from '../common/stored-state.ts';
+import { ActionBatch } from './batch.ts';
+import { CallWatchdog } from './call-watchdog.ts';
+import type { CallerQueue } from './caller-queue.ts';
+import { LostRuns } from './lost-runs.ts';
+import { ReceiptQuota } from './receipt-quota.ts';
+import { CallSchedule } from './schedule.ts';
+import { TimerSuspects } from './suspects.ts';
+import { TimerGate } from './timer-gate.ts';
+
+/** The pause after a commit has failed for another reason than a conflict. */
+const RETRY_MS = 250;
+/** The worker wakes the executor at least this often while there are timers. */
+const MAX_ALARM_MS = 5000;
+
+const NO_ROOM = 'The cluster keeps too many results for the guests of this invitation. Try again later.';
+
+/**
+ * Each batch builds on the ones before it, so no batch may start after one has gone wrong. `conflict`: another write
+ * has changed what the batch with these instructions and callers had read. `failed`: a read or a commit has failed.
+ */
+type Pipeline =
+  | { readonly state: 'healthy' }
+  | {
+      readonly state: 'conflict';
+      readonly instructions: readonly Instruction[];
+      readonly queues: readonly CallerQueue[];
+    }
+  | { readonly state: 'failed' };
+
+/**
+ * Runs the actions of all tabs while this tab is the executor. A batch starts on the writes of earlier batches, without
+ * waiting for their commits. Its conditions fail if those have not taken effect.
+ *
+ * Every tab queues the calls that it gets, because a caller may learn first that this tab is the executor.
+ */
+export class Executor {
+  readonly #gate: TimerGate;
+  readonly #schedule: CallSchedule;
+  readonly #quota: ReceiptQuota;
+  readonly #lostRuns: LostRuns;
+  readonly #suspects: TimerSuspects;
+  readonly #watchdog: CallWatchdog;
+  readonly #commits = new Set<Promise<void>>();
+  /** It is 1 while an action waits for the commits to end. */
+  #maxCommits: number;
+  /** The newest write of each key in those commits. */
+  readonly #inFlight = new Map<string, Write>();
+  #pipeline: Pipeline = { state: 'healthy' };
+  /**
+   * Held from a conflict until a commit succeeds, or nothing is left to do. Other writes of its keys wait meanwhile.
+   */
+  #claim: Claim | null = null;
+  /**
+   * The mirror must have the timers of this commit before the next batch. A node that restarts gets another page id.
+   */
+  #lastCommit: { readonly page: string | null; readonly revision: number } | null = null;
+  #isWorking = false;
+  /** Something has changed since the last check for work. */
+  #isWoken = false;
+
+  constructor(private readonly context: MemberContext) {
+    this.#gate = new TimerGate(context, () => this.review());
+    this.#schedule = new CallSchedule(context, this.#gate);
+    this.#quota = new ReceiptQuota(context);
+    this.#lostRuns = new LostRuns(context);
+    this.#suspects = new TimerSuspects(context);
+    this.#watchdog = new CallWatchdog(context);
+    context.seam.clock.watchCounters?.(() => ({
+      actionCommits: this.#commits.size,
+      actionWrites: this.#inFlight.size,
+    }));
+    this.#maxCommits = context.seam.limits.commitsInFlight;
+  }
+
+  onRequest(request: CallRequest, page: string): void {
+    this.#gate.look();
+    const queue = this.#schedule.add(request, page);
+    if (queue.rejected >= request.first) this.#tellRejected(queue);
+    if (request.wantsResponse && this.context.cluster.status.hasQuorum) {
+      const hasReceived = isExecutor(this.context) && queue.has(request.first);
+      this.#respond(queue, page, hasReceived ? { received: request.first } : {});
+    }
+    this.#wake();
+  }
+
+  /** Call this each second. */
+  tick(): void {
+    this.#schedule.forgetSilent();
+    this.#lostRuns.forgetOld();
+    this.#quota.forget();
+    this.review();
+  }
+
+  /** Call this after each message of the mirror. */
+  review(): void {
+    this.#gate.look();
+    this.#suspects.watch();
+    if (isExecutor(this.context)) this.#setAlarm();
+    this.#wake();
+  }
+
+  onNewExecutor(executor: ExecutorRecord | null): void {
+    this.#suspects.onNewExecutor();
+    this.#watchdog.onNewExecutor();
+    // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the former
+    // executor. Callers that still want theirs send them again.
+    if (executor?.wasBlocked === true) this.#schedule.forgetAll();
+  }
+
+  /**
+   * The worker keeps the time, because a browser delays the timers of a hidden page. Its next message causes a
+   * `review`.
+   */
+  #setAlarm(): void {
+    const { timers, mirror } = this.context;
+    if (timers.inOrder.length === 0) return;
+    const now = timeOf(this.context);
+    mirror.watch.ask(
+      Math.min(MAX_ALARM_MS, this.#gate.nextLookInMs, (timers.firstAfter(now) ?? Infinity) - now),
+    );
+  }
+
+  #wake(): void {
+    this.#isWoken = true;
+    if (!this.#isWorking) void this.#work();
+  }
+
+  async #work(): Promise<void> {
+    this.#isWorking = true;
+    while (this.#isWoken) {
+      this.#isWoken = false;
+      if (this.#pipeline.state !== 'healthy') await this.#recover();
+      if (this.#canStartBatch) await this.#runBatch();
+    }
+    if (this.#commits.size === 0) this.#releaseClaim();
+    this.#isWorking = false;
+  }
+
+  get #canStartBatch(): boolean {
+    const { context } = this;
+    const last = this.#lastCommit;
+    if (last?.page === context.seam.page() && context.mirror.revision < last.revision) return false;
+    return isExecutor(context) && context.seam.isSureOfTime() && this.#commits.size < this.#maxCommits;
+  }
+
+  /** Records only the first failure, because it causes the later ones. */
+  #interrupt(setback: Pipeline): void {
+    if (this.#pipeline.state === 'healthy') this.#pipeline = setback;
+  }
+
+  /** Waits until nothing is in flight. The receipts then show where to continue. */
+  async #recover(): Promise<void> {
+    const { seam } = this.context;
+    await Promise.all(this.#commits);
+    const pipeline = this.#pipeline;
+    if (pipeline.state !== 'conflict') {
+      await sleep(seam.clock, RETRY_MS);
+    } else if (isExecutor(this.context)) {
+      this.#claim ??= seam.takeClaim();
+      await this.#claim.turn(pipeline.instructions);
+    }
+    this.#schedule.rewind(pipeline.state === 'conflict' ? pipeline.queues : []);
+    this.#pipeline = { state: 'healthy' };
+  }
+
+  async #runBatch(): Promise<void> {
+    const { context } = this;
+    const firstTimer = context.timers.inOrder.find(({ key }) => !this.#inFlight.has(key));
+    const hasDueTimer = firstTimer !== undefined && firstTimer.at <= timeOf(context);
+    if (!this.#schedule.hasCalls && !hasDueTimer) return;
+
+    // The commit fails if another tab has taken over by then.
+    const fence = unchangedIn(context.mirror.items, EXECUTOR_KEY);
+    const state = {
+      schedule: this.#schedule,
+      gate: this.#gate,
+      quota: this.#quota,
+      lostRuns: this.#lostRuns,
+      suspects: this.#suspects,
+      watchdog: this.#watchdog,
+      inFlight: this.#inFlight,
+    };
+    const batch = new ActionBatch(context, state);
+    const hasEnded = await this.#runToEnd(batch);
+    this.#watchdog.endBatch();
+    this.#maxCommits = batch.state === 'needs-commits' ? 1 : context.seam.limits.commitsInFlight;
+    for (const queue of batch.rejected) this.#tellRejected(queue);
+
+    if (!hasEnded || batch.isBroken) this.#interrupt({ state: 'failed' });
+    else if (batch.writes.size > 0) this.#commit(batch, fence);
+    else if (batch.state === 'open' && batch.rejected.size === 0) return;
+    // Calls may be left.
+    this.#isWoken = true;
+  }
+
+  /** False: the batch has thrown. */
+  async #runToEnd(batch: ActionBatch): Promise<boolean> {
+    try {
+      await batch.run();
+      return true;
+    } catch (error) {
+      // A `ClusterError`: the node has not responded to a read. Anything else is a bug, which the page reports.
+      if (!(error instanceof ClusterError))
+        this.context.seam.clock.soon(() => {
+          throw error;
+        });
+      return false;
+    }
+  }
+
+  #commit({ conditions, writes, served, runIds }: ActionBatch, fence: Instruction): void {
+    const { seam } = this.context;
+    const ownPage = seam.page();
+    const instructions = [fence, ...conditions, ...writes.values()];
+    for (const [key, write] of writes) this.#inFlight.set(key, write);
+
+    const onResult = ({ applied, revision }: TransactionResult): void => {
+      if (applied) {
+        this.#lastCommit = { page: ownPage, revision };
+        this.#lostRuns.noteCommitted(runIds);
+        this.#releaseClaim();
+      } else {
+        if (this.#pipeline.state === 'healthy') this.#lostRuns.noteLost(runIds, null);
+        this.#interrupt({ state: 'conflict', instructions, queues: [...served.keys()] });
+      }
+      for (const { page } of served.keys()) seam.pushCommitTo(page);
+    };
+    const onError = (error: unknown): void => {
+      this.#interrupt({ state: 'failed' });
+      if (!isLasting(error)) return;
+      this.#lostRuns.noteLost(runIds, error);
+      for (const [queue, last] of served)
+        this.#respond(queue, queue.page, { last, error: storedError(error) });
+    };
+    const onEnd = (): void => {
+      for (const [key, write] of writes) if (this.#inFlight.get(key) === write) this.#inFlight.delete(key);
+      this.#commits.delete(commit);
+      this.#wake();
+    };
+    // A commit must not wait for the executor's own claim.
+    const place = this.#claim === null ? 'last' : 'first';
+    const commit = seam.commit(instructions, place).then(onResult, onError).then(onEnd);
+    this.#commits.add(commit);
+  }
+
+  #tellRejected(queue: CallerQueue): void {
+    this.#respond(queue, queue.page, {
+      last: queue.rejected,
+      error: storedError(failed('overloaded', NO_ROOM)),
+    });
+  }
+
+  #respond({ header }: CallerQueue, page: string, response: Omit<ExecutorResponse, 'opening'>): void {
+    const topic = header.grant === undefined ? RESPONSE_TOPIC : GUEST_RESPONSE_TOPIC;
+    this.context.seam.send(page, topic, { ...response, opening: header.opening });
+  }
+
+  #releaseClaim(): void {
+    this.#claim?.release();
+    this.#claim = null;
+  }
+}

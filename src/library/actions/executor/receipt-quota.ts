@@ -1,0 +1,37 @@
+import { invitationOfOpening, RECEIPTS_PREFIX } from '../../addon.ts';
+import { itemsUnder, type MemberContext } from '../common/context.ts';
+
+/** A receipt's size without its outcomes: the key and the other fields. */
+export const EMPTY_RECEIPT_CHARS = 150;
+
+/** Bounds what the guests of an invitation can leave in the replicated state, whatever their actions write. */
+export class ReceiptQuota {
+  /** Keyed by invitation id. Null if the usage must be recounted. */
+  #usedChars: Map<string, number> | null = null;
+
+  constructor(private readonly context: MemberContext) {}
+
+  /** False: the invitation's receipts may not grow by this much. */
+  take(invitation: string, chars: number): boolean {
+    this.#usedChars ??= this.#count();
+    const used = (this.#usedChars.get(invitation) ?? 0) + chars;
+    if (used > this.context.seam.limits.receiptQuotaChars) return false;
+    this.#usedChars.set(invitation, used);
+    return true;
+  }
+
+  /** Forces a recount, because receipts also shrink or are deleted. Call this each second. */
+  forget(): void {
+    this.#usedChars = null;
+  }
+
+  #count(): Map<string, number> {
+    const usedChars = new Map<string, number>();
+    for (const { key, value } of itemsUnder(this.context, RECEIPTS_PREFIX)) {
+      const invitation = invitationOfOpening(key.slice(RECEIPTS_PREFIX.length));
+      if (invitation !== null)
+        usedChars.set(invitation, (usedChars.get(invitation) ?? 0) + key.length + value.length);
+    }
+    return usedChars;
+  }
+}

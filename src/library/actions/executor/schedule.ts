@@ -1,0 +1,139 @@
+import type { CallRequest } from '../../addon.ts';
+import { isExecutor, type MemberContext } from '../common/context.ts';
+import type { TimerPlace } from '../common/timers.ts';
+import { CallerQueue, type ArrivedCall } from './caller-queue.ts';
+import type { TimerGate } from './timer-gate.ts';
+
+/** A caller that waits repeats its request each second. One that has been silent for this long is gone. */
+const SILENT_MS = 5000;
+/** The executor keeps calls for longer, because one that has arrived in time must count. */
+const EXECUTOR_SILENT_MS = 30_000;
+/** The maximum time by which one caller's calls may delay due timers. */
+const MAX_DELAY_MS = 1000;
+
+/** A call that may run now. */
+export interface ScheduledCall {
+  readonly queue: CallerQueue;
+  readonly call: ArrivedCall;
+  readonly arrivedAt: number;
+}
+
+/** Decides which call runs next. Openings take turns, and a timer goes after the calls that arrived before its time. */
+export class CallSchedule {
+  /** By opening. */
+  readonly #queues = new Map<string, CallerQueue>();
+  /** Contains every queue whose next call has arrived, least recently served first. */
+  readonly #turns = new Set<CallerQueue>();
+  /** How long each caller has delayed the timers due up to `#delayedUpTo`, keyed by caller id. */
+  readonly #delaysMs = new Map<string, number>();
+  #delayedUpTo = -Infinity;
+  /** When the first run of a postponed call began. */
+  readonly #postponedAt = new WeakMap<ArrivedCall, number>();
+
+  constructor(
+    private readonly context: MemberContext,
+    private readonly gate: TimerGate,
+  ) {}
+
+  get hasCalls(): boolean {
+    return this.#waiting().next().done !== true;
+  }
+
+  add(request: CallRequest, page: string): CallerQueue {
+    const { clock, limits } = this.context.seam;
+    const queue = this.#queues.get(request.opening) ?? new CallerQueue(request, page, limits.pendingCalls);
+    queue.add(request, page, clock.now());
+    this.#queues.set(request.opening, queue);
+    this.#turns.add(queue);
+    return queue;
+  }
+
+  /** Returns the next call to run, or null if no call is waiting or the due `timer` must run first. */
+  next(timer: TimerPlace | null, skipped: ReadonlySet<CallerQueue>): ScheduledCall | null {
+    if (timer !== null && timer.at > this.#delayedUpTo) {
+      this.#delaysMs.clear();
+      this.#delayedUpTo = this.context.seam.clusterTime();
+    }
+    for (const { queue, call } of this.#waiting()) {
+      if (skipped.has(queue)) continue;
+      call.arrivedAt ??= this.#arrivalOf(call, queue);
+      const { arrivedAt } = call;
+      const hasTimeLeft = call.isPaid || (this.#delaysMs.get(queue.header.caller) ?? 0) < MAX_DELAY_MS;
+      if (timer === null || (arrivedAt < timer.at && hasTimeLeft)) return { queue, call, arrivedAt };
+    }
+    return null;
+  }
+
+  /** Up to `limit` queues that are served soon, and that `isWanted` accepts. */
+  upcoming(limit: number, isWanted: (queue: CallerQueue) => boolean): CallerQueue[] {
+    const queues: CallerQueue[] = [];
+    for (const { queue } of this.#waiting()) {
+      if (queues.length === limit) break;
+      if (isWanted(queue)) queues.push(queue);
+    }
+    return queues;
+  }
+
+  /** Records that a call which delays a timer must rerun in a later batch. Its caller is charged for that wait too. */
+  notePostponed({ call }: ScheduledCall, startedAt: number): void {
+    if (!this.#postponedAt.has(call)) this.#postponedAt.set(call, startedAt);
+  }
+
+  /**
+   * `delaysSince`: when the run started to delay a timer, or null if none was due. Each call is charged only once,
+   * because conflicts are not the caller's fault.
+   */
+  noteRun({ queue, call }: ScheduledCall, delaysSince: number | null): void {
+    const { caller } = queue.header;
+    if (delaysSince !== null && !call.isPaid) {
+      const delayMs = this.context.seam.clock.now() - (this.#postponedAt.get(call) ?? delaysSince);
+      this.#delaysMs.set(caller, (this.#delaysMs.get(caller) ?? 0) + delayMs);
+      call.isPaid = true;
+    }
+    if (this.#turns.delete(queue)) this.#turns.add(queue);
+  }
+
+  /**
+   * Requeues all calls after failed batches. The `first` queues get priority, since the executor claimed their keys.
+   */
+  rewind(first: readonly CallerQueue[]): void {
+    const known = new Set(this.#queues.values());
+    const order = new Set([...first.filter((queue) => known.has(queue)), ...this.#turns, ...known]);
+    this.#turns.clear();
+    for (const queue of order) {
+      queue.rewind();
+      this.#turns.add(queue);
+    }
+  }
+
+  forgetSilent(): void {
+    const limitMs = isExecutor(this.context) ? EXECUTOR_SILENT_MS : SILENT_MS;
+    const now = this.context.seam.clock.now();
+    for (const [opening, queue] of this.#queues) {
+      if (now - queue.heardAt <= limitMs) continue;
+      this.#queues.delete(opening);
+      this.#turns.delete(queue);
+    }
+  }
+
+  forgetAll(): void {
+    this.#queues.clear();
+    this.#turns.clear();
+  }
+
+  *#waiting(): Generator<Pick<ScheduledCall, 'queue' | 'call'>, void> {
+    for (const queue of this.#turns) {
+      const call = queue.next;
+      if (call === null) this.#turns.delete(queue);
+      else if (queue.header.version === this.context.options.version) yield { queue, call };
+    }
+  }
+
+  #arrivalOf({ heardAt }: ArrivedCall, { page, header }: CallerQueue): number {
+    const { seam } = this.context;
+    const time = Math.floor(seam.clusterTime() - (seam.clock.now() - heardAt));
+    // This page's own calls never wait behind its tasks.
+    const isOwn = page === seam.page() && header.grant === undefined;
+    return isOwn ? time : Math.min(time, this.gate.latestArrivalOf(heardAt));
+  }
+}

@@ -1,0 +1,112 @@
+import { EXECUTOR_KEY, sleep } from '../../addon.ts';
+import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
+
+/** A timer that is overdue by more than this indicates a long task in the page. */
+const LONG_TASK_MS = 50;
+/** After a long task, the messages that have piled up get at most this long to be decrypted. */
+const MAX_PAUSE_MS = 100;
+/** If the cluster's time gains this much on the monotonic clock, the device has slept. */
+const SLEEP_MS = 250;
+/** The length of the drain history. A queued call may wait through many drains. */
+const MAX_KEPT_DRAINS = 1024;
+
+/** A period in which the page handles the messages that were queued when it noticed a due timer. */
+interface Drain {
+  readonly timerAt: number;
+  /** Monotonic times. `until` starts as the deadline, and becomes the actual end. */
+  readonly from: number;
+  until: number;
+}
+
+/**
+ * Delays a due timer until the page has handled its queued messages (docs/decisions/actions.md). The page cannot tell
+ * when they arrived, so their calls count as arriving before the timer.
+ */
+export class TimerGate {
+  /** The timers up to this cluster time need no further drain. Null: this page was not watching the timers. */
+  #lastLook: { readonly time: number; readonly monotonic: number } | null = null;
+  /** The oldest is first. */
+  readonly #drains: Drain[] = [];
+  /** The timers from this time on wait for the running drain. Null: none runs. */
+  #heldFrom: number | null = null;
+  #pause: { readonly until: number; readonly end: () => void } | null = null;
+
+  constructor(
+    private readonly context: MemberContext,
+    /** Called when a pause begins, and when a drain ends. */
+    private readonly onChange: () => void,
+  ) {}
+
+  /** When the gate needs its next `look`. A hidden page's own timer would be too late. */
+  get nextLookInMs(): number {
+    return (this.#pause?.until ?? Infinity) - this.context.seam.clock.now();
+  }
+
+  /** Call this before a request is queued, and at each alarm. */
+  look(): void {
+    const { context } = this;
+    const { seam } = context;
+    if (this.nextLookInMs <= 0) this.#pause?.end();
+    if (this.#heldFrom !== null) return;
+
+    const last = this.#lastLook;
+    const time = timeOf(context);
+    const monotonic = seam.clock.exactNow?.() ?? seam.clock.now();
+    const isWatching = isExecutor(context) && seam.isSureOfTime();
+    this.#lastLook = isWatching ? { time, monotonic } : null;
+    if (last === null || !isWatching) return;
+    const hasSlept = time - last.time > monotonic - last.monotonic + SLEEP_MS;
+    // A page that was frozen for long must not accept all that was sent meanwhile.
+    const timerAt = context.timers.firstAfter(Math.max(last.time, time - seam.patienceMs()));
+    if (timerAt !== null && timerAt <= time && !hasSlept) void this.#drain(timerAt);
+  }
+
+  /** Whether a timer that is due must still wait. */
+  holds(timerAt: number): boolean {
+    this.look();
+    return this.#heldFrom !== null && timerAt >= this.#heldFrom;
+  }
+
+  /** An upper bound, in cluster time, on the arrival of a remote call that was handled at monotonic time `heardAt`. */
+  latestArrivalOf(heardAt: number): number {
+    const drain = this.#drains.findLast(({ from }) => from <= heardAt);
+    return drain !== undefined && heardAt <= drain.until ? Math.ceil(drain.timerAt) - 1 : Infinity;
+  }
+
+  async #drain(timerAt: number): Promise<void> {
+    const { seam } = this.context;
+    const from = seam.clock.now();
+    const drain = { timerAt, from, until: from + seam.patienceMs() };
+    this.#drains.push(drain);
+    if (this.#drains.length > MAX_KEPT_DRAINS) this.#drains.shift();
+    this.#heldFrom = timerAt;
+
+    await this.#afterWaitingTasks();
+    const lateMs = timeOf(this.context) - timerAt;
+    // Pause for only half of the delay, so that a series of timers can catch up.
+    if (lateMs > LONG_TASK_MS) await this.#pauseFor(Math.min(MAX_PAUSE_MS, lateMs / 2));
+    // A relayed message takes a second task, after its decryption.
+    await this.#afterWaitingTasks();
+
+    drain.until = Math.min(drain.until, seam.clock.now());
+    this.#heldFrom = null;
+    this.onChange();
+  }
+
+  /** The worker's response queues up behind the page's other tasks. So does the timer, in case the worker is slow. */
+  #afterWaitingTasks(): Promise<unknown> {
+    const { seam } = this.context;
+    const response = seam.read([EXECUTOR_KEY], { consistency: 'local' }).catch(() => undefined);
+    return Promise.race([response, sleep(seam.clock, LONG_TASK_MS)]);
+  }
+
+  async #pauseFor(pauseMs: number): Promise<void> {
+    const { clock } = this.context.seam;
+    await new Promise<void>((end) => {
+      this.#pause = { until: clock.now() + pauseMs, end };
+      clock.after(pauseMs, end);
+      this.onChange();
+    });
+    this.#pause = null;
+  }
+}

@@ -1,0 +1,43 @@
+import type { ActionsHealth } from '../../addon.ts';
+import { executorOf, reviewVersion, standingOf, TICK_MS, type MemberContext } from '../common/context.ts';
+
+/** The time within which an up-to-date member starts a takeover when asked. It excludes the commit. */
+const TAKEOVER_MS = 3 * TICK_MS;
+
+/**
+ * Lets an outdated tab detect that no open member can execute actions. Members do not announce their versions, so it
+ * asks them to replace the missing executor, and waits to see whether one does (docs/decisions/actions.md).
+ */
+export class ExecutorVacancy {
+  /** The number of consecutive ticks in which this tab has asked for an executor without success. */
+  #ticks = 0;
+
+  constructor(private readonly context: MemberContext) {}
+
+  get health(): ActionsHealth {
+    if (standingOf(this.context) !== 'outdated') return 'current';
+    const isOverdue = this.#ticks * TICK_MS >= TAKEOVER_MS + this.context.seam.patienceMs();
+    return isOverdue ? 'no-executor' : 'outdated';
+  }
+
+  tick(): void {
+    const { seam, cluster } = this.context;
+    const executor = executorOf(this.context);
+    const isMissing = executor === null || !seam.isReachable(executor.page);
+    const mustAsk = isMissing && cluster.status.hasQuorum && standingOf(this.context) === 'outdated';
+    this.#ticks = mustAsk ? this.#ticks + 1 : 0;
+    if (mustAsk) seam.askForExecutor();
+    this.report();
+  }
+
+  /** A page has taken over, or has arrived and may do so. */
+  reset(): void {
+    this.#ticks = 0;
+    this.report();
+  }
+
+  report(): void {
+    reviewVersion(this.context);
+    this.context.seam.setHealth(this.health);
+  }
+}

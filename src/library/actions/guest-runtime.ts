@@ -1,0 +1,82 @@
+import {
+  EXECUTOR_KEY,
+  RECEIPTS_PREFIX,
+  RESPONSE_TOPIC,
+  VERSION_KEY,
+  type ClusterError,
+  type ExecutorResponse,
+  type GuestSeam,
+  type Mirror,
+} from '../addon.ts';
+import { ActionCaller } from './caller/caller.ts';
+import { ActionViews } from './caller/views.ts';
+import {
+  describeOlderMembers,
+  reviewVersion,
+  TICK_MS,
+  type ActionContext,
+  type AnyActionsOptions,
+} from './common/context.ts';
+
+/** Besides its own receipt, a guest may read only these keys of actions. */
+const FIXED_SCOPES = [{ key: EXECUTOR_KEY }, { key: VERSION_KEY }];
+
+/** The actions of a guest. It calls and predicts as a member does, and its member passes the requests on. */
+export class GuestRuntime implements ActionContext {
+  readonly mirror: Mirror;
+  readonly caller: ActionCaller;
+  readonly views: ActionViews;
+  #cancelTick: () => void;
+
+  constructor(
+    readonly cluster: ActionContext['cluster'],
+    readonly seam: GuestSeam,
+    public options: AnyActionsOptions,
+  ) {
+    this.views = new ActionViews(this, () => this.caller.pending.values(), FIXED_SCOPES);
+    this.caller = new ActionCaller(this, (change) => this.views.refresh(change));
+    this.#cancelTick = seam.clock.after(TICK_MS, () => this.#tick());
+    this.mirror = seam.mirror(
+      { key: RECEIPTS_PREFIX + seam.opening, also: FIXED_SCOPES },
+      { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd: (error) => this.#end(error) },
+    );
+    this.caller.recentRevision.expectFromMirror();
+    seam.onWelcome((isOtherOrigin) => this.#onWelcome(isOtherOrigin));
+    seam.listen(RESPONSE_TOPIC, (response: ExecutorResponse) => this.caller.onResponse(response));
+  }
+
+  /** The guest knows its rights now. Its former member may have lost requests. */
+  #onWelcome(isOtherOrigin: boolean): void {
+    if (isOtherOrigin) this.caller.onRestore();
+    this.views.dropForbiddenScopes(this.seam);
+    this.caller.recentRevision.expectFromMirror();
+    this.caller.resend();
+  }
+
+  /** Resolves once the views show the change. */
+  #onMirror(hasChanged: boolean): Promise<void> | undefined {
+    this.views.confirmation.review();
+    if (!hasChanged) return undefined;
+    const shown = this.views.refresh('mirror-changed');
+    this.caller.review();
+    this.caller.recentRevision.onMirror();
+    return shown;
+  }
+
+  #tick(): void {
+    this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
+    this.views.confirmation.retry();
+    this.caller.recentRevision.renew();
+    // A later `withActions` may have changed this tab's version.
+    reviewVersion(this);
+    this.caller.announceNewerVersion();
+    if (this.seam.lacksExecutor()) this.caller.fail('older-tabs', describeOlderMembers(this));
+    if (this.caller.pending.size > 0) this.caller.ask();
+  }
+
+  #end(error: ClusterError | null): void {
+    this.#cancelTick();
+    this.caller.end(error);
+    this.views.end(error);
+  }
+}

@@ -1,0 +1,65 @@
+/** `tabraft/actions`: docs/actions.md. */
+
+import { SEAM, SEAM_ADDITIONS, type Seam } from '../addon.ts';
+import type { Guest } from '../guest.ts';
+import type { Cluster, Schemas } from '../index.ts';
+import type { AnyActionsOptions, MemberContext } from './common/context.ts';
+import type { ActionMap, Actions, ActionsOptions, WithArguments } from './common/types.ts';
+import { GuestRuntime } from './guest-runtime.ts';
+import { MemberRuntime } from './member-runtime.ts';
+import { problemOf } from './options.ts';
+
+/** Hot reload may evaluate this module again, so the cluster itself keeps its actions, under this property. */
+const INSTALLED: unique symbol = Symbol.for('tabraft/actions');
+
+interface Installed {
+  readonly runtime: MemberRuntime | GuestRuntime;
+  readonly actions: Actions<ActionMap, unknown>;
+}
+
+/** A cluster or a guest, as the add-on sees it. */
+type Opening = MemberContext['cluster'] & { readonly [SEAM]: Seam; [INSTALLED]?: Installed };
+
+/**
+ * Gives a cluster or a guest its actions. Call it in every tab, as soon as the cluster is open. A later call replaces the options, and
+ * returns the same object. Throws a `TypeError` for invalid options.
+ */
+export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G>(
+  cluster: Cluster<V, S> | Guest<V, S>,
+  options: ActionsOptions<A> & { readonly args: G & NoInfer<Record<Exclude<keyof G, keyof A>, never>> },
+): Actions<WithArguments<A, G>, V, S>;
+/** Gives a cluster or a guest its actions. Without `args`, their parameters alone type the calls. */
+export function withActions<V, S extends Schemas, A extends ActionMap<V, S>>(
+  cluster: Cluster<V, S> | Guest<V, S>,
+  options: ActionsOptions<A>,
+): Actions<A, V, S>;
+export function withActions(cluster: unknown, options: AnyActionsOptions): unknown {
+  if (!isOpening(cluster)) throw new TypeError('withActions: expected an open cluster of the same release');
+  const problem = problemOf(options);
+  if (problem !== null) throw new TypeError(`withActions: ${problem}`);
+  const installed = cluster[INSTALLED] ?? install(cluster, options);
+  installed.runtime.options = options;
+  return installed.actions;
+}
+
+function isOpening(cluster: unknown): cluster is Opening {
+  const seam = (Object(cluster) as Partial<Opening>)[SEAM];
+  return (seam?.additions ?? 0) >= SEAM_ADDITIONS;
+}
+
+function install(cluster: Opening, options: AnyActionsOptions): Installed {
+  const seam = cluster[SEAM];
+  const runtime =
+    seam.kind === 'guest'
+      ? new GuestRuntime(cluster, seam, options)
+      : new MemberRuntime(cluster, seam, options);
+  const actions: Installed['actions'] = {
+    run: (name, ...args) => runtime.caller.run(name, args),
+    live: (scope) => runtime.views.open(scope),
+  };
+  const installed = { runtime, actions };
+  cluster[INSTALLED] = installed;
+  return installed;
+}
+
+export type * from './common/types.ts';

@@ -1,0 +1,172 @@
+import {
+  BACKED_UP_PREFIX,
+  GUEST_RESPONSE_TOPIC,
+  GUESTS_WAIT_TOPIC,
+  REQUEST_TOPIC,
+  RESPONSE_TOPIC,
+  TRANSIENT_PREFIX,
+  type CallRequest,
+  type ClusterError,
+  type ExecutorResponse,
+  type MemberSeam,
+  type Mirror,
+} from '../addon.ts';
+import { ActionCaller } from './caller/caller.ts';
+import { ActionViews } from './caller/views.ts';
+import {
+  describeOlderMembers,
+  executorOf,
+  isExecutor,
+  isTimerDue,
+  standingOf,
+  TICK_MS,
+  type AnyActionsOptions,
+  type MemberContext,
+} from './common/context.ts';
+import { failed, storedError } from './common/errors.ts';
+import type { ExecutorRecord } from './common/stored-state.ts';
+import { TimerIndex } from './common/timers.ts';
+import { diagnoseActions } from './diagnosis.ts';
+import { ExecutorElection } from './executor/election.ts';
+import { Executor } from './executor/executor.ts';
+import { TimerFailureReporter } from './executor/timer-failures.ts';
+import { ExecutorVacancy } from './executor/vacancy.ts';
+
+/** How long a `guests-wait` message stays valid. A member repeats it each second while its guests wait. */
+const GUESTS_WAIT_MS = 2500;
+/** A member mirrors all keys of actions, because it may become the executor at any time. */
+const FIXED_SCOPES = [{ prefix: BACKED_UP_PREFIX }];
+
+/** The action runtime of one member's opening. It connects the components to the mirror, other pages and the clock. */
+export class MemberRuntime implements MemberContext {
+  readonly mirror: Mirror;
+  readonly timers = new TimerIndex();
+  readonly caller: ActionCaller;
+  readonly views: ActionViews;
+  readonly #executor = new Executor(this);
+  readonly #election: ExecutorElection;
+  readonly #failures = new TimerFailureReporter(this);
+  readonly #vacancy = new ExecutorVacancy(this);
+  readonly #stopListening: () => void;
+  /** Null: this tab knows of no executor. */
+  #executorPage: string | null = null;
+  #guestsWaitUntil = -Infinity;
+  #cancelTick: () => void;
+
+  constructor(
+    readonly cluster: MemberContext['cluster'],
+    readonly seam: MemberSeam,
+    public options: AnyActionsOptions,
+  ) {
+    this.views = new ActionViews(this, () => this.caller.pending.values(), FIXED_SCOPES);
+    this.caller = new ActionCaller(this, (change) => this.views.refresh(change));
+    this.#election = new ExecutorElection(this, (error) => this.caller.fail(error.code, error.message));
+    this.#cancelTick = seam.clock.after(TICK_MS, () => this.#tick());
+    this.#stopListening = seam.onStatus(() => {
+      this.caller.recentRevision.renew();
+      this.#election.review();
+    });
+    this.mirror = seam.mirror(
+      { prefix: TRANSIENT_PREFIX, also: FIXED_SCOPES, standing: 'early', listsKeys: true },
+      {
+        onMessage: (hasChanged) => this.#onMirror(hasChanged),
+        onEnd: (error) => this.#end(error),
+        table: this.timers,
+      },
+    );
+    this.#listenToPages();
+    seam.onDiagnose(() => diagnoseActions(this));
+  }
+
+  #listenToPages(): void {
+    const { seam } = this;
+    seam.routeGuestCalls(() => (this.#vacancy.health === 'no-executor' ? seam.page() : this.#executorPage));
+    seam.onGreeted((page) => {
+      this.#vacancy.reset();
+      if (page === this.#executorPage) this.caller.resend();
+    });
+    seam.listen(REQUEST_TOPIC, (request: CallRequest, page) => this.#onRequest(request, page));
+    seam.listen(GUESTS_WAIT_TOPIC, () => {
+      this.#guestsWaitUntil = seam.clock.now() + GUESTS_WAIT_MS;
+    });
+    seam.listen(RESPONSE_TOPIC, (response: ExecutorResponse, page) => {
+      if (page === this.#executorPage) this.#election.resetSilence();
+      this.caller.onResponse(response);
+    });
+  }
+
+  /**
+   * Rejects a guest's request if no member can execute it. Guests that run 0.4.0, or whose member has no actions, have
+   * no other way to find out.
+   */
+  #onRequest(request: CallRequest, page: string): void {
+    if (this.#vacancy.health !== 'no-executor' || request.grant === undefined) {
+      this.#executor.onRequest(request, page);
+      return;
+    }
+    this.seam.send(page, GUEST_RESPONSE_TOPIC, {
+      opening: request.opening,
+      error: storedError(failed('older-tabs', describeOlderMembers(this))),
+    } satisfies ExecutorResponse);
+  }
+
+  /** Resolves once the views show the change. A message without a change is the executor's alarm. */
+  #onMirror(hasChanged: boolean): Promise<void> | undefined {
+    // An `early` replica may contain a long-outdated executor and timer failures, so only the views use it.
+    if (this.mirror.standing === 'early') return this.views.refresh('mirror-changed');
+    this.views.confirmation.review();
+    const shown = hasChanged ? this.#onMirrorChange() : undefined;
+    this.#executor.review();
+    return shown;
+  }
+
+  #onMirrorChange(): Promise<void> {
+    const shown = this.views.refresh('mirror-changed');
+    const executor = executorOf(this);
+    if ((executor?.page ?? null) !== this.#executorPage) this.#onNewExecutor(executor);
+    this.caller.review();
+    this.#election.review();
+    this.#failures.review();
+    this.#vacancy.report();
+    return shown;
+  }
+
+  #onNewExecutor(executor: ExecutorRecord | null): void {
+    this.#executorPage = executor?.page ?? null;
+    this.#election.resetSilence();
+    this.#vacancy.reset();
+    this.#executor.onNewExecutor(executor);
+  }
+
+  /** Only a tab that waits for the executor asks it, so an idle cluster has no traffic. */
+  #tick(): void {
+    const { caller } = this;
+    const election = this.#election;
+    const isWaiting = this.#isWaitingForExecutor;
+    this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
+    this.views.confirmation.retry();
+    // Until a read has returned, this tab may not have measured how long a response takes.
+    const mayJudge = this.cluster.status.hasQuorum && caller.recentRevision.value !== null;
+    election.onTick(isWaiting && mayJudge);
+    caller.recentRevision.renew();
+    if (isWaiting) caller.ask();
+    if (this.#executorPage !== null && isExecutor(this)) election.collectReceipts(this.#executorPage);
+    election.review();
+    this.#executor.tick();
+    this.#vacancy.tick();
+  }
+
+  get #isWaitingForExecutor(): boolean {
+    if (standingOf(this) === 'outdated') return false;
+    const doGuestsWait = this.seam.clock.now() < this.#guestsWaitUntil;
+    const doesTimerWait = this.mirror.standing !== 'early' && isTimerDue(this);
+    return this.caller.pending.size > 0 || doGuestsWait || doesTimerWait;
+  }
+
+  #end(error: ClusterError | null): void {
+    this.#cancelTick();
+    this.#stopListening();
+    this.caller.end(error);
+    this.views.end(error);
+  }
+}

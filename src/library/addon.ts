@@ -1,0 +1,40 @@
+/**
+ * What an add-on imports from the library, besides the public types. `seam/seam.ts` has the interface. The values here are
+ * small and pure, because the add-on's bundle gets a copy of each. The package does not export this module.
+ */
+
+export { SEAM, SEAM_ADDITIONS } from './seam/seam.ts';
+export type {
+  ActionsHealth,
+  CallerInvitation,
+  GuestSeam,
+  InvitationAt,
+  MemberSeam,
+  Seam,
+  ViewParts,
+} from './seam/seam.ts';
+export * from './seam/action-protocol.ts';
+
+export { sleep } from '../shared/base/clock.ts';
+export { afterTimeout, deadlineOf, dueAt, TransferProgress, type Deadline } from '../shared/base/deadline.ts';
+export { checkNames } from '../shared/config/option-names.ts';
+export { ClusterError } from '../tab/api/cluster-error.ts';
+
+// Keys
+export type { Instruction } from '../core/kv/instruction.ts';
+export {
+  boundsOfPrefix,
+  isInside,
+  isWithin,
+  rangeOfPrefix,
+  type Bounds,
+  type KeyRange,
+} from '../core/kv/range.ts';
+export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
+export { byKey, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
+export { scopeId, type KeyScope } from '../node/contract/key-scope.ts';
+export type { ScopeIndex } from '../node/contract/scope-index.ts';
+export type { Claim } from '../tab/data/calls/claims.ts';
+export type { Mirror, MirrorTable } from './data/views/mirror.ts';
+export type { ReadSet } from './data/transactions/read-set.ts';
+export { inRangeOrder, type Layer, type Source, type Write } from './data/transactions/write-overlay.ts';

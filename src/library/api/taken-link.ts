@@ -1,0 +1,133 @@
+import { STORAGE_KEYS, type TabKey } from '../../shared/base/storage-keys.ts';
+import { parseFragment } from '../../tab/net/fragment.ts';
+import type { HintStorage } from '../../tab/supervisor/platform.ts';
+import { parseGuestLink } from './guest-link.ts';
+import { targetOf } from './link-target.ts';
+import { withoutLinks } from './link-text.ts';
+
+export const TAKEN_LINK_KEY = STORAGE_KEYS.takenLink.key();
+
+export interface TakenLink {
+  readonly link: string;
+  /** A `localStorage` key that exists until the browser signs out of the link's room. */
+  readonly signIn?: string;
+  /** The tab has opened the link's room. */
+  readonly isUsed?: true;
+  /** The app that has opened it. Release 0.6.0 did not store this. */
+  readonly app?: string;
+}
+
+/** `used`: this app has opened the tab's link. `other-app`: another app of the origin has. `new`: any other link. */
+export type LinkUse = 'new' | 'used' | 'other-app';
+
+/** Holds a link that is damaged, or that `sessionStorage` has refused. It is global, because each entry point bundles this module. */
+const PAGE_LINK = Symbol.for('tabraft/link');
+const page = globalThis as { [PAGE_LINK]?: string | undefined };
+
+/**
+ * Returns the link in the address, and removes it from there and from this entry of the history. The tab keeps the link
+ * until it leaves that room, so later calls return it on any page of the origin. Empty: there is none.
+ */
+export function takeLink(): string {
+  // A server that renders the page has no address.
+  if (typeof location === 'undefined') return '';
+  const target = targetOf(location.hash);
+  if (target === null) return page[PAGE_LINK] ?? storedLink();
+  const link = target.startsWith('#') ? target : `#${target}`;
+  try {
+    sessionStorage.removeItem(TAKEN_LINK_KEY);
+    store(sessionStorage, { link });
+    page[PAGE_LINK] = isIntact(link) ? undefined : link;
+  } catch {
+    // A member's browser remembers its room, but a guest would lose it on reload. Guest links can be revoked, so they
+    // may stay in the address.
+    if (link.startsWith('#g=')) return link;
+    page[PAGE_LINK] = link;
+  }
+  const url = new URL(location.href);
+  url.hash = withoutLinks(location.hash);
+  history.replaceState(history.state, '', url);
+  return link;
+}
+
+/** Null: the tab has taken no link that contains `part`. */
+export function takenLinkWith(tabStorage: HintStorage<TabKey>, part: string): TakenLink | null {
+  const text = tabStorage.getItem(TAKEN_LINK_KEY);
+  return text?.includes(part) === true ? (JSON.parse(text) as TakenLink) : null;
+}
+
+/** Classifies the link in the options of `openCluster` or `openGuest`. The options need not be valid. */
+export function linkUseOf(
+  tabStorage: HintStorage<TabKey>,
+  { app, invitation }: { readonly app?: unknown; readonly invitation?: unknown },
+): LinkUse {
+  const taken =
+    typeof invitation === 'string' && invitation !== '' ? takenLinkWith(tabStorage, invitation) : null;
+  if (taken?.isUsed !== true || taken.link !== invitation) return 'new';
+  return (taken.app ?? app) === app ? 'used' : 'other-app';
+}
+
+/** Marks the tab's stored link as used, if it contains `part`. */
+export function onLinkOpened(
+  tabStorage: HintStorage<TabKey>,
+  part: string,
+  signIn: string,
+  app: string,
+): void {
+  const taken = takenLinkWith(tabStorage, part);
+  if (taken !== null) store(tabStorage, { ...taken, isUsed: true, app, ...(isStored(signIn) && { signIn }) });
+}
+
+/** A reload must not lead back to a room that the tab has left. `part`: only a link that contains this is forgotten. */
+export function forgetTakenLink(tabStorage: HintStorage<TabKey>, part = ''): void {
+  if (page[PAGE_LINK]?.includes(part) === true) page[PAGE_LINK] = undefined;
+  if (takenLinkWith(tabStorage, part) !== null) tabStorage.removeItem(TAKEN_LINK_KEY);
+}
+
+/** The tab has left the link's room for a new one of this app. */
+export function onRoomCreated(tabStorage: HintStorage<TabKey>, app: string): void {
+  if ((takenLinkWith(tabStorage, '')?.app ?? app) === app) forgetTakenLink(tabStorage);
+}
+
+/** Returns the tab's link if it still applies. The browser may have signed out while the tab showed another page. */
+function storedLink(): string {
+  try {
+    const taken = takenLinkWith(sessionStorage, '');
+    if (taken === null) return '';
+    const isSignedOut = taken.signIn !== undefined && !isStored(taken.signIn);
+    // Leaving a room clears its link. A damaged link opens no room, so a navigation clears it instead.
+    const isAbandoned = !isIntact(taken.link) && hasNavigated();
+    if (!isSignedOut && !isAbandoned) return taken.link;
+    sessionStorage.removeItem(TAKEN_LINK_KEY);
+  } catch {
+    // A blocked storage has no link.
+  }
+  return '';
+}
+
+function isIntact(link: string): boolean {
+  if (parseFragment(link).kind === 'secret') return true;
+  try {
+    parseGuestLink(link);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function hasNavigated(): boolean {
+  const [load] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  return load?.type === 'navigate';
+}
+
+function store(tabStorage: HintStorage<TabKey>, taken: TakenLink): void {
+  tabStorage.setItem(TAKEN_LINK_KEY, JSON.stringify(taken));
+}
+
+function isStored(key: string): boolean {
+  try {
+    return localStorage.getItem(key) !== null;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,246 @@
+import type { Rollback } from '../rollbacks/rollbacks.ts';
+import type { ClusterError } from '../../tab/api/cluster-error.ts';
+import type { Json } from '../../tab/api/codec.ts';
+import type {
+  CallOptions,
+  Channel,
+  ExportOptions,
+  LiveOptions,
+  LiveScope,
+  LiveView,
+  MaybePromise,
+  PredictingView,
+  Presence,
+  ReadOptions,
+  RetryOptions,
+  Shared,
+  TransactionScope,
+  Updated,
+} from '../../tab/api/types.ts';
+import type { EntryKey, NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from '../../tab/api/schemas.ts';
+import type { Diagnosis } from '../status/diagnosis.ts';
+import type { ClusterStatus } from '../status/status.ts';
+
+export interface StartAnewOptions {
+  /**
+   * What to do if another tab has already called `startAnew`, or if the room has forked. `join`, the default, joins the
+   * successor or the other side, and throws `newer-copy` if that would discard this browser's writes. `force` joins it
+   * regardless. `ignore` creates another cluster. Once the other side of a fork has closed, `ignore` only dismisses the
+   * fork, as `dismissFork` does.
+   */
+  readonly successor?: 'join' | 'force' | 'ignore';
+}
+
+export interface JoinOptions {
+  /** The tab joins even if the other side lacks writes of this browser. `rollbacks()` then has them. The default is false. */
+  readonly dropWrites?: boolean;
+}
+
+/** What a guest may do. Everything else is `forbidden`. */
+export interface Rights {
+  /** The key prefixes that the guest may read and watch. `lot` also covers `lottery`, so end a prefix with `/`. */
+  readonly read: readonly string[];
+  /** The guest may read and watch keys that start with one of these prefixes followed by its own `self.id`. */
+  readonly readOwn?: readonly string[];
+  /** The names of the actions that it may run. */
+  readonly actions: readonly string[];
+  /** The names of the channels on which it may send and listen. */
+  readonly channels: readonly string[];
+  /** The names of the presences that it may see and join. */
+  readonly presence: readonly string[];
+}
+
+export interface InviteOptions extends Partial<Rights>, CallOptions {
+  /**
+   * Inviting again with the same name and terms returns the same link, until it is revoked or expires. Different terms
+   * throw `invalid`. The guest can see the name.
+   */
+  readonly name?: string | undefined;
+  /** For your own use. Actions and the guest see it. */
+  readonly label?: string | undefined;
+  /** The expiry time, on the clock of the cluster's `now()`. By default, the invitation lasts until it is revoked. */
+  readonly expiresAt?: number | undefined;
+}
+
+export interface InvitationTerms extends Rights {
+  /** Identifies the invitation. It is not secret and grants no access. */
+  readonly id: string;
+  readonly name: string | null;
+  readonly readOwn: readonly string[];
+  readonly label: string | null;
+  readonly expiresAt: number | null;
+}
+
+export interface Invitation extends InvitationTerms {
+  /** The guest's link, as `invite` has returned it. */
+  readonly link: string;
+  /** The connected guests that this tab knows of, each with its `self.id` and its number of open tabs. */
+  readonly guests: readonly { readonly id: string; readonly tabs: number }[];
+  /** The ids of the guests that were removed from this invitation. */
+  readonly removed: readonly string[];
+}
+
+export interface InvitationsSnapshot {
+  /** False: the view has not read this tab's copy yet. */
+  readonly loaded: boolean;
+  /** The invitations that are neither revoked nor expired, oldest first. */
+  readonly invitations: readonly Invitation[];
+  /** Why the view has ended. */
+  readonly error: ClusterError | null;
+}
+
+/** A live view of the invitations and their guests. Its functions need no `this`. */
+export interface InvitationsView {
+  /** The same object until something changes. */
+  readonly getSnapshot: () => InvitationsSnapshot;
+  /** Calls the listener at once, and after each change. Returns a function that removes it. */
+  readonly subscribe: (listener: (snapshot: InvitationsSnapshot) => void) => () => void;
+  /** Stops the updates. */
+  readonly close: () => void;
+}
+
+export interface RevokeOptions extends CallOptions {
+  /** Removes only the guest with this `self.id`. The link keeps working for others. */
+  readonly guest?: string;
+}
+
+/** The events of a cluster. */
+export interface ClusterEventMap {
+  /** `status` has changed. */
+  change: Event & { readonly status: ClusterStatus };
+}
+
+/** This tab's handle to a cluster. All calls throw a `ClusterError` if they do not succeed. */
+export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shared<V, S>, EventTarget {
+  /**
+   * Reads a key, calls `change`, and writes what it returns. Null deletes the key. If another write came in between, it
+   * starts over, so `change` must have no side effects. Throws `conflict` after `timeoutMs`.
+   */
+  update<K extends string>(
+    key: K,
+    change: (value: ValueAt<V, S, K> | undefined) => MaybePromise<Writable<ValueAt<V, S, K>> | null>,
+    options?: RetryOptions,
+  ): Promise<Updated<ValueAt<V, S, K>>>;
+  /**
+   * Like `update`, for several keys. It is serializable. Resolves with what the callback returns. If it throws, nothing
+   * is written. It starts over after a conflict, so the callback must have no side effects.
+   */
+  runTransaction<T>(callback: (tx: TransactionScope<V, S>) => T, options?: RetryOptions): Promise<Awaited<T>>;
+  /** Mirrors keys, and shows this tab's `put`, `delete` and `update` before the call returns. A write that fails is withdrawn. */
+  live<P extends string>(
+    options: LiveScope<P> & { readonly predict: true },
+  ): PredictingView<ValueUnder<V, S, P>, EntryKey<S, P>>;
+  /** Mirrors keys until the view is closed. Once a write of this tab has resolved, the view shows it. */
+  live<P extends string>(options: LiveOptions<P>): LiveView<ValueUnder<V, S, P>, EntryKey<S, P>>;
+  /**
+   * The tabs that are present. The entries are ephemeral keys under `name/`. Each call with one name returns the same
+   * object, which stays open until each caller has closed it.
+   */
+  presence<N extends string>(name: N): Presence<ValueUnder<V, S, `${N}/`>>;
+  /** Sends JSON values of up to 4,096 bytes to the other open tabs. They are not stored, and may be lost. */
+  channel<T = Json>(name: string): Channel<T>;
+  /**
+   * Milliseconds since 1970, nearly the same in all tabs. It never runs backwards within a page. It is 0 until this browser
+   * has first reached the cluster, which `ready` waits for.
+   */
+  now(): number;
+  /** Who this tab is in the cluster. */
+  readonly self: {
+    /** Names this browser in this cluster. It survives reloads, and differs between clusters. */
+    readonly id: string;
+    /** Whether `tabraft keep` or the `keeper` option opened the room. Apps should not count such a tab as a user. */
+    readonly isKeeper: boolean;
+    /** `openGuest` has opened the room in this tab. */
+    readonly isGuest: boolean;
+  };
+  /** Makes a guest's link, `#g=…`, with only these rights. Append it to your page's URL. `openGuest` opens it. */
+  invite(options: InviteOptions): Promise<string>;
+  /** Lists the guests' links that are neither revoked nor expired, oldest first. The member's link is `invitation`. */
+  invitations(options?: ReadOptions): Promise<Invitation[]>;
+  /** Follows the guests' links and who is connected, until the view is closed. */
+  liveInvitations(): InvitationsView;
+  /**
+   * Revokes an invitation, given its link or its `id`. Once this resolves, no later write reaches its guests, and none
+   * of their actions takes effect. Resolves to false if there was no such invitation.
+   */
+  revoke(invitation: string, options?: RevokeOptions): Promise<boolean>;
+  /** Makes a backup for `createCluster({ from })`: all keys and timers, without ephemeral keys. It is not encrypted. */
+  export(options?: ExportOptions): Promise<Blob>;
+  /**
+   * Resolves once this tab can write. It has no timeout. Rejects if the cluster is closed or stopped first, or with the signal's reason.
+   */
+  ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
+  /** `change` fires with each new `status`. */
+  addEventListener<K extends keyof ClusterEventMap>(
+    type: K,
+    listener: (event: ClusterEventMap[K]) => void,
+    options?: boolean | AddEventListenerOptions,
+  ): void;
+  addEventListener(...given: Parameters<EventTarget['addEventListener']>): void;
+  removeEventListener<K extends keyof ClusterEventMap>(
+    type: K,
+    listener: (event: ClusterEventMap[K]) => void,
+    options?: boolean | EventListenerOptions,
+  ): void;
+  removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void;
+  /**
+   * The member's link, `#c=…`. It grants full, permanent access and cannot be revoked. For a guest's link with limited
+   * permissions, call `invite`.
+   */
+  readonly invitation: string;
+  /**
+   * Identifies the room. It is not secret, so it can appear in URLs. `openCluster` accepts it in a browser that already
+   * stores the room.
+   */
+  readonly roomId: string;
+  /** This tab's current state. The event `change` reports each new one. Show its `message` to your users. */
+  readonly status: ClusterStatus;
+  /** This tab's state for a bug report. It takes at most a second and never rejects, even after `close`. */
+  diagnose(): Promise<Diagnosis>;
+  /**
+   * Recovers from the permanent loss of the majority. If another tab has already created a successor
+   * (`status.hasSuccessor`), this tab joins it. Otherwise it creates a cluster from the newest reachable replica, which
+   * may lack the last writes. It creates none while a majority or another side of a fork is reachable, and waits a few
+   * seconds to be sure.
+   *
+   * Resolves once this tab has the new cluster's data. `invitation` then refers to that cluster. If the call throws,
+   * the tab keeps its replica.
+   */
+  startAnew(options?: StartAnewOptions): Promise<void>;
+  /**
+   * Moves this tab to a successor, or to the other side of a fork. It never creates a room. It throws `newer-copy` if
+   * joining would discard this browser's writes. If the call throws, the tab keeps its replica.
+   */
+  joinOtherSide(options?: JoinOptions): Promise<void>;
+  /**
+   * Stops reporting a fork in the whole room. Any member can call it. It creates no room, moves no tab and deletes no
+   * replica. It throws `invalid` while the other side is open.
+   */
+  dismissFork(): Promise<void>;
+  /**
+   * The last three replicas that this browser has discarded during recovery with writes of their own, newest first. Each is
+   * a backup, which `createCluster({ from })` restores. The call needs no quorum.
+   */
+  rollbacks(): Promise<Rollback[]>;
+  /**
+   * Hands this tab's vote over where the cluster's `quorum` allows it, and closes. The tab's data stays in the browser, for
+   * the next time that the cluster is opened. It first waits for pending writes, at most for the default timeout of a `put`.
+   */
+  close(): Promise<void>;
+  /**
+   * Gives up this tab's vote and membership, deletes its copy, and closes. The last member keeps its copy. If the
+   * others cannot take over in time, it still closes, keeps the copy, and throws `not-handed-over`.
+   */
+  leave(): Promise<void>;
+  /** Like `close`, for `await using`. Browsers that lack the symbol have no such method. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** A cluster that this browser knows. */
+export interface KnownCluster {
+  /** Its member's link. */
+  readonly invitation: string;
+  readonly roomId: string;
+  /** When a tab of this browser last opened it, in milliseconds since 1970. */
+  readonly openedAt: number;
+}

@@ -1,0 +1,456 @@
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import { Rollbacks, type Rollback } from '../rollbacks/rollbacks.ts';
+import type { LeaveResult } from '../worker/voters/hand-over.ts';
+import { closed, ClusterError } from '../../tab/api/cluster-error.ts';
+import { AppHandle } from '../member/app-handle.ts';
+import { type RoomSetup, type RoomTab, openRoomTab } from '../member/room-tab.ts';
+import { AncestorMigration } from '../recovery/ancestor-migration.ts';
+import type { PageNetworkOptions } from '../../tab/supervisor/connections.ts';
+import type { RunOptions } from '../../tab/supervisor/node-handle.ts';
+import { findSelfId } from '../member/identity.ts';
+import { forgetTakenLink } from '../api/taken-link.ts';
+import { eraseRoom, forgetLeftRoom } from './rooms.ts';
+import { StatusModel } from './status-model.ts';
+import { TabRoom } from './tab-room.ts';
+import { CatalogRepair } from './catalog-repair.ts';
+import { LOST_COPY, setCopyFlags } from './copy-flags.ts';
+import { PageLife } from './page-life.ts';
+import { CopyRenewal } from '../recovery/copy-renewal.ts';
+import { dismissFork } from '../recovery/dismiss-fork.ts';
+import { dropsWritesOf, joinOtherSide } from '../recovery/join-other-side.ts';
+import { RecoveryCalls, type CallName } from '../recovery/recovery-calls.ts';
+import type { RecoveryDeps } from '../recovery/recovery-deps.ts';
+import { SuccessorAnnouncer, type Speaker } from '../successors/successor-announcer.ts';
+import { choiceOf, startAnew } from '../recovery/start-anew.ts';
+import { StandIns } from '../member/stand-ins.ts';
+import type { Cluster, JoinOptions, StartAnewOptions } from '../api/types.ts';
+import { ChangeLog } from '../status/change-log.ts';
+import { ClusterCalls } from './cluster-calls.ts';
+import { diagnose, type Diagnosis } from '../status/diagnosis.ts';
+import { logNotice } from '../status/logger.ts';
+import type { GuestNetwork } from '../guests/network/network.ts';
+import type { RoomProblem } from '../guests/protocol/messages.ts';
+import { nextChange } from '../status/next-change.ts';
+import { othersOf } from '../status/outage.ts';
+import { fragmentOf } from '../../tab/net/fragment.ts';
+import { CLOSED, DELETED, type ClusterStatus } from '../status/status.ts';
+
+export interface AppSetup<V> extends RoomSetup<V> {
+  readonly app: string;
+  readonly network: PageNetworkOptions;
+  /** Absent: this tab serves no guests. */
+  readonly guestNetwork?: GuestNetwork | undefined;
+  /** Gets the notices unless there is a `log`. */
+  readonly onNotice: (notice: NodeNotice) => void;
+  /** Called before the tab starts. The test kits attach here. */
+  onCreated?(cluster: Cluster<V>, tab: RoomTab<V>): void;
+}
+
+const NOT_HANDED_OVER =
+  'The other tabs could not take over in time. This tab is closed, and keeps its data. They may need it to come back.';
+
+/**
+ * The object that `openCluster` and `createCluster` give an app. It adds the status, the recovery calls and closing to
+ * the data calls of `ClusterCalls`. It runs in the page.
+ */
+export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
+  readonly #model: StatusModel<V>;
+  /** The status of the last `change` event. */
+  #published: ClusterStatus;
+  /** Defined only where the browser has the symbol. */
+  declare [Symbol.asyncDispose]: () => Promise<void>;
+  readonly #tab: RoomTab<V>;
+  readonly #setup: AppSetup<V>;
+  #standIns: StandIns;
+  /** During a recovery call, the extra run that fetches the data of the cluster to which the tab moves. */
+  #fetchingRun: AppHandle | null = null;
+  readonly #successorAnnouncer: SuccessorAnnouncer;
+  readonly #renewal: CopyRenewal<V>;
+  readonly #recovery: RecoveryCalls;
+  readonly #pageLife: PageLife;
+  readonly #stopListening: () => void;
+  #isDeleted = false;
+  /** The start has found that the browser has lost the data that it once had of this room. */
+  #wasCopyLost = false;
+
+  /** Resolves once this tab's node runs, whether or not another tab can be reached. */
+  static async open<V>(given: AppSetup<V>): Promise<Cluster<V>> {
+    const { log } = given;
+    const setup: AppSetup<V> = log ? { ...given, onNotice: (notice) => logNotice(log, notice) } : given;
+    try {
+      return await openRoomTab(setup, async (tab) =>
+        new AppCluster(tab, setup, await findSelfId(tab)).#start(),
+      );
+    } catch (error) {
+      if (error instanceof ClusterError) throw error;
+      const message = `The cluster cannot be opened: ${messageOf(error)}`;
+      throw new ClusterError('not-running', 'failed', message, { cause: error });
+    }
+  }
+
+  /** Creates the helpers, and subscribes to their changes and to the room's deletion. It starts no node. */
+  private constructor(tab: RoomTab<V>, setup: AppSetup<V>, selfId: string) {
+    super(tab, setup, selfId);
+    this.#tab = tab;
+    this.#setup = setup;
+    this.#standIns = this.#createStandIns();
+    this.#successorAnnouncer = new SuccessorAnnouncer(setup);
+    this.#recovery = new RecoveryCalls(setup.platform.clock, () => this.#model.update());
+    this.#pageLife = new PageLife({
+      clock: setup.platform.clock,
+      supervisor: tab.supervisor,
+      waits: tab.data.waits,
+      depart: () => this.#depart(),
+      onError: this.#reportError,
+    });
+    this.#renewal = new CopyRenewal(tab);
+    this.#model = new StatusModel({
+      tab,
+      identity: this.identity,
+      actionsReport: this.actionsReport,
+      recovery: this.#recovery,
+      pageLife: this.#pageLife,
+      standIns: () => this.#standIns,
+      onNotice: setup.onNotice,
+    });
+    this.#published = this.#model.current;
+    this.#subscribe();
+    this.#stopListening = setup.platform.onDeletion((clusterId) => {
+      if (clusterId !== tab.supervisor.keys.clusterId) return;
+      this.#onDeleted().catch(this.#reportError);
+    });
+    // `await using` looks for this method. Older browsers do not have the symbol.
+    if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
+  }
+
+  /**
+   * Starts the tab's node, and warns if the browser has lost its copy. If the start fails, it closes the tab and
+   * throws.
+   */
+  async #start(): Promise<this> {
+    const { platform, app, secret, network, keeper, onNotice } = this.#setup;
+    const { supervisor } = this.#tab;
+    // A flag in `localStorage` shows that the browser has had a copy. If the catalog is lost too, the tab is creating a
+    // new room in place of its last one, so only the flag of the whole app can show the loss.
+    const flagKey =
+      secret === null && this.#tab.bootstrap
+        ? STORAGE_KEYS.appCopyFlag.key(app)
+        : STORAGE_KEYS.roomCopyFlag.key(supervisor.keys.clusterId);
+    const flag = platform.browserStorage.getItem(flagKey);
+    this.#setup.onCreated?.(this, this.#tab);
+    try {
+      await this.#tab.start({
+        createHandle: (options) => new AppHandle({ ...options, app, network }, keeper),
+        onPageEvent: (event) => this.#pageLife.onEvent(event),
+        // The error of a call that times out includes this message.
+        trouble: () => this.#model.trouble,
+        onChange: () => this.#model.update(),
+        onNotice,
+      });
+      const reason = supervisor.run?.stoppedReason ?? null;
+      if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
+      // A stop is not a failure while the supervisor replaces the run, as it does for a member that the cluster has
+      // removed.
+      if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
+      // `isFirstStored`: the browser had no stored member of this room. `lost`: an earlier start has found the loss.
+      this.#wasCopyLost = flag === 'lost' || (flag !== null && supervisor.run?.isFirstStored === true);
+      if (this.#wasCopyLost) {
+        // Until the data is back, the next tab must not mistake the new, empty member for the lost replica.
+        if (this.status.phase !== 'ready') platform.browserStorage.setItem(flagKey, 'lost');
+        onNotice({ level: 'warning', text: LOST_COPY });
+      }
+      // The node's first report may still be in flight. Without it, the status would name no members.
+      if (supervisor.run?.status === null) await supervisor.run.refresh();
+      new TabRoom(platform, app).onOpened(supervisor.keys, secret);
+      return this;
+    } catch (error) {
+      // If the tab was asked to create the cluster, its data is wiped: the app never got the secret.
+      await this.#close((run) => run.end(this.#setup.bootstrap === true));
+      throw error;
+    }
+  }
+
+  get invitation(): string {
+    return fragmentOf(this.#tab.supervisor.keys.secret);
+  }
+
+  get roomId(): string {
+    return this.#tab.supervisor.keys.roomId;
+  }
+
+  get status(): ClusterStatus {
+    return this.#published;
+  }
+
+  /**
+   * Returns a report for troubleshooting. The status is a callback, so that it is read after the worker has responded.
+   */
+  async diagnose(): Promise<Diagnosis> {
+    return diagnose(this.#tab.supervisor.run, this.#setup, this.#wasCopyLost, () => ({
+      ...this.status,
+      actions: this.actionsReport.diagnose(),
+      guests: this.guestServer.diagnose(),
+    }));
+  }
+
+  /**
+   * Waits for the phase `ready`, without a timeout. Rejects if the tab closes, its node stops, or `signal` aborts.
+   */
+  async ready({ signal }: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    for (;;) {
+      signal?.throwIfAborted();
+      const { phase, message } = this.status;
+      if (this.#tab.supervisor.isClosed) throw closed();
+      if (phase === 'stopped') throw notRunning(message ?? '');
+      if (phase === 'ready') return;
+      await nextChange(this, signal);
+    }
+  }
+
+  /**
+   * Recovers from a lost majority: the tab creates a successor from a surviving replica. If a successor exists, the
+   * choice `join` joins it unless that drops this browser's writes, `force` joins it even then, and `ignore` does not
+   * join.
+   */
+  async startAnew(options?: StartAnewOptions): Promise<void> {
+    const choice = choiceOf(options);
+    // A call is named after the advice that it follows. The status advises only the default choice, `join`.
+    await this.#recover(choice === 'join' ? 'start-anew' : choice, (deps) => startAnew(deps, choice));
+  }
+
+  /**
+   * Moves this tab to a successor, or to the other side of a fork. Throws if that would lose writes of this browser,
+   * unless `dropWrites` is set.
+   */
+  async joinOtherSide(options?: JoinOptions): Promise<void> {
+    const dropsWrites = dropsWritesOf(options);
+    const name = dropsWrites ? 'drop-writes' : 'join-other-side';
+    // The side that the tab has just left may still be open, and the second click must not take it back there.
+    if (this.status.advice === name || !this.#recovery.isDoubleClick(name))
+      await this.#recover(name, (deps) => joinOtherSide(deps, dropsWrites));
+  }
+
+  /** Stops reporting a fork whose other side is closed. */
+  async dismissFork(): Promise<void> {
+    await this.#recover('dismiss-fork', dismissFork);
+  }
+
+  async rollbacks(): Promise<Rollback[]> {
+    const rollbacks = new Rollbacks(this.#setup.platform.rollbacks, this.#tab.supervisor.keys.clusterId);
+    return rollbacks.list().catch((error: unknown) => {
+      throw notRunning(`The rollbacks cannot be read: ${messageOf(error)}`);
+    });
+  }
+
+  /** Runs recovery calls one at a time. If an advised call fails, that advice pauses, except after `newer-copy`. */
+  #recover(name: CallName, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
+    return this.#recovery.run(name, this.status.advice === name, () => this.#runRecovery(operation));
+  }
+
+  /** Gives a recovery operation the parts of this tab, and turns each of its failures into a `ClusterError`. */
+  async #runRecovery(operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
+    const { supervisor } = this.#tab;
+    const createRun = (options: RunOptions): AppHandle => {
+      this.#fetchingRun = this.#createExtraRun(options, () => undefined);
+      // This stops the tab from announcing the cluster that it is about to leave.
+      this.#model.update();
+      return this.#fetchingRun;
+    };
+    const deps = {
+      tab: this.#tab,
+      run: this.#requireRun(),
+      standIns: this.#standIns,
+      renewal: this.#renewal,
+      // The operation needs these settings to enter the signaling rooms of related clusters.
+      visits: this.#setup,
+      onNotice: this.#setup.onNotice,
+      createRun,
+    };
+    try {
+      await operation(deps);
+      this.#requireRun(); // only a check: throws if the tab has closed or its node has stopped meanwhile
+    } catch (error) {
+      if (supervisor.isClosed) throw closed();
+      if (error instanceof ClusterError) throw error;
+      throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
+    } finally {
+      this.#fetchingRun = null;
+      // An operation closes the stand-ins when it moves the tab to another cluster or copy.
+      if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
+    }
+  }
+
+  /** Without pending writes, the tab begins to close within this call. */
+  async close(): Promise<void> {
+    const { data } = this.#tab;
+    if (!data.openWrites.isIdle) await data.openWrites.drain(data.startTimeout({}));
+    await this.#close();
+  }
+
+  /**
+   * Asks the cluster to remove this tab's member, and closes. The room stays in the catalog while the browser has a
+   * copy: that of another tab, or this one if it was not removed. The room's last member is never removed, which is no
+   * error.
+   */
+  async leave(): Promise<void> {
+    const { supervisor, data } = this.#tab;
+    if (!data.openWrites.isIdle) await data.openWrites.drain(data.startTimeout({}));
+    if (supervisor.isClosed) throw closed();
+    const ended = { result: 'failed' as LeaveResult };
+    this.#forgetInTab();
+    await this.#close(async (run) => (ended.result = await run.leave()));
+    await new TabRoom(this.#setup.platform, this.#setup.app).forgetEarlierLinks(supervisor.keys);
+    const { result } = ended;
+    if (result === 'removed') await forgetLeftRoom(this.#setup.platform, this.#setup.app, supervisor.keys);
+    if (result === 'failed' || result === 'unknown')
+      throw new ClusterError('not-handed-over', result, NOT_HANDED_OVER);
+  }
+
+  /**
+   * Called when any tab of this browser deletes the room. If this tab has a quorum and reaches a member of another
+   * browser, it leaves first, so that the room does not lose a vote. Each tab erases the data, because one that was
+   * starting may have stored more.
+   */
+  async #onDeleted(): Promise<void> {
+    const { supervisor, catalog } = this.#tab;
+    const status = supervisor.run?.status ?? null;
+    const hasOthers = status?.hasQuorum === true && othersOf(status).length > 0;
+    this.#isDeleted = true;
+    this.#forgetInTab();
+    await this.#close((run) => (hasOthers ? run.leave() : run.end(false)));
+    await eraseRoom(this.#setup.platform, this.#setup.app, supervisor.keys.clusterId);
+    await catalog.forget(supervisor.keys.secret);
+  }
+
+  /**
+   * Removes the tab's hints that would lead a reload to this room, before `leave` or a deletion. That includes the link
+   * with which the room was opened, which may have a predecessor's secret.
+   */
+  #forgetInTab(): void {
+    const { platform, app, secret } = this.#setup;
+    if (secret !== null) forgetTakenLink(platform.tabStorage, secret);
+    new TabRoom(platform, app).forget(this.#tab.supervisor.keys);
+  }
+
+  /**
+   * Closes the tab. `end` replaces the usual end of its run. The stand-ins end last, because the hand-over may need
+   * their votes.
+   */
+  async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
+    this.#successorAnnouncer.update(null);
+    // `begin` lets the status explain a slow hand-over of the vote, and returns the function that ends this wait.
+    await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
+    await Promise.all([this.#standIns.close(), this.#recovery.close()]);
+    this.#stopListening();
+    this.#model.close(this.#isDeleted ? DELETED : CLOSED);
+  }
+
+  /**
+   * Called at the start, and after a recovery call has closed the stand-ins. The status names those that keep failing.
+   */
+  #createStandIns(): StandIns {
+    const { supervisor } = this.#tab;
+    return new StandIns({
+      clock: this.#setup.platform.clock,
+      createRun: (options, onChange) => this.#createExtraRun({ ...options, keys: supervisor.keys }, onChange),
+      onFailure: () => this.#model.update(),
+    });
+  }
+
+  /** Creates a run alongside the tab's own, for a stand-in or a recovery call. The app gets none of its notices. */
+  #createExtraRun(options: RunOptions, onChange: () => void): AppHandle {
+    const { app, platform, config, network } = this.#setup;
+    return new AppHandle({ ...options, app, platform, config, network, onChange, onNotice: () => undefined });
+  }
+
+  /** Ends all runs of this page at once, because the browser is about to unload, freeze or suspend it. */
+  #depart(): void {
+    this.#tab.supervisor.run?.depart();
+    this.#fetchingRun?.depart();
+    this.#standIns.depart();
+  }
+
+  /** Subscribes the parts that act on the status. The app's listeners are called after them. */
+  #subscribe(): void {
+    const model = this.#model;
+    const { log } = this.#setup;
+    const catalogRepair = new CatalogRepair(this.#tab);
+    const ancestorMigration = new AncestorMigration(this.#tab.data.calls);
+    const changeLog = log ? new ChangeLog(log) : null;
+    model.subscribe(() => this.#pageLife.onChange());
+    model.subscribe(({ liveRun }) => {
+      if (liveRun !== null) this.#renewal.update(liveRun).catch(this.#reportError);
+    });
+    model.subscribe(({ liveRun }) => ancestorMigration.update(liveRun));
+    model.subscribe(({ usableStatus, liveRun }) =>
+      this.#standIns.setOwnStatus(usableStatus, liveRun?.newestLog ?? null),
+    );
+    // A tab that is moving to another room no longer announces this one.
+    model.subscribe(({ liveRun }) =>
+      this.#successorAnnouncer.update(this.#fetchingRun === null ? speakerOf(liveRun) : null),
+    );
+    model.subscribe(({ liveRun, findsNoCopy }) => {
+      if (liveRun !== null) catalogRepair.update(liveRun, findsNoCopy).catch(this.#reportError);
+    });
+    model.subscribe(({ current }) => {
+      if (current.phase !== 'closed') this.guestServer.setProblems(this.#problemsForGuests(current));
+    });
+    model.subscribe(({ current }) => this.#publish(current));
+    // The app's logger also gets events that leave the status unchanged, such as retries.
+    model.subscribe(({ current }) => changeLog?.update(this.#tab.supervisor.run, current));
+  }
+
+  /** The problems of the room that this member reports to its guests, which run no node and cannot see them. */
+  #problemsForGuests({ isForked }: ClusterStatus): RoomProblem[] {
+    const problems: RoomProblem[] = [];
+    if (isForked) problems.push('forked');
+    // All open members have too old a version of the actions to execute them.
+    if (this.actionsReport.health === 'no-executor') problems.push('older-tabs');
+    // This tab has failed to load the current version, so the site's owner must deploy a higher one.
+    if (this.actionsReport.remedy?.advice === 'ask-owner') problems.push('needs-deploy');
+    return problems;
+  }
+
+  readonly #reportError = (error: unknown): void =>
+    this.#setup.onNotice({ level: 'error', text: messageOf(error) });
+
+  /**
+   * Fires `change` if the status differs. A ready tab also flags that the browser has a copy, so that a later loss
+   * shows.
+   */
+  #publish(status: ClusterStatus): void {
+    if (status === this.#published) return;
+    this.#published = status;
+    const { platform, app } = this.#setup;
+    const { keys, isClosed } = this.#tab.supervisor;
+    // A closing tab keeps its last phase. It must not set the flags again after `leave` or a deletion has cleared them.
+    if (status.phase === 'ready' && !isClosed) setCopyFlags(platform.browserStorage, app, keys, true);
+    this.dispatchEvent(Object.assign(new Event('change'), { status }));
+  }
+
+  /**
+   * Returns the tab's own run, for a recovery call. Throws if the tab is closed, has no run yet, or its node has a
+   * `stoppedReason`. It also returns a run that is still starting, or that `#depart` has ended.
+   */
+  #requireRun(): AppHandle {
+    const { run } = this.#tab.supervisor;
+    if (this.#tab.supervisor.isClosed) throw closed();
+    if (run === null) throw notRunning('This tab’s node is starting.');
+    if (run.stoppedReason !== null) throw notRunning(this.status.message ?? run.stoppedReason);
+    return run;
+  }
+}
+
+/** Only a voter with a quorum tells related rooms that this one is running. */
+function speakerOf(run: AppHandle | null): Speaker | null {
+  const isWorkingVoter = run?.status?.hasQuorum === true && ['leader', 'follower'].includes(run.status.role);
+  return isWorkingVoter && run.survivors !== null
+    ? { lineage: run.lineage, forks: run.survivors.forks }
+    : null;
+}
+
+function notRunning(reason: string): ClusterError {
+  return new ClusterError('not-running', 'failed', reason);
+}

@@ -1,0 +1,124 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import { ReadSet } from '../data/transactions/read-set.ts';
+import type { SharedData } from '../../tab/data/writes/shared-data.ts';
+import type { Grant } from '../guests/protocol/grants.ts';
+import type { GuestServer } from '../guests/server/guest-server.ts';
+import type { RoomTab } from '../member/room-tab.ts';
+import { GUESTS_WAIT_TOPIC, REQUEST_TOPIC } from '../seam/action-protocol.ts';
+import type { ActionsReport } from '../seam/actions-report.ts';
+import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';
+import { remedyFor, remedyForHosts } from '../status/remedy.ts';
+import type { MemberSeam } from '../seam/seam.ts';
+import { electionTimeoutOf } from '../common/votes.ts';
+import type { Topics } from '../../tab/supervisor/topics.ts';
+
+/**
+ * The executor's page gets this many election timeouts to respond, but at least `MIN_PATIENCE_MS`. The margin is added.
+ */
+const PATIENCE_TIMEOUTS = 1.5;
+const MIN_PATIENCE_MS = 3000;
+const PATIENCE_MARGIN_MS = 1000;
+/** A woken room stays awake for longer than this, so further actions within this time need not wake it. */
+const AWAKE_MS = 1000;
+
+export type MemberParts<V> = TabParts<SharedData<V>, Topics>;
+
+/**
+ * Builds the *seam* of a member's tab: the internal interface through which the add-on for actions uses the library.
+ * `MemberSeam` documents each function. Actions are functions of the app, which one tab, the *executor*, runs for all
+ * tabs.
+ */
+export function createMemberSeam<V>(
+  tab: RoomTab<V>,
+  guests: GuestServer<V>,
+  report: ActionsReport,
+): MemberSeam {
+  const { data, topics, listeners, supervisor } = tab;
+  const { platform, app } = tab.setup;
+  const peerAt = (page: string) => topics.peers.find((peer) => peer.page === page);
+  const timersKey = (): BrowserKey => STORAGE_KEYS.timersBegun.key(supervisor.keys.clusterId);
+  return {
+    ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform),
+    kind: 'member',
+    pendingWrites: data.pendingWrites,
+    isSureOfTime: () => guests.sharedClock.isSure,
+    createId: () => platform.createSecret(),
+    /** Calls the listener after each change of the member or its node. Returns a function that removes it. */
+    onStatus(listener) {
+      listeners.add(listener);
+      return () => void listeners.delete(listener);
+    },
+    onGreeted: (listener) => void topics.greetingListeners.add(listener),
+    /** Whether this tab is connected to the page, and can reach its node. The add-on asks this about the executor. */
+    isReachable(page) {
+      const peer = peerAt(page);
+      if (peer === undefined) return false;
+      const member = supervisor.run?.status?.members.find(({ id }) => id === peer.memberId);
+      // An observer is not a member, so only its connection shows whether it is reachable.
+      return member?.reachable ?? true;
+    },
+    nameOf(page) {
+      const memberId = page === topics.page ? supervisor.run?.memberId : peerAt(page)?.memberId;
+      return supervisor.run?.status?.members.find(({ id }) => id === memberId)?.name ?? null;
+    },
+    /** A page that is silent for longer is blocked. A crashed one would have become unreachable by then. */
+    patienceMs() {
+      const electionTimeoutMs = electionTimeoutOf(supervisor.run?.status ?? null);
+      return Math.max(MIN_PATIENCE_MS, PATIENCE_TIMEOUTS * electionTimeoutMs) + PATIENCE_MARGIN_MS;
+    },
+
+    // The executor runs actions as transactions. After a conflict, it takes a *claim*, which asks the other tabs to
+    // hold back their writes.
+    readSet: (copy, inFlight) => new ReadSet(copy, inFlight),
+    commit: (instructions, place) => data.commit(instructions, data.startOwnTimeout(), place),
+    takeClaim: () => data.calls.claims.take(),
+    /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
+    pushCommitTo(page) {
+      const member = peerAt(page)?.memberId;
+      if (typeof member === 'string') data.calls.node?.post({ type: 'supply', member: member as MemberId });
+    },
+    commitIfBlocked: (instructions) => data.calls.node?.post({ type: 'watchdog', instructions }),
+
+    // The browser notes the cluster time up to which its pages have begun to run timers, which are scheduled actions.
+    timersBegunUpTo: () => Number(platform.browserStorage.getItem(timersKey())) || 0,
+    noteTimersBegun: (upTo) => platform.browserStorage.setItem(timersKey(), String(upTo)),
+
+    // Guests run no node, and call actions through a member. A *grant* names the invitation with which a guest came.
+    readGrant: (grant, source) => guests.readGrant(grant as Grant, source),
+    routeGuestCalls: (executor) => guests.calls.routeTo(executor),
+    askForExecutor: () => topics.broadcast(GUESTS_WAIT_TOPIC, null),
+
+    /**
+     * The add-on calls this before each action and periodically, with the highest version of the actions that has run.
+     * If this page's is lower, this puts advice for the user into the status, and returns the text with which the
+     * add-on rejects the page's calls. Otherwise it clears the advice, and returns null. `remedyFor` also notes the
+     * version in the tab, so that the next page can tell whether a reload has helped.
+     */
+    noteVersion(highest, isOutdated) {
+      const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
+      report.setRemedy(remedy);
+      return remedy?.text ?? null;
+    },
+    remedyForMembers: () => remedyForHosts(report.remedy?.advice === 'ask-owner').text,
+    setHealth: (health) => report.setHealth(health),
+    onDiagnose(diagnose) {
+      report.diagnose = diagnose;
+    },
+  };
+}
+
+/**
+ * Installs a hook that wakes this tab's node when the page sends an action, its own or a guest's. In an idle room,
+ * nodes stop their heartbeats, and only ping every few seconds. Actions go from page to page, bypassing the nodes. So
+ * if the tab that executes them leads and hangs, an idle node would not notice until the next ping is due.
+ */
+export function wakeForActions<V>({ data, topics, setup }: RoomTab<V>): void {
+  const { clock } = setup.platform;
+  let wokenAt = -Infinity;
+  topics.onSend = (topic) => {
+    if (topic !== REQUEST_TOPIC || clock.now() - wokenAt < AWAKE_MS) return;
+    wokenAt = clock.now();
+    data.calls.node?.post({ type: 'wake' });
+  };
+}

@@ -1,0 +1,88 @@
+import { Rollbacks } from '../rollbacks/rollbacks.ts';
+import { Redirects } from '../member/redirects.ts';
+import { fragmentOf } from '../../tab/net/fragment.ts';
+import type { ClusterKeys } from '../../tab/net/secret.ts';
+import { lastSuccessor, type CatalogEntry } from '../../tab/supervisor/platform.ts';
+import { Lineage } from '../successors/lineage.ts';
+import type { KnownCluster } from '../api/types.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+import { TabRoom } from './tab-room.ts';
+
+// Lists and deletes an app's rooms in this browser, without opening them. The *catalog* is the browser's list of these
+// rooms. `startAnew` replaces a room by a *successor* with a new secret, and the old room's entry then points to that.
+
+/** The rooms that an app can offer its user to open. A replaced room is left out, because it leads to its successor. */
+export async function listRooms(platform: RoomPlatform, app: string): Promise<KnownCluster[]> {
+  const rooms = await currentRooms(platform, app);
+  return Promise.all(
+    rooms.map(async ({ secret, openedAt }) => ({
+      invitation: fragmentOf(secret),
+      roomId: await platform.roomIdOf(secret),
+      openedAt,
+    })),
+  );
+}
+
+/** Deletes a cluster together with its predecessors and successors, which hold its data and lead to its secret. */
+export async function deleteRoom(platform: RoomPlatform, app: string, secret: string): Promise<void> {
+  const catalog = platform.openCatalog(app);
+  const known = await new Redirects(catalog, platform.browserStorage).list();
+  const last = lastSuccessor(known, secret);
+  const related = known.map((entry) => entry.secret).filter((each) => lastSuccessor(known, each) === last);
+  const all = await Promise.all(
+    [...new Set([secret, ...related])].map((each) => platform.deriveKeys(each, app)),
+  );
+  // An interrupted `startAnew` may have stored a copy of a successor that the catalog lacks. `Lineage` reads its secret
+  // from `localStorage`. It is noted as `fork` if the old room has continued alongside it.
+  const hinted = all.flatMap(({ clusterId }) => {
+    const { successor, fork } = new Lineage(platform, clusterId);
+    return [successor, fork].flatMap((each) => each?.secret ?? []);
+  });
+  for (const each of hinted.filter((one) => !known.some((entry) => entry.secret === one)))
+    all.push(await platform.deriveKeys(each, app));
+  // A reload must neither open these rooms nor report their data as lost.
+  for (const keys of all) new TabRoom(platform, app).forget(keys);
+  // The tabs that have the room open close it when they hear this.
+  for (const { clusterId } of all) platform.announceDeletion(clusterId);
+  for (const { clusterId } of all) await eraseRoom(platform, app, clusterId);
+  // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the cluster and delete
+  // it again.
+  for (const keys of all) await catalog.forget(keys.secret);
+}
+
+/**
+ * Deletes the replicas, hints and rollbacks of one room. Rollbacks go last, because a running node could still save
+ * one.
+ */
+export async function eraseRoom(platform: RoomPlatform, app: string, clusterId: string): Promise<void> {
+  await platform.erase(clusterId);
+  await eraseRollbacks(platform, app, clusterId);
+}
+
+/** After `leave()`, deletes the room's rollbacks and catalog entry, unless the browser has another replica. */
+export async function forgetLeftRoom(
+  platform: RoomPlatform,
+  app: string,
+  { clusterId, secret }: ClusterKeys,
+): Promise<void> {
+  if (await platform.hasReplica(clusterId)) return;
+  const catalog = platform.openCatalog(app);
+  await eraseRollbacks(platform, app, clusterId);
+  await catalog.forget(secret);
+  // A tab may have joined meanwhile. It stores its replica before its entry, so this finds it if that entry was
+  // deleted.
+  if (await platform.hasReplica(clusterId)) await catalog.remember(secret);
+}
+
+/** Deletes the rollbacks of one room, except those that another listed room shares. */
+async function eraseRollbacks(platform: RoomPlatform, app: string, clusterId: string): Promise<void> {
+  await new Rollbacks(platform.rollbacks, clusterId).erase(async () => {
+    const rooms = await currentRooms(platform, app);
+    return Promise.all(rooms.map(async ({ secret }) => (await platform.deriveKeys(secret, app)).clusterId));
+  });
+}
+
+async function currentRooms(platform: RoomPlatform, app: string): Promise<CatalogEntry[]> {
+  const known = await new Redirects(platform.openCatalog(app), platform.browserStorage).list();
+  return known.filter(({ successor }) => successor === undefined);
+}

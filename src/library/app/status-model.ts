@@ -1,0 +1,206 @@
+import type { Clock } from '../../shared/base/clock.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import type { RoomStatus } from '../contract/room-contract.ts';
+import type { AppHandle } from '../member/app-handle.ts';
+import type { Identity } from '../member/identity.ts';
+import type { RoomTab } from '../member/room-tab.ts';
+import type { StandIns } from '../member/stand-ins.ts';
+import { missingPermission } from '../../tab/webrtc/network-permission.ts';
+import { forkSourcesOf } from '../recovery/fork-sources.ts';
+import type { RecoveryCalls } from '../recovery/recovery-calls.ts';
+import type { ActionsReport } from '../seam/actions-report.ts';
+import { FailedConnections } from '../status/failed-connections.ts';
+import { WAIT_MESSAGES } from '../../tab/data/calls/long-waits.ts';
+import { OverdueTimer } from '../status/overdue-timer.ts';
+import { clusterStatus, type ClusterStatus } from '../status/status.ts';
+import { electionTimeoutOf } from '../common/votes.ts';
+import type { PageLife } from './page-life.ts';
+
+/** A tab that has just started may take this long to find the others. Until then, users need not be told. */
+const SETTLING_MS = 3000;
+/**
+ * An election that takes this many of the shortest election timeouts has stalled. That allows at least three attempts.
+ */
+const ELECTION_TIMEOUTS = 6;
+/** A voter that reloads is back within this time. Only then is the user advised to act. */
+const LONG_OUTAGE_MS = 10_000;
+
+const PAUSED = 'This tab pauses while it is hidden, because its browser suspends hidden tabs.';
+const HELD = 'A write is waiting for another tab’s transaction.';
+
+interface StatusDeps<V> {
+  readonly tab: RoomTab<V>;
+  readonly identity: Pick<Identity, 'clock' | 'hasTime'>;
+  readonly actionsReport: ActionsReport;
+  readonly recovery: Pick<RecoveryCalls, 'filter'>;
+  readonly pageLife: Pick<PageLife, 'pausedRun'>;
+  standIns(): Pick<StandIns, 'members' | 'broken' | 'hasUnheardCopy'>;
+  onNotice(notice: NodeNotice): void;
+}
+
+/**
+ * Derives a member's public status from the state of its tab, and times the problems whose advice changes after a
+ * while. Computing the status changes nothing in the tab. Parts that act on it subscribe.
+ */
+export class StatusModel<V> {
+  #current: ClusterStatus;
+  readonly #listeners: ((model: this) => void)[] = [];
+  readonly #clock: Clock;
+  readonly #electionTimer: OverdueTimer;
+  readonly #outageTimer: OverdueTimer;
+  readonly #failedConnections: FailedConnections;
+  /** Cancels the update at the end of `SETTLING_MS`. Null: none is scheduled. */
+  #cancelSettling: (() => void) | null = null;
+
+  constructor(private readonly deps: StatusDeps<V>) {
+    const { tab, identity, actionsReport } = deps;
+    const { clock } = tab.setup.platform;
+    const update = (): void => this.update();
+    this.#clock = clock;
+    this.#electionTimer = new OverdueTimer(clock, update);
+    this.#outageTimer = new OverdueTimer(clock, update);
+    this.#failedConnections = new FailedConnections(clock, (advice) => {
+      if (advice !== null) deps.onNotice({ level: 'warning', text: advice });
+      update();
+    });
+    // These updates are deferred, because a call ends in the middle of other work, and the app's listeners may make new
+    // calls.
+    tab.data.waits.onChange = () => clock.soon(update);
+    actionsReport.onChange = () => clock.soon(update);
+    // The phase is not `ready` until the tab knows the cluster's shared time.
+    if (!identity.clock.isSet) void identity.hasTime.then(update);
+    this.#current = this.#compute(false);
+  }
+
+  /** The object keeps its identity until its content changes. */
+  get current(): ClusterStatus {
+    return this.#current;
+  }
+
+  /** The current problem, even while the tab is still settling. The error of a call that times out includes it. */
+  get trouble(): string | null {
+    return this.#compute(true).message;
+  }
+
+  /** The tab's run. Null: its node is not running, or the tab is closing. */
+  get liveRun(): AppHandle | null {
+    const { run, isClosed } = this.deps.tab.supervisor;
+    return run?.isRunning === true && !isClosed ? run : null;
+  }
+
+  /** The status of `liveRun`, unless its node has abandoned its replica. */
+  get usableStatus(): RoomStatus | null {
+    return this.liveRun?.isOutdated === false ? this.liveRun.status : null;
+  }
+
+  /** The search for the room's data has ended without a result: this tab's log and all reachable logs are empty. */
+  get findsNoCopy(): boolean {
+    const { run } = this.deps.tab.supervisor;
+    if (run?.newestLog?.lastIndex !== 0 || this.#settlesInMs > 0) return false;
+    const isConnecting = [run.signaling, ...run.peers()].some(({ state }) => state === 'connecting');
+    return !isConnecting && !this.deps.standIns().hasUnheardCopy(this.usableStatus);
+  }
+
+  /** Listeners are called in order after each update, even if `current` is unchanged. */
+  subscribe(listener: (model: this) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  /** Call this whenever the status may have changed. */
+  update(): void {
+    if (this.#current.phase === 'closed') return;
+    const { run, isClosed } = this.deps.tab.supervisor;
+    // A failed connection is one to a page that the signaling server lists, so none counts without that server.
+    this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
+    // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
+    const next = isClosed
+      ? { ...this.#current, message: this.#waitMessage() ?? this.#current.message }
+      : this.#compute(this.#settlesInMs <= 0);
+    if (!isClosed) this.#updateWhenSettled();
+    this.#timeOutage(next);
+    this.#set(next);
+  }
+
+  /** Stops the timers, and sets the final status. */
+  close(status: ClusterStatus): void {
+    this.#electionTimer.update(null);
+    this.#outageTimer.update(null);
+    this.#cancelSettling?.();
+    this.#failedConnections.update([]);
+    this.#set(status);
+  }
+
+  #set(status: ClusterStatus): void {
+    if (JSON.stringify(status) !== JSON.stringify(this.#current)) this.#current = status;
+    for (const listener of this.#listeners) listener(this);
+  }
+
+  get #settlesInMs(): number {
+    return this.deps.tab.supervisor.startedAt + SETTLING_MS - this.#clock.now();
+  }
+
+  #updateWhenSettled(): void {
+    if (this.#settlesInMs <= 0) return;
+    this.#cancelSettling ??= this.#clock.after(this.#settlesInMs, () => {
+      this.#cancelSettling = null;
+      this.update();
+    });
+  }
+
+  /** During an outage, either a leader or voters are missing. Each case has a timer that changes the advice. */
+  #timeOutage({ outage }: ClusterStatus): void {
+    const { status = null, hearsOfLeader = false } = this.liveRun ?? {};
+    const awaitsLeader = outage !== null && (outage.needed === 0 || hearsOfLeader);
+    const lacksMajority = status?.hasQuorum === false && !awaitsLeader && !hearsOfLeader;
+    this.#electionTimer.update(status && awaitsLeader ? ELECTION_TIMEOUTS * electionTimeoutOf(status) : null);
+    this.#outageTimer.update(lacksMajority ? LONG_OUTAGE_MS : null);
+  }
+
+  /**
+   * Computes the public status. `isSettled`: the message may explain why the tab is not ready. That holds after
+   * `SETTLING_MS`, and always for the error of a call that has timed out.
+   */
+  #compute(isSettled: boolean): ClusterStatus {
+    const { run } = this.deps.tab.supervisor;
+    const newestLog = run?.newestLog ?? null;
+    const peers = run?.peers() ?? [];
+    // A hidden tab on iOS ends its run on purpose, and starts another when it is visible. So it counts as restarting.
+    const isPaused = run === this.deps.pageLife.pausedRun && run?.stoppedReason === null;
+    const status = clusterStatus({
+      isSettled,
+      status: run?.status ?? null,
+      stoppedReason: isPaused ? PAUSED : (run?.stoppedReason ?? null),
+      stopAdvice: run?.stopAdvice,
+      isRestarting: isPaused || run?.isRestarting === true,
+      signaling: run?.signaling ?? { state: 'connecting', detail: null },
+      listed: run?.mesh?.listedMembers() ?? [],
+      standIns: this.deps.standIns().members,
+      failedConnections: this.#failedConnections.count,
+      broken: this.deps.standIns().broken,
+      // A member that has left may have noted newer voters than any reachable log has.
+      newestLog: run?.lastVoters.ifNewerThan(newestLog) ?? newestLog,
+      hearsOfLeader: run?.hearsOfLeader ?? false,
+      isElectionOverdue: this.#electionTimer.isOverdue,
+      isOutageLong: this.#outageTimer.isOverdue,
+      isKeeper: this.deps.tab.setup.keeper === true,
+      ...forkSourcesOf(run),
+      isLinked: peers.some(({ state }) => state === 'connected'),
+      // `mayFindLeader`: some page has not announced itself yet, or says that it has a quorum.
+      findsNoCopy: run !== null && !run.mayFindLeader && this.findsNoCopy,
+      permission: missingPermission(peers),
+      lacksTime: !this.deps.identity.clock.isSet,
+      // This is the advice for a page whose actions are outdated. It is unrelated to an outdated node.
+      outdated: this.deps.actionsReport.remedy,
+      waitMessage: this.#waitMessage(),
+    });
+    // The filter withholds the advice to make a recovery call while one runs, or if that call has just failed.
+    return { ...status, ...this.deps.recovery.filter(status) };
+  }
+
+  /** Tells the user what a slow call is waiting for. Null: no call has waited long. */
+  #waitMessage(): string | null {
+    const { waits, calls } = this.deps.tab.data;
+    if (waits.awaited === null) return null;
+    return waits.awaited === 'cluster' && calls.isHolding ? HELD : WAIT_MESSAGES[waits.awaited];
+  }
+}

@@ -1,0 +1,92 @@
+import { STORAGE_KEYS, type TabKey } from '../../shared/base/storage-keys.ts';
+import { badInvitation } from '../../tab/api/cluster-error.ts';
+import type { ParsedOptions } from '../api/options.ts';
+import { forgetTakenLink, onLinkOpened, takenLinkWith } from '../api/taken-link.ts';
+import type { ClusterKeys } from '../../tab/net/secret.ts';
+import { lastSuccessor } from '../../tab/supervisor/platform.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+import { setCopyFlags } from './copy-flags.ts';
+
+const UNKNOWN_ROOM = 'This browser does not have this room. Ask a member for the room’s link.';
+
+type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId'>;
+
+/**
+ * Chooses which room of an app a tab opens, and remembers it across reloads. The tab stores only the room's id, so a
+ * deleted room leaves no secret here. The secrets are in the catalog, which is the browser's list of its rooms.
+ */
+export class TabRoom {
+  readonly #key: TabKey;
+
+  constructor(
+    private readonly platform: RoomPlatform,
+    private readonly app: string,
+  ) {
+    this.#key = STORAGE_KEYS.tabRoom.key(app);
+  }
+
+  /**
+   * Returns the secret of the room to open: that of the link, or else of `roomId`, or else of the tab's last room.
+   * Null: the caller opens the browser's last room, or a new one. Throws for an unknown `roomId`.
+   */
+  async choose({ secret, roomId }: RoomRequest): Promise<string | null> {
+    const { tabStorage } = this.platform;
+    if (roomId === undefined) return secret ?? this.#findSecret(tabStorage.getItem(this.#key));
+    if (secret !== null) {
+      // The app's call `takeLink` moves a link from the address into the tab's storage, and keeps returning it after
+      // the tab has moved to another room. So `roomId` overrides a *used* link: one whose room the tab has opened
+      // before. A used link still counts for its own room, which the catalog may lack until the tab has reached a
+      // member.
+      const isUsed = takenLinkWith(tabStorage, secret)?.isUsed === true;
+      if (!isUsed || roomId === (await this.platform.roomIdOf(secret))) return secret;
+    }
+    const known = await this.#findSecret(roomId);
+    if (known === null) throw badInvitation(UNKNOWN_ROOM);
+    return known;
+  }
+
+  /**
+   * Remembers the opened room, and records that its link is used. `asked` is the secret that the tab asked for. It
+   * differs from the room's own if the room was started anew since.
+   */
+  onOpened({ clusterId, roomId }: ClusterKeys, asked: string | null): void {
+    const { tabStorage } = this.platform;
+    tabStorage.setItem(this.#key, roomId);
+    // If this browser's id in the room is in `localStorage` now, the tab keeps
+    // the link for reloads only until it is gone. So another tab's deletion of the room drops the link too.
+    if (asked !== null) onLinkOpened(tabStorage, asked, STORAGE_KEYS.selfId.key(clusterId), this.app);
+  }
+
+  /**
+   * Called when this tab starts to leave the room, or the browser starts to delete it. Removes the notes by which a
+   * reload would choose the room, or report its data as lost. The catalog stays unchanged.
+   */
+  forget(keys: ClusterKeys): void {
+    const { tabStorage, browserStorage } = this.platform;
+    setCopyFlags(browserStorage, this.app, keys, false);
+    forgetTakenLink(tabStorage, keys.secret);
+    // This is the highest version of the app's actions that the tab has seen. Its next room may have a lower one.
+    tabStorage.removeItem(STORAGE_KEYS.seenVersion.key(`actions/${this.app}`));
+    if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
+  }
+
+  /** A link to a room's predecessor leads to the room too, so leaving must remove it. */
+  async forgetEarlierLinks({ secret }: ClusterKeys): Promise<void> {
+    const known = await this.platform.openCatalog(this.app).list();
+    for (const entry of known)
+      if (lastSuccessor(known, entry.secret) === secret)
+        forgetTakenLink(this.platform.tabStorage, entry.secret);
+  }
+
+  /**
+   * Looks up a room's secret in the catalog. Null: no room has the id, or several do. An id is so short that an
+   * attacker could make a room with the same one, so the tab must not guess.
+   */
+  async #findSecret(roomId: string | null): Promise<string | null> {
+    if (roomId === null) return null;
+    const known = await this.platform.openCatalog(this.app).list();
+    const ids = await Promise.all(known.map(({ secret }) => this.platform.roomIdOf(secret)));
+    const [found, other] = known.filter((_, at) => ids[at] === roomId);
+    return found === undefined || other !== undefined ? null : found.secret;
+  }
+}

@@ -1,0 +1,43 @@
+import { createContext, useContext } from 'react';
+import { SEAM, type CommonSeam } from '../../binding.ts';
+import type { Guest } from '../../guest.ts';
+import type { Cluster, Json, NoSchemas, Schemas } from '../../index.ts';
+
+/** `member`: the provider of `tabraft/react`. `any`: that of `tabraft/guest/react`. */
+export type ClientKind = 'member' | 'any';
+
+/** What a provider gives its children. */
+export type Client<V = Json, S extends Schemas = NoSchemas, K extends ClientKind = 'any'> = {
+  member: Cluster<V, S>;
+  any: Cluster<V, S> | Guest<V, S>;
+}[K];
+
+export const ClusterContext = createContext<unknown>(null);
+export const ActionsContext = createContext<unknown>(null);
+
+/** The cluster or the guest of the nearest provider. The type arguments describe its codec and schemas. */
+export function useClient<V = Json, S extends Schemas = NoSchemas>(): Client<V, S> {
+  const client = useContext(ClusterContext);
+  if (client === null) throw new Error('The hooks of tabraft/react need a ClusterProvider above them.');
+  return client as Client<V, S>;
+}
+
+/** The cluster of the nearest provider. Throws if the provider has a guest. */
+export function useCluster<V = Json, S extends Schemas = NoSchemas>(): Cluster<V, S> {
+  const client = useClient<V, S>();
+  if (isGuest(client))
+    throw new Error(
+      'useCluster is for members, and this page is a guest. Use useClient, and write with actions.',
+    );
+  return client;
+}
+
+/** The library's internal interface. It is empty for the mock that an app's test may give the provider. */
+export function seamOf(client: object): Partial<CommonSeam> {
+  return (client as { readonly [SEAM]?: CommonSeam })[SEAM] ?? {};
+}
+
+/** An app's test may give the provider an object without a status. */
+export function isGuest(client: object): client is Pick<Guest, 'status' | 'ready'> {
+  return 'invitation' in Object((client as Partial<Guest>).status);
+}

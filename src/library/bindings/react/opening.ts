@@ -1,0 +1,87 @@
+import { useEffect, useInsertionEffect, useRef, useState, version } from 'react';
+import type { Cluster } from '../../index.ts';
+import type { Client } from './context.ts';
+import { useLatest } from './latest.ts';
+import { acquire, identityOf, namesOf, type AnyOptions, type Open } from './shared-openings.ts';
+
+interface OpeningState {
+  readonly identity?: string | undefined;
+  /** The `identityOf` values that refer to this cluster by its link or its id. */
+  readonly names?: readonly string[];
+  readonly cluster?: Client<unknown>;
+  /** Keeps `cluster` open until the returned function is called. */
+  readonly hold?: () => () => void;
+  readonly error?: Error;
+}
+
+const OPENING: OpeningState = {};
+/** Activity exists from React 19.2 on. Earlier versions do not end the insertion effects of a suspended component. */
+const HAS_ACTIVITY = !/^(18|19\.[01])\./.test(version);
+
+/** The shared opening for `options`. It has neither a cluster nor an error while it opens. */
+export function useOpening(
+  open: Open,
+  options: AnyOptions | undefined,
+  isNew: boolean,
+  onCreate: ((invitation: string) => void) | undefined,
+): OpeningState {
+  const identity = options && identityOf(options, isNew);
+  const [stored, setState] = useState<OpeningState>(OPENING);
+  // The children keep their state when the app passes the link or the id of the cluster that they have.
+  const isNamed =
+    identity !== undefined &&
+    stored.names?.includes(identity) === true &&
+    stored.cluster?.status.phase !== 'closed';
+  const state = stored.identity === identity || isNamed ? stored : OPENING;
+  // The cluster of the previous options closes, so a return to those options must not reuse it.
+  if (state !== stored) setState(OPENING);
+  const isShown = useRef(false);
+  // A hidden provider forgets a cluster that the app has closed, and opens it again when it is shown.
+  const forgetClosed = (): void => {
+    if (!isShown.current) setState((now) => (now.cluster?.status.phase === 'closed' ? OPENING : now));
+  };
+  useEffect(() => {
+    if (options === undefined) return;
+    const [opened, release, hold] = acquire(open, options, isNew);
+    let isCurrent = true;
+    isShown.current = true;
+    opened.then(
+      (cluster) => {
+        const names = namesOf(options, cluster);
+        if (isCurrent) setState({ identity, names, cluster, hold });
+      },
+      (error: unknown) => isCurrent && setState({ identity, error: error as Error }),
+    );
+    return () => {
+      isCurrent = false;
+      isShown.current = false;
+      release();
+      forgetClosed();
+    };
+    // Apps write their options inline, so only the identity counts.
+  }, [identity]);
+  // A hidden Activity ends all other effects, but keeps the children and their cluster.
+  const { cluster, hold } = state;
+  useInsertionEffect(() => {
+    if (!HAS_ACTIVITY || cluster === undefined) return;
+    const release = hold?.();
+    cluster.addEventListener('change', forgetClosed);
+    return () => {
+      cluster.removeEventListener('change', forgetClosed);
+      release?.();
+    };
+  }, [cluster, hold]);
+  useCreated(isNew ? (cluster as Cluster<unknown> | undefined) : undefined, onCreate);
+  return state;
+}
+
+/** Reports each cluster once, although StrictMode, hot reload and Activity repeat effects. */
+function useCreated(cluster: Cluster<unknown> | undefined, onCreate?: (invitation: string) => void): void {
+  const listener = useLatest(onCreate);
+  const reported = useRef<Cluster<unknown>>(undefined);
+  useEffect(() => {
+    if (cluster === undefined || reported.current === cluster) return;
+    reported.current = cluster;
+    listener.current?.(cluster.invitation);
+  }, [cluster]);
+}

@@ -1,0 +1,80 @@
+import { createElement, useMemo, type ReactNode } from 'react';
+import type { Actions } from '../../actions/index.ts';
+import type { ClusterOptions, CreateOptions, Json, NoSchemas, Schemas } from '../../index.ts';
+import { ActionsContext, ClusterContext, type Client, type ClientKind } from './context.ts';
+import { useLastLink } from './last-link.ts';
+import { useOpening } from './opening.ts';
+import { useSchemas } from './schemas.ts';
+import type { Library, Open } from './shared-openings.ts';
+
+export interface ProviderSettings {
+  /** Creates a new cluster instead of opening the one that `options.invitation` names. */
+  readonly create?: boolean;
+  /** Gets the invitation of the new cluster. */
+  readonly onCreate?: (invitation: string) => void;
+  /** Shown while the cluster opens, and on the server. */
+  readonly fallback?: ReactNode;
+  /** Shown if the cluster cannot be opened. Absent: the error is thrown to the nearest error boundary. */
+  readonly errorFallback?: (error: Error) => ReactNode;
+  readonly children?: ReactNode;
+}
+
+/** The settings that only one kind of provider has. */
+export interface KindSettings {
+  readonly member: unknown;
+  readonly any: {
+    /** Loads the member library: `() => import('tabraft')`. It is required for `create` and for non-guest links. */
+    readonly members?: () => Library | Promise<Library>;
+  };
+}
+
+export type ClusterProviderProps<K extends ClientKind = 'member'> = ProviderSettings &
+  KindSettings[K] & {
+    /** Calls `withActions`, and returns its result. `createHooks` passes it, and also gives the hooks its types. */
+    readonly actions?: (cluster: Client<Json, NoSchemas, K>) => Record<keyof Actions<unknown>, unknown>;
+  } & (
+    | {
+        /** The options of `openCluster`. A different `app`, `signaling`, `invitation` or `roomId` opens another cluster. */
+        readonly options: ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
+        readonly cluster?: undefined;
+      }
+    | {
+        /** A cluster or a guest that the app has opened, and will close. */
+        readonly cluster: Pick<Client, 'status'>;
+        readonly options?: undefined;
+      }
+  );
+
+/** Renders a provider. `open` is a parameter, so that a guest's provider does not import the library. */
+export function useProvider(props: ClusterProviderProps, open: Open): ReactNode {
+  const {
+    options,
+    create = false,
+    onCreate,
+    actions: setUp,
+    fallback = null,
+    errorFallback,
+    children,
+  } = props;
+  const { cluster = props.cluster, error } = useOpening(open, useLastLink(options, create), create, onCreate);
+  useSchemas(options && cluster, options?.schemas);
+  // `withActions` may be called any number of times, so a render that is discarded does no harm.
+  const actions = useMemo(
+    () => cluster && setUp?.(cluster as Client<Json, NoSchemas, 'member'>),
+    [cluster, setUp],
+  );
+  if (options === undefined && (props.cluster as unknown) === undefined)
+    throw new TypeError('ClusterProvider: expected the property options or cluster');
+  if (options === undefined && create)
+    throw new TypeError('ClusterProvider: create needs options, not a cluster');
+  if (error !== undefined && errorFallback === undefined) throw error;
+  if (error !== undefined) return errorFallback?.(error);
+  if (cluster === undefined) return fallback;
+  if (setUp !== undefined && typeof actions?.run !== 'function')
+    throw new TypeError('ClusterProvider: actions must return the result of withActions');
+  return createElement(
+    ClusterContext.Provider,
+    { value: cluster },
+    createElement(ActionsContext.Provider, { value: actions ?? null }, children),
+  );
+}

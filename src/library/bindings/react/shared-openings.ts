@@ -1,0 +1,127 @@
+import type {
+  Cluster,
+  ClusterOptions,
+  createCluster,
+  CreateOptions,
+  openCluster,
+  Schemas,
+} from '../../index.ts';
+import { targetOf } from '../../binding.ts';
+import { isGuest, seamOf, type Client } from './context.ts';
+
+export type AnyOptions = ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
+export type Open = (options: AnyOptions, isNew: boolean) => Promise<Client<unknown>>;
+
+/** The part of the module `tabraft` that a provider uses. */
+export interface Library {
+  readonly openCluster: typeof openCluster;
+  readonly createCluster: typeof createCluster;
+}
+
+interface Opening {
+  readonly opened: Promise<Client<unknown>>;
+  users: number;
+  /** How many of the users have asked for a new cluster. */
+  creators: number;
+  timer?: ReturnType<typeof setTimeout>;
+}
+
+/** StrictMode and hot reload unmount a component and mount it again. The cluster stays open for this long. */
+const LINGER_MS = 1000;
+/** Long enough for the default timeouts of a field's write in flight, and of the text that waits for it. */
+const MAX_SAVING_MS = 60_000;
+
+/** Hot reload may evaluate this module again, so the page keeps the openings. */
+const page = globalThis as Record<symbol, Map<string, Opening> | undefined>;
+const OPENINGS = Symbol.for('tabraft/openings');
+
+/**
+ * Returns a key that is equal for options that refer to the same cluster. It ignores the rest of the fragment, which a
+ * hash router may change.
+ */
+export function identityOf({ app, signaling, invitation, roomId }: AnyOptions, isNew = false): string {
+  if (isNew) return JSON.stringify([app, signaling]);
+  return JSON.stringify([app, signaling, roomId ? { roomId } : targetOf(invitation ?? '')]);
+}
+
+/** The `identityOf` values that refer to an open cluster, by its link and by its id. A guest has only its link. */
+export function namesOf(options: AnyOptions, client: Client<unknown>): string[] {
+  if (isGuest(client)) return [identityOf(options)];
+  const { invitation, roomId } = client;
+  return [identityOf({ ...options, invitation, roomId: null }), identityOf({ ...options, roomId })];
+}
+
+/**
+ * Opens the cluster unless this page has it open. It is closed soon after the last user has released it. `hold` adds
+ * another user of the same opening. `isNew`: creates a cluster, unless this page has just done so.
+ */
+export function acquire(
+  start: Open,
+  options: AnyOptions,
+  isNew: boolean,
+): [opened: Promise<Client<unknown>>, release: () => void, hold: () => () => void] {
+  const openings = (page[OPENINGS] ??= new Map());
+  const identity = identityOf(options, isNew);
+  const forget = (): void => {
+    for (const [name, each] of openings) if (each === opening) openings.delete(name);
+  };
+  const open = (): Opening => {
+    const opened = start(options, isNew);
+    opened.then((cluster) => {
+      // An app that has opened a cluster often puts its id into the address next.
+      for (const name of namesOf(options, cluster))
+        if (openings.get(identity) === opening && !openings.has(name)) openings.set(name, opening);
+      cluster.addEventListener('change', () => cluster.status.phase === 'closed' && forget());
+    }, forget);
+    return { opened, users: 0, creators: 0 };
+  };
+  const opening = (openings.get(identity) as Opening | undefined) ?? open();
+  openings.set(identity, opening);
+  // Once no remaining user has asked for a new cluster, the next such request must create another one. React releases
+  // and reacquires synchronously, so the count is checked in a microtask.
+  const count = (change: number): void => {
+    opening.users += change;
+    if (isNew) opening.creators += change;
+    queueMicrotask(() => {
+      const creation = identityOf(options, true);
+      if (opening.users > 0 && opening.creators === 0 && openings.get(creation) === opening)
+        openings.delete(creation);
+    });
+  };
+  const release = (): void => {
+    count(-1);
+    if (opening.users > 0) return;
+    opening.timer = setTimeout(() => {
+      forget();
+      // If the cluster failed to open, its users have already received the error.
+      opening.opened.then(closeWhenSaved).catch(() => undefined);
+    }, LINGER_MS);
+  };
+  const hold = (): (() => void) => {
+    count(1);
+    clearTimeout(opening.timer);
+    return release;
+  };
+  return [opening.opened, hold(), hold];
+}
+
+/** No caller awaits this, so pending writes can be given more time than `close` allows. */
+async function closeWhenSaved(client: Client<unknown>): Promise<void> {
+  await seamOf(client).openWrites?.untilIdle(MAX_SAVING_MS);
+  await client.close();
+}
+
+export function openMember(library: Library, options: AnyOptions, isNew: boolean): Promise<Cluster<unknown>> {
+  const { invitation, roomId, from } = options;
+  const call = library[isNew ? 'createCluster' : 'openCluster'] as (
+    given: object,
+  ) => Promise<Cluster<unknown>>;
+  return call({ ...commonOf(options), ...(isNew ? { from } : { invitation, roomId }) });
+}
+
+/** The options shared by `openCluster`, `createCluster` and `openGuest`. */
+export function commonOf(options: AnyOptions): object {
+  return Object.fromEntries(
+    Object.entries(options).filter(([name]) => !['invitation', 'roomId', 'from'].includes(name)),
+  );
+}

@@ -1,0 +1,145 @@
+import { useContext, useEffect, useMemo, useState, useSyncExternalStore } from 'react';
+import type { Actions } from '../../actions/index.ts';
+import type { LiveScope, PredictedSnapshot, Presence, Snapshot } from '../../../tab/api/types.ts';
+import type { Cluster, InvitationsSnapshot, Json } from '../../index.ts';
+import { ActionsContext, useClient, useCluster, type Client } from './context.ts';
+import { useRefusal } from './refusal.ts';
+
+export interface KeyState<V> {
+  readonly loaded: boolean;
+  /** The value comes from a copy that no majority has confirmed yet. It may be there before `loaded`. */
+  readonly stale: boolean;
+  /** Undefined: the key does not exist, or this tab has no copy of it yet. */
+  readonly value: V | undefined;
+  readonly error: Snapshot<V>['error'];
+}
+
+export interface PredictedKeyState<V> extends KeyState<V> {
+  /** A pending write or action of this tab sets or deletes the key. */
+  readonly pending: boolean;
+}
+
+export interface PresenceState<V> extends Snapshot<V> {
+  /** The key of this tab's entry. */
+  readonly key: string;
+}
+
+interface View<T> {
+  readonly getSnapshot: () => T;
+  readonly subscribe: (listener: () => void) => () => void;
+  readonly close: () => void;
+}
+
+const LOADING: Snapshot<never> = { loaded: false, stale: false, revision: 0, entries: [], error: null };
+const PREDICTING: PredictedSnapshot<never> = { ...LOADING, pending: false };
+const NO_INVITATIONS: InvitationsSnapshot = { loaded: false, invitations: [], error: null };
+
+export function useStatus(): Client['status'] {
+  const cluster: Pick<Client, 'status'> & EventTarget = useClient();
+  const subscribe = useMemo(
+    () => (listener: () => void) => {
+      cluster.addEventListener('change', listener);
+      return () => cluster.removeEventListener('change', listener);
+    },
+    [cluster],
+  );
+  const read = (): Client['status'] => cluster.status;
+  return useSyncExternalStore(subscribe, read, read);
+}
+
+/** The keys that start with `prefix`. */
+export function useEntries<V = Json>(scope: string | LiveScope): Snapshot<V> {
+  const cluster: Pick<Cluster<V>, 'live'> = useClient<V>();
+  const live = scopeOf(scope);
+  return useView(() => cluster.live(live), LOADING, [cluster, JSON.stringify(live)]);
+}
+
+export function useKey<V = Json>(key: string): KeyState<V> {
+  const { loaded, stale, entries, error } = useEntries<V>({ key });
+  return useMemo(() => ({ loaded, stale, value: entries[0]?.value, error }), [loaded, stale, entries, error]);
+}
+
+/** The invitations and their guests. Only a member has them. */
+export function useInvitations(): InvitationsSnapshot {
+  const cluster = useCluster();
+  return useView(() => cluster.liveInvitations(), NO_INVITATIONS, [cluster]);
+}
+
+/** Like `useEntries`, with this tab's pending writes and actions. */
+export function usePredictedEntries<V = Json>(scope: string | LiveScope): PredictedSnapshot<V> {
+  const client: Pick<Cluster<V>, 'live'> = useClient<V>();
+  const actions = useContext(ActionsContext) as Actions<unknown, V> | null;
+  const options = { ...scopeOf(scope), predict: true } as const;
+  const open = (): View<PredictedSnapshot<V>> => actions?.live(options) ?? client.live(options);
+  return useView(open, PREDICTING, [client, actions, JSON.stringify(options)]);
+}
+
+/** Like `useKey`, with this tab's pending writes and actions. */
+export function usePredictedKey<V = Json>(key: string): PredictedKeyState<V> {
+  const { loaded, stale, entries, pending, error } = usePredictedEntries<V>({ key });
+  return useMemo(
+    () => ({ loaded, stale, value: entries[0]?.value, pending, error }),
+    [loaded, stale, entries, pending, error],
+  );
+}
+
+function scopeOf(scope: string | LiveScope): LiveScope {
+  return typeof scope === 'string' ? { prefix: scope } : scope;
+}
+
+/** The tabs that are present. With a `value`, this tab is among them while the component is mounted. */
+export function usePresence<V = Json>(name: string, value?: V): PresenceState<V> {
+  const cluster: Pick<Cluster<V>, 'presence'> = useClient<V>();
+  const [, fail] = useState();
+  const [refusal, keep] = useRefusal(cluster, name);
+  const isPresent = value !== undefined;
+  const snapshot = useView(() => cluster.presence(name), LOADING, [cluster, name]);
+  const set = (next: V | null): void => {
+    withPresence(cluster, name, (presence) => presence.set(next))
+      .catch(keep)
+      .catch((error: unknown) =>
+        fail(() => {
+          throw error;
+        }),
+      );
+  };
+  useEffect(() => (isPresent ? () => set(null) : undefined), [cluster, name, isPresent]);
+  // Apps write their value inline, so only its content counts.
+  useEffect(() => (isPresent ? set(value) : undefined), [cluster, name, JSON.stringify(value)]);
+  const key = withPresence(cluster, name, (presence) => presence.key);
+  return useMemo(() => ({ ...snapshot, error: snapshot.error ?? refusal, key }), [snapshot, refusal, key]);
+}
+
+/** Holds the presence only for the call, so that a render that is discarded leaks nothing. */
+function withPresence<V, T>(
+  cluster: Pick<Cluster<V>, 'presence'>,
+  name: string,
+  use: (presence: Presence<V>) => T,
+): T {
+  const presence = cluster.presence(name);
+  try {
+    return use(presence);
+  } finally {
+    presence.close();
+  }
+}
+
+/** Opens the view when React subscribes, never during a render. */
+function useView<T>(open: () => View<T>, loading: NoInfer<T>, dependencies: readonly unknown[]): T {
+  const { subscribe, read } = useMemo(() => {
+    let view: View<T> | null = null;
+    return {
+      subscribe: (listener: () => void) => {
+        const opened = open();
+        view = opened;
+        const unsubscribe = opened.subscribe(listener);
+        return () => {
+          unsubscribe();
+          opened.close();
+        };
+      },
+      read: () => view?.getSnapshot() ?? loading,
+    };
+  }, dependencies);
+  return useSyncExternalStore(subscribe, read, read);
+}

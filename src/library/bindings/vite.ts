@@ -1,0 +1,110 @@
+/** `tabraft/vite`: docs/frameworks.md. */
+
+import { sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { createSignalingServer, type HttpServer, type SignalingOptions } from '../../../signaling/index.ts';
+import { hintsOf, urlOf, type BuiltFile, type BuiltFiles, type HintTag } from './vite-hints.ts';
+
+export type { BuiltFile, BuiltFiles, HintTag };
+
+export interface PluginOptions {
+  /** The options of the signaling server, which listens at `/signaling` by default, also beneath `base`. False: the app has its own. */
+  readonly signaling?: Omit<SignalingOptions, 'server'> | false;
+  /** False: a built page neither loads a member's files nor opens a guest's socket before its scripts run. */
+  readonly hints?: boolean;
+}
+
+/** The part of Vite's dev server and preview server that the plugin uses. */
+export interface ViteServer {
+  /** Null: Vite runs as the middleware of another server. */
+  readonly httpServer: HttpServer | null;
+  readonly config: {
+    readonly mode?: string;
+    readonly base?: string;
+    readonly server?: ViteHosts;
+    readonly preview?: ViteHosts;
+    readonly logger: { warn(message: string): void };
+  };
+}
+
+/** The options by which Vite checks the host name of a request. */
+export interface ViteHosts {
+  readonly allowedHosts?: true | readonly string[] | undefined;
+  readonly https?: unknown;
+}
+
+/** What Vite says about a page that it builds. `vite dev` gives only the path. */
+export interface VitePage {
+  readonly path: string;
+  readonly bundle?: BuiltFiles | undefined;
+  readonly chunk?: BuiltFile | undefined;
+}
+
+/** Fits `Plugin` of Vite 6, 7 and 8. */
+export interface TabraftPlugin {
+  readonly name: string;
+  config(): { optimizeDeps: { exclude: string[] }; resolve: { dedupe: string[] } };
+  configResolved(config: {
+    readonly base: string;
+    readonly experimental?: object;
+    readonly server?: { readonly fs: { readonly allow: string[] } };
+  }): void;
+  transformIndexHtml(html: string, page: VitePage): HintTag[];
+  configureServer(server: ViteServer): void;
+  configurePreviewServer(server: ViteServer): void;
+}
+
+/**
+ * Keeps the library beside its worker in `vite dev`, and adds a signaling server to `vite dev` and `vite preview`. A built page
+ * gets hints that load a member's files, or open a guest's socket, early.
+ */
+export default function tabraft({ signaling = {}, hints = true }: PluginOptions = {}): TabraftPlugin {
+  /** Null: there are no hints, or the app makes the URLs of its files itself. */
+  let hintsBase: string | null = null;
+  const attach = ({ httpServer: server, config }: ViteServer, hosts: ViteHosts = {}): void => {
+    if (signaling === false) return;
+    if (server === null) {
+      // Vitest loads the app's configuration in this mode, and needs no signaling.
+      if (config.mode !== 'test')
+        config.logger.warn(
+          'tabraft: Vite runs as middleware. Attach tabraft/signaling to your own server, and give the plugin signaling: false.',
+        );
+      return;
+    }
+    const base = config.base?.startsWith('/') === true ? config.base.replace(/\/$/, '') : '';
+    // Vite does not check host names under HTTPS, because the certificate already restricts them.
+    const allowedHosts = hosts.https ? true : (hosts.allowedHosts ?? true);
+    const path = ['/signaling', `${base}/signaling`];
+    const attached = createSignalingServer({ path, allowedHosts, ...signaling, server });
+    server.once('close', () => void attached.close());
+  };
+  return {
+    name: 'tabraft',
+    config: () => ({
+      optimizeDeps: { exclude: ['tabraft'] },
+      // A linked folder may have a React of its own, whose hooks fail in the app's components.
+      resolve: { dedupe: workerFiles().every((file) => file.includes('/node_modules/')) ? [] : ['react'] },
+    }),
+    configResolved: ({ base, experimental = {}, server }) => {
+      // From outside the workspace, Vite serves only imported files. A list in `config` would replace Vite's default.
+      server?.fs.allow.push(...workerFiles());
+      hintsBase = hints && !Reflect.get(experimental, 'renderBuiltUrl') ? base : null;
+    },
+    transformIndexHtml: (_html, { path, bundle, chunk }) => {
+      const base = hintsBase;
+      if (base === null || bundle === undefined || chunk === undefined) return [];
+      return hintsOf(chunk, bundle, (file) => urlOf(file, base, path));
+    },
+    configureServer: (server) => attach(server, server.config.server),
+    configurePreviewServer: (server) => attach(server, server.config.preview),
+  };
+}
+
+/** Returns the paths of the worker's files, beside the built plugin. Vite uses forward slashes on every system. */
+function workerFiles(): string[] {
+  // A plugin that is bundled as CommonJS does not know its folder.
+  if (!import.meta.url) return [];
+  return ['worker.js', 'worker-opfs.js'].map((name) =>
+    fileURLToPath(new URL(name, import.meta.url)).replaceAll(sep, '/'),
+  );
+}

@@ -1,0 +1,30 @@
+import { estimateStorage } from '../../shared/base/estimate-storage.ts';
+import { rollbackDatabase } from '../rollbacks/rollback-database.ts';
+import { roomIdOf } from '../../tab/net/secret.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+import { announceDeletion, onDeletion } from './deletion-notices.ts';
+import { erase, hasReplica } from './deletion.ts';
+import { canShareHints } from '../../tab/browser/hint-storage.ts';
+import { hasServiceWorker } from '../../tab/browser/page.ts';
+import { browserPlatform } from '../../tab/browser/platform.ts';
+import { claimSelfId } from './self-ids.ts';
+
+export function browserRoomPlatform(...given: Parameters<typeof browserPlatform>): RoomPlatform {
+  return {
+    ...browserPlatform(...given),
+    heldLocks: async () => (await navigator.locks.query()).held?.flatMap(({ name }) => name ?? []) ?? [],
+    roomIdOf,
+    claimSelfId,
+    rollbacks: rollbackDatabase,
+    siteStorage: async () => ({
+      ...(await estimateStorage()),
+      isPersistent: await navigator.storage.persisted(),
+    }),
+    canShareHints,
+    hasServiceWorker,
+    announceDeletion,
+    onDeletion,
+    hasReplica,
+    erase,
+  };
+}

@@ -1,0 +1,64 @@
+import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
+import type { RoomStatus, VotingStatus } from '../contract/room-contract.ts';
+import { whyNotStartAnew } from '../../tab/supervisor/phase.ts';
+import { type Electorates, listedVoters, missingVotesIn } from '../../tab/supervisor/quorum.ts';
+
+/** Counts the votes in a node's status. */
+
+export type VoteStatus = Pick<RoomStatus, 'members' | 'voting'>;
+
+function electoratesOf(status: VoteStatus): Electorates {
+  return status.voting?.electorates ?? [listedVoters(status)];
+}
+
+/** While the configuration is joint, these are the old and the new voters. */
+export function votersOf(status: VoteStatus): string[] {
+  return [...new Set(electoratesOf(status).flat())];
+}
+
+/** The minimum number of voters needed for a quorum, in addition to those `present`. */
+export function missingVotes(status: VoteStatus, present: readonly string[]): number {
+  return missingVotesIn(electoratesOf(status), present);
+}
+
+/** Like `whyNotStartAnew`, but counts both sets of voters of a joint configuration. */
+export function whyNotStartRoomAnew(status: RoomStatus | null): string | null {
+  return whyNotStartAnew(status, status?.voting?.electorates);
+}
+
+export interface ReportedLogEnd {
+  readonly lastTerm: number;
+  readonly lastIndex: number;
+}
+
+export function logEndOf(status: RoomStatus | null): ReportedLogEnd {
+  return { lastTerm: status?.voting?.lastTerm ?? 0, lastIndex: status?.lastIndex ?? 0 };
+}
+
+/** What a member's log says about the next election. */
+export interface LogView extends ReportedLogEnd {
+  readonly member: string;
+  readonly ballot: VotingStatus['ballot'];
+}
+
+export function logViewOf(status: RoomStatus): LogView {
+  const ballot = status.voting?.ballot ?? [status.members.filter(({ kind }) => kind === 'voter')];
+  return { ...logEndOf(status), member: status.memberId, ballot };
+}
+
+/** The shortest election timeout. It is at least eight round trips. */
+export function electionTimeoutOf(status: RoomStatus | null): number {
+  return status?.voting?.electionTimeoutMs ?? APP_DEFAULTS.timing.electionTimeoutMs[0];
+}
+
+/**
+ * The round trip to the leader or to a majority, whichever is longer. It is rounded down, so it is 0 on a fast network.
+ */
+export function roundTripOf(status: RoomStatus | null): number {
+  return status?.voting?.roundTripMs ?? 0;
+}
+
+/** Positive if `one` is the newer log, as elections compare them. */
+export function compareLogs(one: ReportedLogEnd, other: ReportedLogEnd): number {
+  return one.lastTerm - other.lastTerm || one.lastIndex - other.lastIndex;
+}

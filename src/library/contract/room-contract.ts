@@ -1,0 +1,158 @@
+import type { NodeConfig } from '../../shared/config/node-config.ts';
+import type { VotingPolicy } from '../../core/session/voting.ts';
+import type { LeaveResult } from '../worker/voters/hand-over.ts';
+import type { TabAnnouncement } from '../worker/voters/roster.ts';
+import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
+import type { Ancestor } from './ancestors.ts';
+import type { MemberView, NodeApi, NodeStatus, SeenWrite } from '../../node/contract/contract.ts';
+import type { DiscardResult, DiscardTerms, RollbackTarget } from './discard-terms.ts';
+import type { Fingerprint } from './fingerprint.ts';
+
+// What rooms add to the contract between a page and its worker.
+
+export interface RoomConfig extends NodeConfig {
+  /**
+   * How voters are reassigned as tabs join and leave, in a cluster that this node creates. If absent, members are
+   * treated as servers, and a voter is replaced only after `timing.replaceVoterMs`.
+   */
+  readonly voting?: VotingPolicy;
+}
+
+export interface RoomStatus extends NodeStatus {
+  /** Absent: this node treats its members as servers. */
+  readonly voting?: VotingStatus;
+  /** Absent: all linked nodes share this one's history. */
+  readonly copies?: CopiesStatus;
+  /** The closed copies of this browser with writes that this node's history lacks. Absent: there are none. */
+  readonly forkedSiblings?: readonly string[];
+  /**
+   * A closed copy with writes that this node lacks, while this node has none of its own. The tab should run it instead.
+   */
+  readonly newerSibling?: string;
+  /** The value of `ANCESTORS_KEY`. Absent: there is none. */
+  readonly ancestors?: string;
+  /** The history lacks a write that this member has seen, and that never reached its disk. */
+  readonly hasLostWrite?: true;
+  /** Guests have been invited, so the page must serve them. */
+  readonly hasGuestKeys?: true;
+}
+
+/** What a node has found by comparing its copy with those of the linked nodes (docs/decisions/copied-replicas.md). */
+export interface CopiesStatus {
+  /** The links over which the node exchanges no messages. */
+  readonly apart: readonly string[];
+  /** This copy and a linked one each have writes of their own. */
+  readonly isForked: boolean;
+  /** The node has abandoned its replica, and its page must fetch another one. */
+  readonly isOutdated: boolean;
+  /** Another history has writes that this one will never get. */
+  readonly lacksWrites: boolean;
+  /** The links to the copies that can replace this one, best first. In a fork, those of the other side. */
+  readonly sources: readonly string[];
+}
+
+export type Voter = Pick<MemberView, 'id' | 'name'> & { readonly isKeeper?: boolean | undefined };
+
+/** The state of the votes. A page needs it to stand in for closed tabs and to explain an outage. */
+export interface VotingStatus {
+  readonly policy: VotingPolicy;
+  /** The members in the browsers of keepers. Absent: there are none. */
+  readonly keepers?: readonly string[];
+  /** The sets of voters that each need a majority. There are two while the configuration is joint. */
+  readonly electorates: readonly (readonly string[])[];
+  /** The configuration is committed, and not joint. */
+  readonly isSettled: boolean;
+  /** The voters before the change that is in progress. Absent: the configuration is settled. */
+  readonly formerVoters?: readonly string[];
+  /** The term of the last log entry. */
+  readonly lastTerm: number;
+  /** The commit index that the node stored when it was last idle. 0: it has stored none in this run. */
+  readonly idleIndex: number;
+  /** The sets of voters whose majorities can elect a leader, as far as this log shows. */
+  readonly ballot: readonly (readonly Voter[])[];
+  /** The shortest election timeout. It follows the round trips, so the page measures its own waits in it. */
+  readonly electionTimeoutMs: number;
+  /** The round trip of this node's writes, in coarse steps. The election timeout follows it only up to a limit. */
+  readonly roundTripMs?: number;
+  /**
+   * The end of the log with which this cluster was started anew. Null: it was not, or a later snapshot has replaced
+   * that information.
+   */
+  readonly origin: { readonly lastTerm: number; readonly lastIndex: number } | null;
+  /** The members that this browser stores. Null: not known yet. */
+  readonly siblings: Pick<TabAnnouncement, 'stored' | 'closed'> | null;
+  /** The members whose tabs are known to be closed. */
+  readonly left: readonly string[];
+  /** The members that a stand-in or a closing tab runs. Absent: there are none. */
+  readonly ending?: readonly string[];
+}
+
+/** What a page has learned of the `page` that runs a member. `isLocal`: that page was in this browser. */
+export type DepartureHint = { readonly member: string; readonly page: string } & (
+  | { readonly type: 'presence'; readonly presence: TabAnnouncement }
+  | { readonly type: 'disconnected' }
+  | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
+);
+
+/** The last write that this browser has noted for the node's own member, or for a closed one. */
+export type SeenHint = SeenWrite & { readonly type: 'seen'; readonly member: string };
+
+/** Hints share the port of link commands, so that a goodbye follows the removal of its tab's link. */
+export type RoomHint = DepartureHint | SeenHint;
+
+export interface BackupRequest {
+  readonly app: string;
+  readonly roomId: string;
+  /** The result of the call `capture`. */
+  readonly capture: string;
+  readonly withInvitations: boolean;
+}
+
+export interface SuccessorState {
+  readonly state: BootstrapState;
+  readonly base: Ancestor['base'];
+  readonly fingerprint: Fingerprint;
+}
+
+/** The calls with which an app's page compares, replaces and discards replicas during recovery. */
+export interface CopyCalls {
+  /** Everything this node stores, for another node's `adoptCopy`. Null: its replica is empty or abandoned. */
+  logCopy(): Uint8Array | null;
+  /** Describes the state that this node has applied. */
+  fingerprint(): Promise<Fingerprint>;
+  /** The digest of that state at an earlier revision. Null: the revision is too old. */
+  digestAt(revision: number): Promise<string | null>;
+  /** Prepares a successor of this room, whose secret is `secret`, from one of its replicas. */
+  successorState(state: BootstrapState, secret: string): Promise<SuccessorState>;
+  /** The members of this room that the browser stores. */
+  storedMembers(): Promise<string[]>;
+  /** Prepares to discard this node's replica. It also works after `stop`, and deletes nothing. */
+  discardOwn(terms: DiscardTerms): Promise<DiscardResult>;
+  /** Like `discardOwn`, for a replica that another worker of this browser runs. */
+  discardFetched(state: BootstrapState, terms: DiscardTerms): Promise<DiscardResult>;
+  /** Like `discardOwn`, for a closed replica. Null: a worker runs it. */
+  discardClosed(member: string, terms: DiscardTerms): Promise<DiscardResult | null>;
+  /** The data of a closed replica, for a successor. Null: a worker runs it, or it is empty or unreadable. */
+  closedState(member: string): Promise<BootstrapState | null>;
+  /** Abandons this replica in order to join the other side of a fork. */
+  leaveFork(): void;
+  /** Discards and deletes the closed copies of this browser whose histories have diverged from this one. */
+  dropOtherSide(target: RollbackTarget): Promise<DiscardResult[]>;
+  /**
+   * Ends a node that has abandoned its replica, then discards and deletes that replica. `newMember` is stored first,
+   * with `copy`.
+   */
+  adoptCopy(copy: Uint8Array, newMember: string | null, target: RollbackTarget): Promise<DiscardResult[]>;
+}
+
+export interface RoomApi extends NodeApi<RoomStatus, RoomConfig>, CopyCalls {
+  /** The keys that the operation `capture` has captured, without the ephemeral ones. Called once for each capture. */
+  backup(request: BackupRequest): Promise<Blob>;
+  /**
+   * Keeps the node running for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a
+   * result.
+   */
+  handOver(intent: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
+  /** Resolves once another worker waits for this member's lock. */
+  untilWanted(): Promise<void>;
+}

@@ -1,0 +1,50 @@
+import type { Clock } from '../../../shared/base/clock.ts';
+import { leaseTtlOf } from '../../../node/session/lease.ts';
+import type { Entry } from '../../../tab/api/types.ts';
+
+/** After regaining its quorum, a cluster deletes the keys of absent tabs within one lease period plus this time. */
+const CLEAN_UP_MS = 5000;
+
+/** `unknown`: the tab's node is starting, or an election is in progress. */
+export type QuorumState = 'present' | 'lost' | 'unknown';
+
+/**
+ * Finds the entries of a presence whose tabs are absent. Only a quorum can delete them, so a tab without one relies on
+ * the tabs that it reaches. It hides such an entry until its tab returns, or until the cluster has had time to delete
+ * it.
+ */
+export class AbsentEntries {
+  /** The revision of each hidden key. A newer one shows that its tab is present. */
+  #revisions = new Map<string, number>();
+  #cancelTimer: (() => void) | null = null;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly roundTripMs: () => number,
+    private readonly onCleanedUp: () => void,
+  ) {}
+
+  has(key: string): boolean {
+    return this.#revisions.has(key);
+  }
+
+  update(entries: readonly Entry<unknown>[], quorum: QuorumState, isReached: (key: string) => boolean): void {
+    const absent = entries.filter(
+      ({ key, revision }) => (quorum === 'lost' || this.#revisions.get(key) === revision) && !isReached(key),
+    );
+    this.#revisions = new Map(absent.map(({ key, revision }) => [key, revision]));
+    if (quorum !== 'present' || absent.length === 0) {
+      this.close();
+      return;
+    }
+    this.#cancelTimer ??= this.clock.after(leaseTtlOf(this.roundTripMs()) + CLEAN_UP_MS, () => {
+      this.#revisions.clear();
+      this.onCleanedUp();
+    });
+  }
+
+  close(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
+  }
+}

@@ -1,0 +1,140 @@
+import { checkKey } from '../../../shared/base/text-checks.ts';
+import { invalid } from '../../../tab/api/cluster-error.ts';
+import type { LiveView, Presence } from '../../../tab/api/types.ts';
+import { AbsentEntries, type QuorumState } from './absent-entries.ts';
+import { createPresenceView } from '../views/live.ts';
+import { OwnEntry } from './own-entry.ts';
+import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
+import { createViewStore, LOADING } from '../views/view-store.ts';
+
+export interface PresenceDeps<V> {
+  readonly data: SharedData<V>;
+  /** This tab's member. Null: it has none now. */
+  memberOf(): string | null;
+  quorumOf(): QuorumState;
+  /** Whether this tab reaches an open tab that runs the member. */
+  isReached(member: string): boolean;
+}
+
+/**
+ * The presences of one opening. Each has one ephemeral key for each tab, named after its member. A reloaded tab has the
+ * same member and replaces its former entry. A duplicated tab has another one.
+ */
+export class Presences<V> {
+  readonly #held = new Map<string, HeldPresence<V>>();
+  /**
+   * An entry outlives its presence until it is removed. So the writes of the next presence cannot overtake the removal.
+   */
+  readonly #entries = new Map<string, OwnEntry<V>>();
+
+  constructor(private readonly deps: PresenceDeps<V>) {}
+
+  /** Each call adds a holder, and each `close` removes one. */
+  hold(name: string): Presence<V> {
+    if (checkKey(name, this.deps.data.deps.config.limits.keyBytes) !== null)
+      throw invalid('presence: expected a name');
+    const entry = this.#entries.get(name) ?? this.#createEntry(name);
+    const onClosed = (): void => {
+      this.#held.delete(name);
+      this.#forgetUnused(name);
+    };
+    const held = this.#held.get(name) ?? new HeldPresence(name, entry, this.deps, onClosed);
+    this.#entries.set(name, entry);
+    this.#held.set(name, held);
+    held.holders += 1;
+    return held.presence;
+  }
+
+  /** This tab's member, its quorum or the tabs that it reaches may have changed. */
+  onChange(): void {
+    for (const held of this.#held.values()) held.refresh();
+  }
+
+  #createEntry(name: string): OwnEntry<V> {
+    const { deps } = this;
+    return new OwnEntry(`${name}/${deps.memberOf()}`, {
+      data: deps.data,
+      keyOf: () => (deps.memberOf() === null ? null : `${name}/${deps.memberOf()}`),
+      stored: () => this.#held.get(name)?.stored.getSnapshot() ?? LOADING,
+      onIdle: () => this.#forgetUnused(name),
+    });
+  }
+
+  #forgetUnused(name: string): void {
+    if (!this.#held.has(name) && this.#entries.get(name)?.isWriting === false) this.#entries.delete(name);
+  }
+}
+
+/** The object that all holders of one name share. It shows the stored entries without those of absent tabs. */
+class HeldPresence<V> {
+  holders = 0;
+  readonly presence: Presence<V>;
+  readonly stored: LiveView<V>;
+  readonly #shown;
+  readonly #absent: AbsentEntries;
+  #isClosed = false;
+
+  constructor(
+    private readonly name: string,
+    private readonly entry: OwnEntry<V>,
+    private readonly deps: PresenceDeps<V>,
+    private readonly onClosed: () => void,
+  ) {
+    const { clock } = deps.data.deps.platform;
+    this.stored = createPresenceView(deps.data, name);
+    this.#shown = createViewStore<V>(clock);
+    this.#absent = new AbsentEntries(
+      clock,
+      () => deps.data.roundTripMs,
+      () => this.refresh(),
+    );
+    this.presence = {
+      getSnapshot: this.#shown.getSnapshot,
+      subscribe: this.#shown.subscribe,
+      set: (value) => this.#set(value as V | null),
+      close: () => this.#release(),
+      get key() {
+        return entry.key;
+      },
+    };
+    this.stored.subscribe(() => this.refresh());
+  }
+
+  refresh(): void {
+    if (this.#isClosed) return;
+    const { entry, deps, name } = this;
+    entry.review();
+    const stored = this.stored.getSnapshot();
+    const isReached = (key: string): boolean =>
+      key === entry.key ? entry.isSet : deps.isReached(key.slice(name.length + 1));
+    this.#absent.update(stored.entries, deps.quorumOf(), isReached);
+    const entries = stored.entries.filter(({ key }) => !this.#absent.has(key));
+    const shown = this.#shown.getSnapshot();
+    const isSame =
+      shown.loaded === stored.loaded &&
+      shown.stale === stored.stale &&
+      shown.revision === stored.revision &&
+      shown.error === stored.error &&
+      shown.entries.length === entries.length &&
+      shown.entries.every((each, at) => each === entries[at]);
+    if (!isSame) this.#shown.publish({ ...stored, entries: Object.freeze(entries) });
+  }
+
+  async #set(value: V | null): Promise<void> {
+    if (this.#isClosed) throw invalid('This presence was closed.');
+    const stored = this.entry.set(value);
+    // Without a quorum, nothing else would show or hide the tab's stored entry.
+    this.deps.data.deps.platform.clock.soon(() => this.refresh());
+    await stored;
+  }
+
+  #release(): void {
+    this.holders -= 1;
+    if (this.holders !== 0) return;
+    this.#isClosed = true;
+    if (this.entry.isSet) void this.entry.set(null);
+    this.stored.close();
+    this.#absent.close();
+    this.onClosed();
+  }
+}

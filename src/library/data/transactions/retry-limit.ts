@@ -1,0 +1,97 @@
+import {
+  afterTimeout,
+  deadlineOf,
+  dueAt,
+  timeoutUntil,
+  type Deadline,
+  type Timeout,
+} from '../../../shared/base/deadline.ts';
+import { checkNames } from '../../../shared/config/option-names.ts';
+import { ClusterError } from '../../../tab/api/cluster-error.ts';
+import type { RetryOptions } from '../../../tab/api/types.ts';
+import { check, timeoutOf } from '../../../tab/data/calls/call-options.ts';
+import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
+
+/** The deadline and the abort signal of an `update` or a `runTransaction`, across all its attempts. */
+export class RetryLimit {
+  conflicts = 0;
+  readonly deadline: Deadline;
+  /** How long a commit may wait for another tab's claim. Later calls wait behind it, so by default it waits as long as a `put`. */
+  readonly maxHoldMs: number;
+  /** Rejects at the deadline, or when the signal aborts. */
+  readonly stopped: Promise<never>;
+  /** Call this when the call has ended. */
+  readonly end: () => void;
+  readonly #signal: AbortSignal | undefined;
+
+  /** Throws for invalid options, and while the room closes. */
+  constructor(
+    private readonly data: Pick<
+      SharedData<unknown>,
+      'deps' | 'openWrites' | 'defaultTimeoutMs' | 'longTimeoutMs' | 'startTimeout'
+    >,
+    options: RetryOptions = {},
+  ) {
+    check(checkNames(options, ['timeoutMs', 'signal']));
+    const { clock } = data.deps.platform;
+    const { signal } = options;
+    const timeout = data.startTimeout(options, data.longTimeoutMs);
+    signal?.throwIfAborted();
+    const endWrite = data.openWrites.begin();
+    this.#signal = signal;
+    this.deadline = deadlineOf(timeout, clock.now());
+    this.maxHoldMs = timeoutOf(options, data.defaultTimeoutMs) / 2;
+    let stop: (reason: unknown) => void;
+    this.stopped = new Promise<never>((_, reject) => (stop = reject));
+    this.stopped.catch(() => undefined); // A commit in flight is not interrupted.
+    const onAbort = (): void => stop(signal?.reason);
+    signal?.addEventListener('abort', onAbort);
+    const cancel = afterTimeout(clock, timeout, () => stop(this.#expired()));
+    this.end = () => {
+      cancel();
+      signal?.removeEventListener('abort', onAbort);
+      endWrite();
+    };
+  }
+
+  /** Rejects if the call must end before `work` does. */
+  race<T>(work: Promise<T>): Promise<T> {
+    return Promise.race([work, this.stopped]);
+  }
+
+  /** The options of the next read or write. Throws if the call must end. */
+  options(): { timeout: Timeout } {
+    this.#signal?.throwIfAborted();
+    const now = this.data.deps.platform.clock.now();
+    if (dueAt(this.deadline) <= now) throw this.#expired();
+    return { timeout: timeoutUntil(this.deadline, now) };
+  }
+
+  onConflict(): void {
+    this.conflicts += 1;
+    this.data.deps.log?.('debug', 'A transaction conflicted with other writes and is being retried.', {
+      type: 'retry',
+      of: 'transaction',
+      count: this.conflicts,
+    });
+  }
+
+  #expired(): ClusterError {
+    if (this.conflicts > 0)
+      return new ClusterError(
+        'conflict',
+        'failed',
+        'The transaction kept conflicting with other writes until it timed out.',
+      );
+    const reason = 'The transaction did not end before its deadline.';
+    return this.data.deps.errorOf({ code: 'timed-out', outcome: 'failed', reason });
+  }
+}
+
+/**
+ * Whether the node rejected a call without any effect. After a switch to another history, callers treat that as a
+ * conflict.
+ */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof ClusterError && error.code === 'not-running' && error.outcome === 'failed';
+}

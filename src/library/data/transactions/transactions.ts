@@ -1,0 +1,174 @@
+import type { Instruction } from '../../../core/kv/instruction.ts';
+import type { KeyRange } from '../../../core/kv/range.ts';
+import type { ItemView } from '../../../node/contract/item-view.ts';
+import { checkKey, checkWrite } from '../../../shared/base/text-checks.ts';
+import { ClusterError, invalid } from '../../../tab/api/cluster-error.ts';
+import type { RetryOptions, TransactionScope, Updated } from '../../../tab/api/types.ts';
+import { check } from '../../../tab/data/calls/call-options.ts';
+import type { Claim } from '../../../tab/data/calls/claims.ts';
+import type { QueuePlace } from '../../../tab/data/calls/data-calls.ts';
+import { ReadSet } from './read-set.ts';
+import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
+import { openScope } from './transaction-scope.ts';
+import { isRefusal, RetryLimit } from './retry-limit.ts';
+import { UpdateCall } from './update-call.ts';
+import { UpdateQueue } from './update-queue.ts';
+
+/** Runs callbacks as optimistic transactions: the commit has a condition for each key and range that they read. */
+export class Transactions<V> {
+  /** The end of the last call in each lane. Calls of this tab that would conflict with each other take turns. */
+  readonly #lanes = new Map<string, Promise<unknown>>();
+  readonly #updates = new Map<string, UpdateQueue<V>>();
+
+  constructor(private readonly data: SharedData<V>) {}
+
+  async update(
+    key: string,
+    change: (value: V | undefined) => unknown,
+    options?: RetryOptions,
+  ): Promise<Updated<V>> {
+    if (typeof change !== 'function') throw invalid('update: expected a function');
+    check(checkKey(key, this.data.deps.config.limits.keyBytes));
+    const call = new UpdateCall(this.data, key, change, new RetryLimit(this.data, options));
+    const queue = this.#updates.get(key) ?? new UpdateQueue(this.data, key, () => this.#updates.delete(key));
+    this.#updates.set(key, queue);
+    return queue.add(call);
+  }
+
+  /** The first attempt starts at once. Retries use the lane of the first key that it read. */
+  async run<T>(callback: (scope: TransactionScope<V>) => T, options?: RetryOptions): Promise<Awaited<T>> {
+    if (typeof callback !== 'function') throw invalid('runTransaction: expected a function');
+    const limit = new RetryLimit(this.data, options);
+    let claim: Claim | null = null;
+    let leaveLane: (() => void) | null = null;
+    try {
+      for (;;) {
+        const attempt = new Attempt(this.data, limit, limit.conflicts > 0);
+        const result = await attempt.run(callback).catch((error: unknown) => {
+          if (isRefusal(error) && attempt.isOfOtherHistory) return null;
+          throw error;
+        });
+        if (result !== null) return result.value;
+        limit.onConflict();
+        if (leaveLane === null) {
+          const [turn, leave] = this.#enter(attempt.instructions[0]?.key ?? '');
+          leaveLane = leave;
+          await limit.race(turn);
+        }
+        claim ??= this.data.calls.claims.take();
+        await limit.race(claim.turn(attempt.instructions));
+      }
+    } finally {
+      claim?.release();
+      leaveLane?.();
+      limit.end();
+    }
+  }
+
+  #enter(lane: string): [turn: Promise<unknown>, leave: () => void] {
+    const turn = this.#lanes.get(lane) ?? Promise.resolve();
+    let leave = (): void => undefined;
+    const left = Promise.all([turn, new Promise<void>((resolve) => (leave = resolve))]).then(() => {
+      if (this.#lanes.get(lane) === left) this.#lanes.delete(lane);
+    });
+    this.#lanes.set(lane, left);
+    return [turn, leave];
+  }
+}
+
+/**
+ * One run of the callback, on the tab's own copy. That copy may be stale, which the conditions reveal. A retry first brings
+ * it up to date.
+ */
+class Attempt<V> {
+  /** The conditions and changes, once the callback has ended. */
+  instructions: readonly Instruction[] = [];
+  /** A retry has a claim, for which earlier calls of this tab may be waiting. */
+  readonly #place: QueuePlace;
+  /** The linearizable read with which a retry begins. */
+  #firstRead: Promise<unknown> | null = null;
+  /** The node whose copy has everything that was committed before this attempt. */
+  #freshNode: unknown;
+  readonly #historyChanges: number;
+
+  constructor(
+    private readonly data: SharedData<V>,
+    private readonly limit: RetryLimit,
+    private readonly isRetry: boolean,
+  ) {
+    this.#place = isRetry ? 'first' : 'last';
+    this.#historyChanges = data.calls.historyChanges;
+  }
+
+  get isOfOtherHistory(): boolean {
+    return this.data.calls.historyChanges !== this.#historyChanges;
+  }
+
+  /** Null: the attempt conflicted with another write. */
+  async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<{ value: Awaited<T> } | null> {
+    const { data, limit } = this;
+    limit.options();
+    const reads = new ReadSet({
+      item: async (key) => (await this.#read([key]))[0],
+      range: (range) => this.#read(range),
+    });
+    const { tx, writes, end } = openScope(data, reads);
+    const call = async (): Promise<{ value: Awaited<T> }> => ({ value: await callback(tx) });
+    const ended = await limit.race(call().catch((error: unknown) => ({ error }))).finally(end);
+    if (this.isOfOtherHistory) return null;
+    const conditions = [...reads.conditions];
+    if ('value' in ended && writes.size > 0) {
+      this.instructions = [...conditions, ...writes.values()];
+      const problem = checkWrite(this.instructions, data.deps.config.limits);
+      if (problem !== null) throw invalid(problem);
+      const { timeout } = limit.options();
+      const { maxHoldMs } = limit;
+      const { applied } = await data.commit(this.instructions, timeout, this.#place, { maxHoldMs });
+      return applied ? ended : null;
+    }
+    this.instructions = conditions;
+    // A result or an error is valid only if all reads were current at a single moment during this call.
+    if (!(await limit.race(this.#holdTogether(conditions)))) return null;
+    if ('error' in ended) throw ended.error;
+    return ended;
+  }
+
+  async #read(of: readonly string[] | KeyRange): Promise<readonly ItemView[]> {
+    const { data, limit } = this;
+    if (this.isRetry && this.#firstRead === null) {
+      const { node } = data.calls;
+      const reading = data.items(of, limit.options(), 'first');
+      this.#firstRead = reading.then(
+        () => (this.#freshNode = node),
+        () => undefined, // The callback gets the error.
+      );
+      return reading;
+    }
+    if (this.isRetry) await this.#firstRead;
+    return data.items(of, { ...limit.options(), consistency: 'local' });
+  }
+
+  async #holdTogether(conditions: readonly Instruction[]): Promise<boolean> {
+    const { data, limit } = this;
+    const isFresh = data.calls.node !== null && data.calls.node === this.#freshNode;
+    if (conditions.length <= Number(isFresh)) return true;
+    const keys = conditions.filter((condition) => condition.op === 'ASSERT_REVISION');
+    if (keys.length < conditions.length) {
+      // Only the state machine compares ranges. Conditions change nothing, so their outcome is never unknown.
+      const checked = data
+        .commit(conditions, limit.options().timeout, this.#place)
+        .catch((error: unknown) => {
+          throw error instanceof ClusterError ? new ClusterError(error.code, 'failed', error.message) : error;
+        });
+      return (await checked).applied;
+    }
+    const options = { ...limit.options(), consistency: isFresh ? 'local' : 'linearizable' } as const;
+    const items = await data.items(
+      keys.map(({ key }) => key),
+      options,
+      this.#place,
+    );
+    const revisions = new Map(items.map(({ key, revision }) => [key, revision]));
+    return keys.every(({ key, revision }) => (revisions.get(key) ?? 0) === revision);
+  }
+}

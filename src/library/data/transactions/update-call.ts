@@ -1,0 +1,84 @@
+import type { MaybePromise } from '../../../tab/api/types.ts';
+import { instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
+import type { PendingWrite, PredictedText } from '../../../tab/data/writes/pending-writes.ts';
+import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
+import { EditedValue } from './edited-value.ts';
+import type { Write } from './write-overlay.ts';
+import type { RetryLimit } from './retry-limit.ts';
+
+/** One run of an update's function on the text `before`. A null text means that the key does not exist. */
+export type UpdateRun<V> =
+  | { readonly before: string | null; readonly after: string | null; readonly value: V | null }
+  | { readonly before: string | null; readonly after?: undefined; readonly error: unknown };
+
+interface Prediction {
+  readonly before: string | null;
+  readonly after?: PredictedText;
+}
+
+/** A pending `update`. Its function runs for a prediction only while a view predicts the key. */
+export class UpdateCall<V> {
+  readonly pending: PendingWrite;
+  /** The run whose commit is in flight, if any. */
+  #sent: Prediction | null = null;
+  /** The last prediction. It is reused until the key's value changes, even if the function is nondeterministic. */
+  #last: Prediction | null = null;
+
+  constructor(
+    private readonly data: SharedData<V>,
+    private readonly key: string,
+    private readonly change: (value: V | undefined) => unknown,
+    readonly limit: RetryLimit,
+  ) {
+    this.pending = data.pendingWrites.create({ key }, (...given) => this.#predict(...given));
+  }
+
+  get isSent(): boolean {
+    return this.#sent !== null;
+  }
+
+  /** Runs the function. The result is a promise only if the function returns one, and it never rejects. */
+  run(before: string | null): MaybePromise<UpdateRun<V>> {
+    const { data, key, change } = this;
+    const { codec, config } = data.deps;
+    const edited = before === null ? null : new EditedValue(data, key, before);
+    const onError = (error: unknown): UpdateRun<V> => ({ before, error });
+    const onValue = (value: V | null): UpdateRun<V> => {
+      const given = value === null ? { delete: key } : { put: key, value };
+      const [write] = instructionsOfChange(given, codec, config.limits, data.schemas) as [Write];
+      return { before, after: (edited?.merge(write, value) ?? write).val, value };
+    };
+    try {
+      const result = change(edited?.read()) as V | null;
+      const isThenable = typeof (result as Partial<PromiseLike<V>> | null)?.then === 'function';
+      return isThenable ? Promise.resolve(result).then(onValue).catch(onError) : onValue(result);
+    } catch (error) {
+      return onError(error);
+    }
+  }
+
+  onSent(run: UpdateRun<V>): void {
+    this.#sent = run;
+    this.pending.isOvertaken = false;
+    this.data.pendingWrites.touch(this.pending);
+  }
+
+  onConflict(): void {
+    this.#sent = null;
+    this.#last = null;
+    this.data.pendingWrites.touch(this.pending);
+    this.limit.onConflict();
+  }
+
+  #predict(before: string | null, stored: PredictedText): PredictedText {
+    const sent = this.pending.isOvertaken ? null : this.#sent;
+    if (before === sent?.before) this.#last = sent;
+    // The stored text may include the commit before the call has its result. The change must not count twice.
+    else if (sent !== null && stored !== undefined && stored !== sent.before) this.#last ??= sent;
+    else if (before !== this.#last?.before) {
+      const run = this.run(before);
+      this.#last = run instanceof Promise ? { before } : run;
+    }
+    return this.#last.after;
+  }
+}

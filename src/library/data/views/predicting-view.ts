@@ -1,0 +1,64 @@
+import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import type { PredictedSnapshot, PredictingView } from '../../../tab/api/types.ts';
+import { Mirror } from './mirror.ts';
+import { PredictedItems } from './predicted-items.ts';
+import { ViewEntries } from './view-entries.ts';
+import { createViewStore } from './view-store.ts';
+import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
+
+/** A live view that also shows this tab's pending calls of `put`, `delete` and `update`. */
+export function createPredictingView<V>(data: SharedData<V>, scope: KeyScope): PredictingView<V> {
+  const { pendingWrites } = data;
+  const { publish, fail, invalidate, ...store } = createViewStore<V, PredictedSnapshot<V>>(
+    data.deps.platform.clock,
+  );
+  const entries = new ViewEntries(data);
+  const items = new PredictedItems();
+  let hasMessage = false;
+
+  function show(): void {
+    const last = store.getSnapshot();
+    const changed = items.update(mirror.items, (key, stored) =>
+      pendingWrites.predict(key, stored, mirror.revision),
+    );
+    const loaded = mirror.standing !== 'early';
+    const stale = hasMessage && mirror.standing !== 'confirmed';
+    const pending = items.isPending;
+    if (changed.length > 0 || last.loaded !== loaded || last.stale !== stale || last.pending !== pending)
+      publish({ loaded, stale, pending, revision: mirror.revision, ...entries.update(items.shown, changed) });
+  }
+
+  function reparse(): void {
+    const changes = entries.reparse(items.shown);
+    if (changes !== null) publish(changes);
+  }
+
+  data.schemaListeners.add(reparse);
+  const mirror: Mirror = new Mirror(
+    data,
+    { ...scope, standing: 'early', takesState: true },
+    {
+      onMessage: (): undefined => {
+        hasMessage = true;
+        for (const key of mirror.changed.keys()) items.touch({ key });
+        show();
+      },
+      onEnd: (error) => {
+        data.schemaListeners.delete(reparse);
+        if (error !== null) fail(error);
+      },
+    },
+  );
+  publish({ pending: false });
+  const stopListening = pendingWrites.listen(scope, (written, { isNew }) => {
+    items.touch(written);
+    invalidate(show, isNew);
+  });
+  const close = (): void => {
+    // The last snapshot includes the writes so far.
+    store.getSnapshot();
+    stopListening();
+    void mirror.watch.return();
+  };
+  return { ...store, close };
+}

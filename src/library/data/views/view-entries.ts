@@ -1,0 +1,97 @@
+import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
+import type { ClusterError } from '../../../tab/api/cluster-error.ts';
+import type { Entry, Snapshot } from '../../../tab/api/types.ts';
+import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
+import { SortedList } from './sorted-list.ts';
+
+const HIDDEN =
+  'A view hides entries that the codec or a schema rejects. The `error` of its snapshot has the first.';
+
+interface Undecodable {
+  readonly key: string;
+  readonly error: ClusterError;
+}
+
+/** A view's decoded entries. Each new snapshot decodes only the changed items, and copies the array once. */
+export class ViewEntries<V> {
+  readonly #entries = new SortedList<Entry<V>>(({ key }) => key);
+  readonly #undecodable = new SortedList<Undecodable>(({ key }) => key);
+  /** Caches entries, so that an item keeps its entry object after a prediction has temporarily hidden it. */
+  #known = new WeakMap<ItemView, Entry<V>>();
+
+  constructor(private readonly data: ReadableData<V>) {}
+
+  /** `items` has the view's items. It differs from the last time only in the `changed` keys. */
+  update(
+    items: ReadonlyMap<string, ItemView>,
+    changed: Iterable<string>,
+  ): Pick<Snapshot<V>, 'entries' | 'error'> {
+    const entries = new Map<string, Entry<V> | undefined>();
+    const undecodable = new Map<string, Undecodable | undefined>();
+    for (const key of changed) {
+      const item = items.get(key);
+      try {
+        entries.set(key, item && this.#entryOf(item));
+        undecodable.set(key, undefined);
+      } catch (error) {
+        entries.set(key, undefined);
+        undecodable.set(key, { key, error: error as ClusterError });
+        this.data.warnOnce(key, HIDDEN, (error as ClusterError).message);
+      }
+    }
+    this.#entries.update(entries);
+    this.#undecodable.update(undecodable);
+    return {
+      entries: Object.freeze(this.#entries.elements.slice()),
+      error: this.#undecodable.elements[0]?.error ?? null,
+    };
+  }
+
+  replace(items: readonly ItemView[]): Pick<Snapshot<V>, 'entries' | 'error'> {
+    const all = [...this.#entries.elements, ...this.#undecodable.elements, ...items];
+    return this.update(
+      byKey(items),
+      all.map(({ key }) => key),
+    );
+  }
+
+  /**
+   * Parses the view's items again, after the schemas were replaced. Null: nothing has changed. That matters because inline
+   * schemas are replaced in each render.
+   */
+  reparse(items: ReadonlyMap<string, ItemView>): Pick<Snapshot<V>, 'entries' | 'error'> | null {
+    const former = this.#known;
+    const changed: string[] = [];
+    this.#known = new WeakMap();
+    for (const item of items.values()) {
+      const entry = former.get(item);
+      if (!this.#parsesAs(item, entry)) changed.push(item.key);
+      else if (entry !== undefined) this.#known.set(item, entry);
+    }
+    return changed.length === 0 ? null : this.update(items, changed);
+  }
+
+  /** An undefined `entry` stands for an undecodable item. */
+  #parsesAs({ key, value }: ItemView, entry: Entry<V> | undefined): boolean {
+    const { codec } = this.data.deps;
+    try {
+      const parsed = this.data.decode(key, value);
+      return entry !== undefined && codec.encode(parsed) === codec.encode(entry.value);
+    } catch {
+      return entry === undefined;
+    }
+  }
+
+  #entryOf(item: ItemView): Entry<V> {
+    const entry = this.#known.get(item) ?? frozen({ ...item, value: this.data.decode(item.key, item.value) });
+    this.#known.set(item, entry);
+    return entry;
+  }
+}
+
+/** Freezes arrays and plain objects deeply. Instances of classes may need to change. */
+function frozen<T>(value: T): T {
+  const isPlain = Array.isArray(value) || (value instanceof Object && value.constructor === Object);
+  if (isPlain && !Object.isFrozen(value)) Object.values(Object.freeze(value) as object).forEach(frozen);
+  return value;
+}

@@ -1,0 +1,104 @@
+import type { Clock } from '../../../shared/base/clock.ts';
+import { inMicrotask } from '../../../shared/base/microtask.ts';
+import { notifyAll } from '../../../shared/base/notify.ts';
+import type { ClusterError } from '../../../tab/api/cluster-error.ts';
+import type { Snapshot } from '../../../tab/api/types.ts';
+
+/** A controlled input needs its new value within its event handler. So the first writes of a burst notify synchronously. */
+const MAX_URGENT_NOTIFICATIONS = 4;
+
+export const LOADING: Snapshot<never> = Object.freeze({
+  loaded: false,
+  stale: false,
+  revision: 0,
+  entries: Object.freeze([]),
+  error: null,
+});
+
+/** The snapshot of a view, and its listeners. */
+export interface ViewStore<V, T = Snapshot<V>> extends SnapshotStore<T> {
+  /** Publishes the error that ended the view. A guest that has lost its permission also loses the cached entries. */
+  readonly fail: (error: ClusterError) => void;
+}
+
+interface SnapshotStore<T> {
+  readonly getSnapshot: () => T;
+  readonly subscribe: (listener: (snapshot: T) => void) => () => void;
+  readonly publish: (changes: Partial<T>) => void;
+  /**
+   * Marks the snapshot as outdated. `refresh` must publish the new one. It runs when the snapshot is read, or else in a
+   * microtask, so a burst of changes shares one snapshot and one notification.
+   */
+  readonly invalidate: (refresh: () => void, isUrgent: boolean) => void;
+}
+
+/** If `T` adds fields to `Snapshot`, the caller must publish their initial values first. */
+export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(clock: Clock): ViewStore<V, T> {
+  const store = createStore(clock, LOADING as Snapshot<V> as T);
+  const fail = (error: ClusterError): void => {
+    const losesEntries = error.code === 'forbidden' && !store.getSnapshot().loaded;
+    store.publish((losesEntries ? { ...LOADING, error } : { error }) as Partial<T>);
+  };
+  return { ...store, fail };
+}
+
+export function createStore<T extends object>(clock: Clock, first: T): SnapshotStore<T> {
+  const listeners = new Set<(snapshot: T) => void>();
+  let snapshot = first;
+  let notified = first;
+  let dueRefresh: (() => void) | null = null;
+  let isRefreshing = false;
+  /** Null: no microtask is scheduled. */
+  let burst: { urgentCount: number } | null = null;
+
+  /** It calls no listener, because React reads snapshots while it renders. */
+  function getSnapshot(): T {
+    const refresh = dueRefresh;
+    if (refresh === null || isRefreshing) return snapshot;
+    dueRefresh = null;
+    isRefreshing = true;
+    try {
+      refresh();
+    } finally {
+      isRefreshing = false;
+    }
+    return snapshot;
+  }
+
+  function notify(): void {
+    if (isRefreshing || getSnapshot() === notified) return;
+    notified = snapshot;
+    notifyAll(clock, listeners, getSnapshot);
+  }
+
+  function beginBurst(): { urgentCount: number } {
+    inMicrotask(() => {
+      burst = null;
+      notify();
+    });
+    return { urgentCount: 0 };
+  }
+
+  return {
+    getSnapshot,
+    subscribe: (listener) => {
+      const own = (next: T): void => listener(next);
+      const current = getSnapshot();
+      if (listeners.size === 0) notified = current;
+      listeners.add(own);
+      listener(current);
+      return () => void listeners.delete(own);
+    },
+    publish: (changes) => {
+      snapshot = Object.freeze({ ...snapshot, ...changes });
+      notify();
+    },
+    invalidate: (refresh, isUrgent) => {
+      dueRefresh = refresh;
+      burst ??= beginBurst();
+      if (!isUrgent || burst.urgentCount === MAX_URGENT_NOTIFICATIONS) return;
+      burst.urgentCount += 1;
+      notify();
+    },
+  };
+}

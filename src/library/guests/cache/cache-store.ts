@@ -1,0 +1,138 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../../shared/base/storage-keys.ts';
+import { crc32 } from '../../../core/raft/checksum.ts';
+import type { InvitationTerms } from '../../api/types.ts';
+import type { CachedView } from '../../data/views/view-cache.ts';
+import type { HintStorage } from '../../../tab/supervisor/platform.ts';
+import type { Grant } from '../protocol/grants.ts';
+
+const INDEX_KEY = STORAGE_KEYS.guestCacheIndex.key();
+const FORMAT = 1;
+const MAX_RECORDS = 4;
+const MAX_RECORD_CHARS = 256 * 1024;
+const CHECKSUM_CHARS = 8;
+
+export interface StoredView extends CachedView {
+  /** The view's `scopeId`. */
+  readonly scope: string;
+}
+
+/** What a browser keeps for one invitation. */
+export interface CacheRecord {
+  readonly terms: InvitationTerms;
+  /** The invitation's expiry, by the device's date. Null: it has none. */
+  readonly expiresOn: number | null;
+  /** Most recently saved first. */
+  readonly views: readonly StoredView[];
+}
+
+export interface CacheStoreDeps {
+  /** Both this function and the storage's methods may throw. */
+  storage(): HintStorage<BrowserKey>;
+  readonly app: string;
+  readonly grant: Grant;
+  warn(text: string): void;
+}
+
+/** The record of one invitation, which all tabs of a browser share. No method throws. */
+export class CacheStore {
+  readonly #key: BrowserKey;
+  /** A page opens many views at once, and each reads the record. */
+  #lastRead: { readonly text: string; readonly record: CacheRecord | null } = { text: '', record: null };
+  #hasWarned = false;
+
+  constructor(private readonly deps: CacheStoreDeps) {
+    this.#key = STORAGE_KEYS.guestCache.key(deps.grant.invitation);
+  }
+
+  /** Null: there is none, or it is damaged, or it belongs to another guest. */
+  read(): CacheRecord | null {
+    return this.#attempt((storage) => {
+      const text = storage.getItem(this.#key) ?? '';
+      if (text !== this.#lastRead.text) this.#lastRead = { text, record: this.#decode(text) };
+      return this.#lastRead.record;
+    });
+  }
+
+  write(record: CacheRecord): void {
+    if (this.#tryToWrite(withinLimit(record))) return;
+    // Drop the cached views, which would otherwise stay outdated for as long as the storage is full.
+    if (!this.#tryToWrite({ ...record, views: [] })) this.erase();
+    if (!this.#hasWarned)
+      this.deps.warn('localStorage is full or blocked, so this guest’s views are not cached.');
+    this.#hasWarned = true;
+  }
+
+  /** Erases the records that this guest has under any invitation. */
+  eraseAll(): void {
+    const { grant } = this.deps;
+    for (const invitation of this.#attempt((storage) => this.#otherInvitations(storage)) ?? []) {
+      const other = new CacheStore({ ...this.deps, grant: { ...grant, invitation } });
+      if (other.read() !== null) other.erase();
+    }
+    this.erase();
+  }
+
+  erase(): void {
+    this.#attempt((storage) => {
+      storage.removeItem(this.#key);
+      const others = this.#otherInvitations(storage);
+      if (others.length === 0) storage.removeItem(INDEX_KEY);
+      else storage.setItem(INDEX_KEY, others.join());
+    });
+  }
+
+  #tryToWrite(record: CacheRecord): boolean {
+    const json = JSON.stringify(record);
+    if (CHECKSUM_CHARS + json.length > MAX_RECORD_CHARS) return false;
+    const isWritten = this.#attempt((storage) => {
+      const invitations = [this.deps.grant.invitation, ...this.#otherInvitations(storage)];
+      for (const evicted of invitations.splice(MAX_RECORDS))
+        storage.removeItem(STORAGE_KEYS.guestCache.key(evicted));
+      storage.setItem(INDEX_KEY, invitations.join());
+      storage.setItem(this.#key, this.#checksumOf(json) + json);
+      return true;
+    });
+    return isWritten !== null;
+  }
+
+  #otherInvitations(storage: HintStorage<BrowserKey>): string[] {
+    const all = storage.getItem(INDEX_KEY)?.split(',') ?? [];
+    return all.filter((id) => id !== this.deps.grant.invitation);
+  }
+
+  #decode(text: string): CacheRecord | null {
+    const json = text.slice(CHECKSUM_CHARS);
+    return text.startsWith(this.#checksumOf(json)) ? (JSON.parse(json) as CacheRecord) : null;
+  }
+
+  /** Also covers the format, app, invitation and guest. So a record of another guest or format fails the checksum. */
+  #checksumOf(json: string): string {
+    const { app, grant } = this.deps;
+    const bytes = new TextEncoder().encode([FORMAT, app, grant.invitation, grant.guest, json].join());
+    return crc32(bytes).toString(16).padStart(CHECKSUM_CHARS, '0');
+  }
+
+  /** Null: the storage has failed. */
+  #attempt<T>(use: (storage: HintStorage<BrowserKey>) => T): T | null {
+    try {
+      return use(this.deps.storage());
+    } catch {
+      return null;
+    }
+  }
+}
+
+/** Leaves out the views that do not fit. A part of a view would be a state that the cluster never had. */
+function withinLimit(record: CacheRecord): CacheRecord {
+  const views: StoredView[] = [];
+  let freeChars = MAX_RECORD_CHARS - CHECKSUM_CHARS - JSON.stringify({ ...record, views }).length;
+  for (const view of record.views) {
+    // A view of many megabytes is rejected without the cost of its JSON.
+    const leastChars = view.items.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+    const chars = leastChars > freeChars ? leastChars : `${JSON.stringify(view)},`.length;
+    if (chars > freeChars) continue;
+    freeChars -= chars;
+    views.push(view);
+  }
+  return { ...record, views };
+}

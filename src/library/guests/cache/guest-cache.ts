@@ -1,0 +1,67 @@
+import type { DeviceClock } from '../../../shared/base/clock.ts';
+import { scopeId, type KeyScope } from '../../../node/contract/key-scope.ts';
+import type { InvitationTerms } from '../../api/types.ts';
+import type { CachedView, ViewCache } from '../../data/views/view-cache.ts';
+import type { CacheRecord, CacheStore, StoredView } from './cache-store.ts';
+
+/** Changes within this interval are batched into one write. */
+const WRITE_DELAY_MS = 250;
+
+/**
+ * A guest tab's cache (docs/decisions/guests.md). Only a member's `welcome` creates a record, so a tab that is unaware
+ * of a revocation cannot restore what another tab has erased.
+ */
+export class GuestCache implements ViewCache {
+  /** The terms that an earlier page cached, if any. */
+  readonly terms: InvitationTerms | null;
+  /** By `scopeId`. */
+  readonly #unwritten = new Map<string, StoredView>();
+  #cancelWrite: (() => void) | null = null;
+
+  constructor(
+    private readonly store: CacheStore,
+    private readonly clock: DeviceClock,
+  ) {
+    this.terms = this.#read()?.terms ?? null;
+  }
+
+  load(scope: KeyScope): CachedView | null {
+    const id = scopeId(scope);
+    const record = this.#read();
+    if (record === null) return null;
+    return this.#unwritten.get(id) ?? record.views.find((view) => view.scope === id) ?? null;
+  }
+
+  save(scope: KeyScope, view: CachedView): void {
+    const id = scopeId(scope);
+    this.#unwritten.set(id, { ...view, scope: id });
+    this.#cancelWrite ??= this.clock.after(WRITE_DELAY_MS, () => this.flush());
+  }
+
+  /** Called when a member has confirmed the guest's permissions. `time` is the cluster time. */
+  onWelcome(terms: InvitationTerms, time: number): void {
+    const expiresOn = terms.expiresAt === null ? null : this.clock.deviceNow() + terms.expiresAt - time;
+    this.store.write({ terms, expiresOn, views: this.store.read()?.views ?? [] });
+  }
+
+  /** Writes now. The views of other tabs stay. */
+  flush(): void {
+    if (this.#cancelWrite === null) return;
+    this.#cancelWrite();
+    this.#cancelWrite = null;
+    const record = this.#read();
+    if (record !== null) {
+      const others = record.views.filter(({ scope }) => !this.#unwritten.has(scope));
+      this.store.write({ ...record, views: [...this.#unwritten.values(), ...others] });
+    }
+    this.#unwritten.clear();
+  }
+
+  /** Erases the record if the invitation has expired, which a guest can detect without a member. */
+  #read(): CacheRecord | null {
+    const record = this.store.read();
+    if (this.clock.deviceNow() < (record?.expiresOn ?? Infinity)) return record;
+    this.store.erase();
+    return null;
+  }
+}

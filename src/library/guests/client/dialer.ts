@@ -1,0 +1,328 @@
+import { backoffMs } from '../../../shared/base/backoff.ts';
+import type { DeviceClock } from '../../../shared/base/clock.ts';
+import type { ListeningMember, MemberSearch } from '../network/network.ts';
+import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
+import type {
+  DataMessage,
+  EarlyRequest,
+  Hello,
+  MemberMessage,
+  RefusalReason,
+  TopicDelivery,
+  Welcome,
+} from '../protocol/messages.ts';
+import { isBetter, isSlow, mayBeBetter, type MeasuredMember } from './preference.ts';
+
+/** Another member is dialled if the previous one has not responded within this time. */
+const STAGGER_MS = 1500;
+const MAX_ATTEMPTS = 3;
+/** An attempt older than this no longer blocks new ones. It stays open, because its member may just be slow. */
+const ATTEMPT_MS = 7000;
+/** If the date moves this far between two ticks and the monotonic clock does not, the device has slept. */
+const SLEPT_MS = 7000;
+/** The pause before a member is dialled again doubles with each failure. */
+const RETRY_MS = { first: 1000, most: 8000 };
+/** Multiplies the retry delay while another member is serving the guest. */
+const SERVED_FACTOR = 8;
+/** A connection that lasted this long resets the member's backoff when it is lost. */
+const STABLE_MS = 10_000;
+/** The maximum random delay before moving to a preferred member, so that guests do not all move at once. */
+const REBALANCE_MS = 8000;
+/** A member that was no better is tried again after this time, because it may have been busy. The pause doubles each time. */
+const RECONSIDER_MS = 30_000;
+/** After a network change, the member must respond within this time or its admission time, whichever is longer. */
+const PROBE_MS = 1500;
+
+/** A member that may serve this guest. */
+interface Candidate extends MeasuredMember {
+  readonly member: ListeningMember;
+  /** Null: the member is neither dialled nor serves this guest. */
+  stream: MessageStream | null;
+  /** When it was last dialled, lost, or first seen. */
+  changedAt: number;
+  /** The number of consecutive failed attempts. */
+  failures: number;
+  /** How often the guest has preferred another member after this one's welcome. */
+  rejections: number;
+  /** Why it did not serve the guest the last time. Null: it gave no reason. */
+  refusal: RefusalReason | null;
+}
+
+interface DialerDeps {
+  readonly clock: DeviceClock;
+  readonly hello: Hello;
+  /** From 0 to 1. */
+  random(): number;
+  search(onChange: () => void): MemberSearch;
+  /** The requests that follow the `hello` at once. */
+  earlyRequests(): readonly EarlyRequest[];
+  /**
+   * Called when a new member starts serving this guest. It has already received the `early` requests. Resolves once it
+   * has written the guest's presences.
+   */
+  onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown>;
+  /** Receives the serving member's messages after its `welcome`. */
+  onMessage(message: DataMessage | TopicDelivery): void;
+  /** A long message is still arriving. */
+  onProgress(): void;
+  onLockedOut(how: 'revoked' | 'removed'): void;
+  /** Called after any change, and each second. */
+  onChange(): void;
+}
+
+/** Keeps a guest connected to one member. When switching, it disconnects only after the next member has taken over. */
+export class Dialer {
+  readonly search: MemberSearch;
+  /** When the guest lost its last member or, initially, when it started. */
+  aloneSince: number;
+  /** By the member's id. */
+  readonly #candidates = new Map<string, Candidate>();
+  /** It always has a stream. Null: no member serves this guest. */
+  #serving: Candidate | null = null;
+  /** From the last welcome. Null: no member has served the guest yet. */
+  #history: string | null = null;
+  /**
+   * The stream to the previous member, whose messages are ignored. That member deletes the guest's presences when the
+   * stream closes, so it stays open until the new member has written them and its own send queue has drained. It may
+   * already be closed.
+   */
+  #formerStream: MessageStream | null = null;
+  #cancelTick: () => void;
+  #isClosed = false;
+  /** The date minus the monotonic time, at the last tick. */
+  #dateLeadMs: number;
+
+  constructor(private readonly deps: DialerDeps) {
+    const { clock } = deps;
+    this.aloneSince = clock.now();
+    this.#dateLeadMs = clock.deviceNow() - clock.now();
+    this.search = deps.search(() => clock.soon(() => this.#review()));
+    this.#cancelTick = clock.after(TICK_MS, () => this.#tick());
+    clock.soon(() => this.#review());
+  }
+
+  /** Null: no member serves this guest. */
+  get stream(): MessageStream | null {
+    return this.#serving?.stream ?? null;
+  }
+
+  /** Null: no member serves this guest. */
+  get serving(): MeasuredMember | null {
+    return this.#serving;
+  }
+
+  get knowsMembers(): boolean {
+    return this.#candidates.size > 0;
+  }
+
+  /** The reasons that the open members have given for not serving this guest. */
+  get refusals(): RefusalReason[] {
+    return [...this.#candidates.values()].flatMap(({ refusal }) => refusal ?? []);
+  }
+
+  /** A member is being dialled that has not failed before. */
+  get hasFreshAttempt(): boolean {
+    return this.#attempts.some(({ failures }) => failures === 0);
+  }
+
+  /** The serving member has reported a new round trip to its cluster. */
+  onClusterTrip(tripMs: number): void {
+    const serving = this.#serving;
+    if (serving === null) return;
+    const wasSlow = isSlow(serving);
+    serving.clusterTripMs = tripMs;
+    if (wasSlow || !isSlow(serving)) return;
+    // The earlier comparisons are outdated. Restart the random delays, so that guests do not all move at once.
+    for (const other of this.#candidates.values()) {
+      other.rejections = 0;
+      if (other.stream === null) other.changedAt = this.deps.clock.now();
+    }
+  }
+
+  /** Disconnects when the page is unloaded or frozen, so that members need not wait for a timeout. */
+  hangUp(): void {
+    this.#dropAll();
+    this.deps.onChange();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelTick();
+    this.#dropAll();
+    this.search.close();
+  }
+
+  /** The members that were dialled lately, and have not responded. */
+  get #attempts(): Candidate[] {
+    const now = this.deps.clock.now();
+    return [...this.#candidates.values()].filter(
+      (each) => each.stream !== null && each !== this.#serving && now - each.changedAt < ATTEMPT_MS,
+    );
+  }
+
+  #tick(): void {
+    const { clock } = this.deps;
+    const formerLeadMs = this.#dateLeadMs;
+    this.#dateLeadMs = clock.deviceNow() - clock.now();
+    this.#cancelTick = clock.after(TICK_MS, () => this.#tick());
+    // The device has slept, so the members have already timed this guest out.
+    if (this.#dateLeadMs - formerLeadMs > SLEPT_MS) this.hangUp();
+    for (const { stream } of this.#candidates.values()) stream?.tick();
+    this.#review();
+  }
+
+  #review(): void {
+    if (this.#isClosed) return;
+    this.#updateCandidates();
+    const next = this.#nextToDial();
+    if (next !== undefined) this.#dial(next);
+    this.deps.onChange();
+  }
+
+  #updateCandidates(): void {
+    const { members } = this.search;
+    const candidates = this.#candidates;
+    // The server may list a member before it is discovered in this browser. Create a local candidate for it, and keep
+    // the existing stream in the meantime.
+    for (const { id, isLocal } of members) {
+      const known = candidates.get(id);
+      if (known === undefined || known.member.isLocal || !isLocal) continue;
+      candidates.delete(id);
+      candidates.set(`${id} by the server`, known);
+    }
+    // Keep unlisted members that have a stream, because a direct connection does not need the server.
+    for (const [id, { stream }] of candidates)
+      if (stream === null && !members.some((member) => member.id === id)) candidates.delete(id);
+    for (const member of members) {
+      if (candidates.has(member.id)) continue;
+      const rank = this.deps.random() - (member.isLocal ? 1 : 0);
+      const changedAt = this.deps.clock.now();
+      candidates.set(member.id, {
+        member,
+        rank,
+        stream: null,
+        changedAt,
+        failures: 0,
+        rejections: 0,
+        refusal: null,
+        admissionMs: 0,
+        clusterTripMs: 0,
+      });
+    }
+  }
+
+  #nextToDial(): Candidate | undefined {
+    const now = this.deps.clock.now();
+    const attempts = this.#attempts;
+    if (attempts.length >= MAX_ATTEMPTS || attempts.some(({ changedAt }) => now - changedAt < STAGGER_MS))
+      return undefined;
+    const isDue = (each: Candidate): boolean =>
+      each.stream === null && now - each.changedAt >= this.#pauseOf(each);
+    const due = [...this.#candidates.values()].filter(isDue);
+    return due.sort((one, other) => one.failures - other.failures || one.rank - other.rank).at(0);
+  }
+
+  #pauseOf(candidate: Candidate): number {
+    const { failures, rejections, rank } = candidate;
+    const retryMs = failures === 0 ? 0 : backoffMs(RETRY_MS, failures - 1);
+    if (this.#serving === null) return retryMs;
+    if (!mayBeBetter(candidate, this.#serving)) return Infinity;
+    // The low digits of the rank are random, even for the best one.
+    const spreadMs = Math.abs(rank * 1e9) % REBALANCE_MS;
+    const reconsiderMs = rejections === 0 ? 0 : RECONSIDER_MS * 2 ** (rejections - 1);
+    return retryMs * SERVED_FACTOR + reconsiderMs + TICK_MS + spreadMs;
+  }
+
+  #dial(candidate: Candidate): void {
+    const { clock, hello } = this.deps;
+    const wire = this.search.dial(candidate.member);
+    let early: readonly EarlyRequest[] = [];
+    wire.onPath = () => this.#review();
+    wire.onEarlyData = () => {
+      // While another member serves the guest, its watches keep advancing, so early requests would be outdated.
+      if (this.#serving === null) early = this.deps.earlyRequests();
+      for (const request of early) stream.send(request);
+    };
+    wire.onDisturbed = () => {
+      if (stream === this.stream) stream.probe(Math.max(PROBE_MS, candidate.admissionMs));
+    };
+    const stream: MessageStream = new MessageStream(wire, clock, {
+      onMessage: (message) => {
+        if (stream === candidate.stream) this.#onMessage(candidate, message as MemberMessage, early);
+      },
+      onProgress: () => this.deps.onProgress(),
+      onEnd: () => {
+        if (stream === candidate.stream) this.#onLost(candidate, null);
+      },
+    });
+    candidate.stream = stream;
+    candidate.changedAt = clock.now();
+    stream.send(hello);
+  }
+
+  #onMessage(candidate: Candidate, message: MemberMessage, early: readonly EarlyRequest[]): void {
+    if (message.type === 'welcome') this.#onWelcome(candidate, message, early);
+    else if (message.type !== 'refused') this.deps.onMessage(message);
+    else if (message.reason === 'revoked') this.deps.onLockedOut(message.isRemoved ? 'removed' : 'revoked');
+    else this.#onLost(candidate, message.reason);
+  }
+
+  #onWelcome(candidate: Candidate, welcome: Welcome, early: readonly EarlyRequest[]): void {
+    // Both sides of a fork use the same history id, even after they have diverged.
+    const isForked = welcome.problems?.includes('forked') === true;
+    const mayDiffer = isForked || welcome.history !== this.#history;
+    // Never switch to the other side of a fork just to balance the load.
+    if (this.#serving !== null && mayDiffer) {
+      this.#onLost(candidate, null);
+      return;
+    }
+    candidate.admissionMs = this.deps.clock.now() - candidate.changedAt;
+    candidate.clusterTripMs = welcome.roundTripMs ?? 0;
+    if (this.#serving !== null && !isBetter(candidate, this.#serving)) {
+      candidate.rejections += 1;
+      this.#drop(candidate);
+      return;
+    }
+    this.#history = welcome.history;
+    if (this.#serving !== null && this.#serving !== candidate) this.#retire(this.#serving);
+    for (const other of this.#candidates.values()) if (other !== candidate) this.#drop(other);
+    candidate.refusal = null;
+    this.#serving = candidate;
+    const formerStream = this.#formerStream;
+    const hasMoved = Promise.all([this.deps.onWelcome(welcome, early), formerStream?.drained()]);
+    void hasMoved.then(() => formerStream?.close());
+  }
+
+  #onLost(candidate: Candidate, refusal: RefusalReason | null): void {
+    const hasWorked = candidate === this.#serving && this.deps.clock.now() - candidate.changedAt > STABLE_MS;
+    // The member is not to blame for a change of the network, and is dialled again at once.
+    if (candidate.stream?.hasUnansweredProbe === true) candidate.failures = 0;
+    else candidate.failures = hasWorked ? 1 : candidate.failures + 1;
+    candidate.refusal = refusal;
+    this.#drop(candidate);
+    this.#review();
+  }
+
+  #retire(former: Candidate): void {
+    this.#formerStream?.close();
+    this.#formerStream = former.stream;
+    former.stream = null;
+    former.rejections += 1;
+    former.changedAt = this.deps.clock.now();
+  }
+
+  #dropAll(): void {
+    this.#formerStream?.close();
+    for (const candidate of this.#candidates.values()) this.#drop(candidate);
+  }
+
+  #drop(candidate: Candidate): void {
+    if (candidate.stream === null) return;
+    candidate.stream.close();
+    candidate.stream = null;
+    candidate.changedAt = this.deps.clock.now();
+    if (candidate !== this.#serving) return;
+    this.#serving = null;
+    this.aloneSince = candidate.changedAt;
+  }
+}

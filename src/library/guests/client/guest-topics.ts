@@ -1,0 +1,52 @@
+import { CHANNEL_TOPIC, decodePacket, type EncodedPacket } from '../../topics/channel-packet.ts';
+import type { PeerTopics } from '../../../tab/supervisor/topics.ts';
+import type { MessageStream } from '../protocol/message-stream.ts';
+import type { TopicDelivery } from '../protocol/messages.ts';
+import { DuplicateFilter } from './duplicate-filter.ts';
+
+/** The name by which a guest knows its only peer. */
+export const MEMBER = 'member';
+/** Topic messages are dropped once this much is queued. They all either tolerate loss or are retried. */
+const MAX_QUEUED_CHARS = 256 * 1024;
+
+/** Lets a guest run a member's code for channels, the clock and actions. All its messages go to the member that serves it. */
+export class GuestTopics implements PeerTopics {
+  readonly #listeners = new Map<string, (body: never, page: string) => void>();
+  readonly #duplicates = new DuplicateFilter();
+
+  constructor(
+    private readonly tab: string,
+    /** Null: no member serves the guest. */
+    private readonly streamOf: () => MessageStream | null,
+  ) {}
+
+  get page(): string | null {
+    return this.streamOf() === null ? null : this.tab;
+  }
+
+  get peers(): readonly string[] {
+    return this.streamOf() === null ? [] : [MEMBER];
+  }
+
+  on(topic: string, listener: (body: never, page: string) => void): void {
+    this.#listeners.set(topic, listener);
+  }
+
+  send(_page: string, topic: string, body: unknown): void {
+    this.broadcast(topic, body);
+  }
+
+  deliver(_page: string, topic: string, body: unknown): void {
+    this.broadcast(topic, body);
+  }
+
+  broadcast(topic: string, body: unknown): void {
+    const stream = this.streamOf();
+    if (stream !== null && stream.queuedChars < MAX_QUEUED_CHARS) stream.send({ type: topic, body });
+  }
+
+  receive({ topic, body }: TopicDelivery): void {
+    if (topic === CHANNEL_TOPIC && !this.#duplicates.isNew(decodePacket(body as EncodedPacket))) return;
+    this.#listeners.get(topic)?.(body as never, MEMBER);
+  }
+}

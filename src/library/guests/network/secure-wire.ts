@@ -1,0 +1,285 @@
+import { concatenate } from '../../../core/common/bytes.ts';
+import type { IceServers } from '../../../tab/webrtc/ice-servers.ts';
+import type { PathKind } from '../../../tab/net/path.ts';
+import type { Web } from '../../../tab/net/web.ts';
+import { MAX_WAITING_BYTES, type PayloadCarrier } from './carrier.ts';
+import { DirectPath, type SignalingRole } from './direct-path.ts';
+import { MAX_WIRE_CHARS, type Wire } from './network.ts';
+import type { Bytes, TransportCiphers } from './noise.ts';
+
+/**
+ * The first byte of a payload. The second byte is the wire number, which keeps an old wire's late payloads from closing
+ * the next one. `open` and the member's first `more` carry the handshake. Each later `more` carries a record.
+ */
+export const PayloadType = { open: 0, more: 1, close: 2 } as const;
+/** The wire number is one byte. */
+export const WIRE_NUMBERS = 256;
+
+/** The paths that a guest accepts. It says so in its handshake. */
+export interface GuestOffers {
+  /** The carrier may carry all texts, and not only the first ones. */
+  readonly dataOnCarrier: boolean;
+  readonly webRtc: boolean;
+}
+
+const DATA_ON_CARRIER_BIT = 1;
+const WEB_RTC_BIT = 2;
+
+export function encodeOffers({ dataOnCarrier, webRtc }: GuestOffers): Bytes {
+  return Uint8Array.of((dataOnCarrier ? DATA_ON_CARRIER_BIT : 0) | (webRtc ? WEB_RTC_BIT : 0));
+}
+
+export function decodeOffers([bits = 0]: Bytes): GuestOffers {
+  return { dataOnCarrier: (bits & DATA_ON_CARRIER_BIT) !== 0, webRtc: (bits & WEB_RTC_BIT) !== 0 };
+}
+
+/** Set in the member's handshake if it buffers requests that arrive on the carrier before admission. */
+export const EARLY_DATA_BIT = 1;
+
+/** The first character of a record. After `moved`, the sender's texts take the data channel. */
+const RecordType = { text: 't', signal: 's', moved: 'm' } as const;
+/** The fixed cost added to each queued record or text. This bounds a flood of empty ones. */
+const OVERHEAD_BYTES = 64;
+
+type Way = 'carrier' | 'direct';
+
+/** The route to the other end until the wire moves to a data channel. */
+export interface WireRoute {
+  readonly carrier: PayloadCarrier;
+  readonly peer: string;
+  readonly number: number;
+}
+
+export function sendPayload(
+  { carrier, peer, number }: WireRoute,
+  type: number,
+  body = new Uint8Array(),
+): boolean {
+  return carrier.send(peer, concatenate([Uint8Array.of(type, number), body]));
+}
+
+/** Null: the payload is too short. */
+export function decodePayload(payload: Bytes): { type: number; number: number; body: Bytes } | null {
+  const [type, number] = payload;
+  return type === undefined || number === undefined ? null : { type, number, body: payload.subarray(2) };
+}
+
+/**
+ * What both ends of a wire have in common. Records are the transport messages of Noise. The wire closes at the first
+ * one that is missing, repeated, altered or out of order. It uses no timer, so it works at full speed in a hidden page.
+ */
+export abstract class SecureWire implements Wire {
+  onText: (text: string) => void = () => undefined;
+  onPath: () => void = () => undefined;
+  onEarlyData: () => void = () => undefined;
+  onDisturbed: () => void = () => undefined;
+  onClose: () => void = () => undefined;
+  path: PathKind;
+  isClosed = false;
+  wasCut = false;
+  /** Resolves once the records so far are with the carrier. WebCrypto is asynchronous, so this keeps them in order. */
+  sending: Promise<unknown> = Promise.resolve();
+
+  /** Null: WebRTC has not been attempted. A wire makes only one attempt. */
+  protected direct: DirectPath | null = null;
+  protected maxWaitingBytes = MAX_WAITING_BYTES;
+  #resolveCiphers: (ciphers: TransportCiphers | null) => void = () => undefined;
+  /** Null: the wire has closed before the end of its handshake. */
+  readonly #ciphers = new Promise<TransportCiphers | null>((resolve) => (this.#resolveCiphers = resolve));
+  #receiving: Promise<unknown> = Promise.resolve();
+  /** The records that wait to be decrypted, and the early texts. */
+  #waitingBytes = 0;
+  /** Where each end sends. Each moves to the data channel once, and never back. */
+  #sendsBy: Way = 'carrier';
+  #otherSendsBy: Way = 'carrier';
+  /** Null: the data channel has not opened. */
+  #openKind: PathKind | null = null;
+  #hasDirectEnded = false;
+  /** Texts from the data channel wait until both ends have moved. */
+  readonly #early: string[] = [];
+
+  constructor(
+    protected readonly web: Web,
+    readonly route: WireRoute,
+    private readonly iceServers: IceServers,
+    /** Called once, whichever end closes the wire. */
+    private readonly onGone: () => void,
+  ) {
+    this.path = route.carrier.kind;
+    web.clock.watchCounters?.(() => (this.isClosed ? null : { wireBytes: this.#waitingBytes }));
+  }
+
+  abstract admit(): Promise<boolean>;
+  protected abstract onSignal(signal: string): void;
+  /** The wire has moved to its data channel, or the attempt has ended. */
+  protected onDirect?(isOpen: boolean): void;
+
+  /** The handshake is done. */
+  begin(ciphers: TransportCiphers): void {
+    this.#resolveCiphers(ciphers);
+  }
+
+  send(text: string): void {
+    if (this.isClosed) return;
+    if (this.#sendsBy === 'carrier') {
+      this.#sendRecord(RecordType.text + text);
+      return;
+    }
+    if (this.direct?.send(text) === true) return;
+    // A text is lost, so no later one may follow. The owner does not expect `onClose` within its own call.
+    this.direct?.close();
+    this.web.clock.soon(this.fail);
+  }
+
+  receive(type: number, body: Bytes): void {
+    if (type !== PayloadType.more) {
+      this.#afterRecords(() => this.#onCarrierEnd());
+      return;
+    }
+    if (!this.#reserve(body.length)) return;
+    // Decryption yields nothing if the record is forged, an earlier one is missing, or the wire has closed.
+    const record = this.#ciphers.then((ciphers) => ciphers?.receiving.run('decrypt', body)).catch(() => null);
+    this.#inOrder(async () => {
+      const plain = await record;
+      this.#waitingBytes -= body.length + OVERHEAD_BYTES;
+      if (!plain) this.#onCarrierEnd();
+      else if (!this.isClosed) this.#onRecord(new TextDecoder().decode(plain));
+    });
+  }
+
+  loseCarrier(): void {
+    this.#afterRecords(() => this.#onCarrierEnd(this.route.carrier.kind === 'server'));
+  }
+
+  close(): void {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    this.#resolveCiphers(null);
+    this.direct?.close();
+    if (this.#sendsBy === 'carrier')
+      this.sending = this.sending.then(() => sendPayload(this.route, PayloadType.close));
+    this.onDirect?.(false);
+    this.onGone();
+  }
+
+  /** Closes the wire, and tells the owner. */
+  readonly fail = (): void => {
+    if (this.isClosed) return;
+    this.close();
+    this.onClose();
+  };
+
+  /** Starts the WebRTC attempt, unless it has already started. */
+  protected connect(role: SignalingRole): DirectPath {
+    this.direct ??= new DirectPath(this.web, role, this.iceServers, {
+      onSignal: (signal) => {
+        if (this.#sendsBy === 'carrier') this.#sendRecord(RecordType.signal + signal);
+      },
+      onOpen: (kind) => {
+        this.#openKind = kind;
+        this.#moveIfOpen();
+      },
+      onText: (text) => {
+        if (!this.#reserve(text.length)) return;
+        this.#early.push(text);
+        this.#flush();
+      },
+      onClose: () => {
+        this.#hasDirectEnded = true;
+        this.onDirect?.(false);
+        this.#flush();
+      },
+    });
+    return this.direct;
+  }
+
+  /**
+   * The offerer moves first. It also times out first, and it may have given up while the channel opened at the other
+   * end. This is called again when ICE chooses other candidates.
+   */
+  #moveIfOpen(): void {
+    const kind = this.#openKind;
+    if (kind === null || this.#hasDirectEnded) return;
+    if (this.direct?.role === 'answerer' && this.#otherSendsBy === 'carrier') return;
+    if (this.#sendsBy === 'carrier') this.#sendRecord(RecordType.moved);
+    this.#sendsBy = 'direct';
+    if (kind !== this.path) {
+      this.path = kind;
+      this.onPath();
+    }
+    this.onDirect?.(true);
+    this.#flush();
+  }
+
+  #onRecord(record: string): void {
+    const body = record.slice(1);
+    // No record follows `moved`.
+    if (this.#otherSendsBy === 'direct' || body.length > MAX_WIRE_CHARS) {
+      this.fail();
+    } else if (record.startsWith(RecordType.text)) {
+      this.onText(body);
+    } else if (record.startsWith(RecordType.signal)) {
+      this.onSignal(body);
+    } else if (record === RecordType.moved && this.direct !== null) {
+      this.#otherSendsBy = 'direct';
+      if (this.#sendsBy === 'carrier') this.#moveIfOpen();
+      this.#flush();
+    } else {
+      this.fail();
+    }
+  }
+
+  /** A goodbye on the data channel may overtake the other end's `moved`. The wire then ends after that record. */
+  #flush(): void {
+    // The other end's texts on the carrier come first, and `moved` is its last record there.
+    const hasAllRecords = this.#otherSendsBy === 'direct';
+    const isDirectSettled = this.#sendsBy === 'direct' || this.#hasDirectEnded;
+    if (!hasAllRecords || !isDirectSettled) return;
+    for (const text of this.#early.splice(0)) {
+      this.#waitingBytes -= text.length + OVERHEAD_BYTES;
+      if (text.length > MAX_WIRE_CHARS) this.fail();
+      if (!this.isClosed) this.onText(text);
+    }
+    if (this.#hasDirectEnded) this.fail();
+  }
+
+  #onCarrierEnd(wasCut = false): void {
+    const needsCarrier = this.#sendsBy === 'carrier' || this.#otherSendsBy === 'carrier';
+    if (this.isClosed || !needsCarrier) return;
+    this.wasCut = wasCut;
+    this.fail();
+  }
+
+  /** Runs `work` after the records received so far have been processed. */
+  #afterRecords(work: () => void): void {
+    if (this.#waitingBytes === 0) work();
+    else this.#inOrder(work);
+  }
+
+  /** Returns false if the wire is closed. Exceeding the queue limit closes it. */
+  #reserve(bytes: number): boolean {
+    this.#waitingBytes += bytes + OVERHEAD_BYTES;
+    if (this.#waitingBytes > this.maxWaitingBytes) this.fail();
+    return !this.isClosed;
+  }
+
+  /** An error of the owner's handler closes the wire, and is reported as uncaught. */
+  #inOrder(work: () => unknown): void {
+    this.#receiving = this.#receiving.then(work).catch((error: unknown) => {
+      this.web.clock.soon(() => {
+        throw error;
+      });
+      this.fail();
+    });
+  }
+
+  #sendRecord(record: string): void {
+    if (this.isClosed) return;
+    const bytes = new TextEncoder().encode(record);
+    const sealed = this.#ciphers.then((ciphers) => ciphers?.sending.run('encrypt', bytes));
+    this.sending = this.sending.then(async () => {
+      const body = await sealed;
+      if (body !== undefined && !sendPayload(this.route, PayloadType.more, body)) this.fail();
+    });
+  }
+}

@@ -1,0 +1,315 @@
+import { Budget } from '../../../shared/base/budget.ts';
+import type { Clock } from '../../../shared/base/clock.ts';
+import { utf8Bytes } from '../../../core/common/bytes.ts';
+import {
+  CreditWindow,
+  INITIAL_BURST_BYTES,
+  MAX_WINDOW_BYTES,
+} from '../../../node/transport/credit-window.ts';
+import type { Wire } from '../network/network.ts';
+
+/**
+ * The first character of a text on the wire. A message is any number of `part`s and a `last`. An `ackRequest` asks for
+ * an `ack` once all before it has been handled.
+ */
+const Kind = { part: '+', last: '.', ackRequest: '?', ack: '!', ping: 'p', pong: 'q' } as const;
+const MAX_PART_CHARS = 8192;
+const MIN_SHARED_WINDOW_BYTES = 1024;
+/** A text counts as this much longer, so the window also limits the number of short ones. */
+const TEXT_COST = 64;
+/** A peer that respects its credit window never queues this much. */
+const MAX_INBOX_COST = 2 * MAX_WINDOW_BYTES;
+/** The rate limit for a peer's pings and pongs. */
+const PINGS = { perSecond: 4, burst: 20 };
+
+/** The owner calls `tick` this often. */
+export const TICK_MS = 1000;
+const PING_TICKS = 2;
+const SILENT_TICKS = 6;
+/** The first text gets a longer timeout, because it follows the handshake and the round-trip time is unknown. */
+const FIRST_TICKS = 20;
+
+export interface StreamOwner {
+  /** It may throw, which ends the stream. */
+  onMessage(message: unknown): void;
+  /** The wire has closed, or the peer is silent or has broken a rule. Not called after `close`. */
+  onEnd(): void;
+  /** Messages wait while this is true. The owner then has to call `resume`. */
+  isBusy?(): boolean;
+  /** Called at each tick at which an incomplete message has grown. */
+  onProgress?(): void;
+}
+
+/** The uplink that a member's streams share with each other, and with its node's heartbeats. */
+export interface SharedUplink {
+  unacknowledgedBytes: number;
+}
+
+/** The limits that a member imposes on a guest. */
+export interface StreamLimits {
+  /** The longest message that the peer may send. */
+  messageChars: number;
+  /** Messages wait while these are in debt. The stream charges both for characters, and the owner may charge more. */
+  readonly input: Budget;
+  readonly output: Budget;
+  readonly uplink: SharedUplink;
+}
+
+/**
+ * JSON messages of any size on a wire, with flow control. The receiver acknowledges what it has handled, and the sender
+ * keeps a credit window. So a peer that sends too fast only has to wait, and a peer that does not read fills no buffer
+ * of the network.
+ */
+export class MessageStream {
+  /** The characters that wait to be sent. */
+  queuedChars = 0;
+  isClosed = false;
+
+  // Sending
+  /** Messages as JSON. The first one lacks the parts that have been sent. */
+  #outbox: string[] = [];
+  readonly #window: CreditWindow;
+  /**
+   * The size of the text before each outstanding ack request. A peer that sends an unrequested ack has broken a rule.
+   */
+  readonly #dueAcks: number[] = [];
+  readonly #uplink: SharedUplink;
+  readonly #onDrained: (() => void)[] = [];
+
+  // Receiving
+  #inbox: string[] = [];
+  #inboxCost = 0;
+  /** The parts of the message that is arriving. */
+  #partial = '';
+  #hasPartialGrown = false;
+  #isReading = false;
+
+  // Failure detection
+  #silentTicks = 0;
+  #maxSilentTicks = FIRST_TICKS;
+  /** Ticks since this side has sent anything. On a slow link, the peer would hear the response to its ping too late. */
+  #idleTicks = 0;
+  readonly #pings: Budget;
+  /** Null: the peer has sent something since the last `probe`. */
+  #cancelProbe: (() => void) | null = null;
+
+  /** Null: neither direction waits for its budget. */
+  #cancelBudgetTimer: (() => void) | null = null;
+
+  constructor(
+    readonly wire: Wire,
+    private readonly clock: Clock,
+    private readonly owner: StreamOwner,
+    /** Absent: the peer is trusted. */
+    private readonly limits?: StreamLimits,
+  ) {
+    this.#uplink = limits?.uplink ?? { unacknowledgedBytes: 0 };
+    const initialBytes = (): number => INITIAL_BURST_BYTES - this.#uplink.unacknowledgedBytes;
+    // A guest has no heartbeats to protect, and a member that throttles it delays its acks.
+    this.#window = new CreditWindow(
+      clock,
+      limits === undefined
+        ? { minBytes: INITIAL_BURST_BYTES }
+        : { minBytes: MIN_SHARED_WINDOW_BYTES, initialBytes },
+    );
+    this.#pings = new Budget(clock, PINGS.perSecond, PINGS.burst);
+    clock.watchCounters?.(() => ({
+      // The other streams share this counter, so it must also be right after this one has closed.
+      uplinkBytes: this.#uplink.unacknowledgedBytes,
+      ...(!this.isClosed && {
+        outboxChars: this.queuedChars,
+        inboxCost: this.#inboxCost,
+        streamWindowBytes: this.#window.unacknowledgedBytes,
+      }),
+    }));
+    wire.onText = (text) => this.#onText(text);
+    wire.onClose = () => this.#end();
+  }
+
+  send(message: unknown): void {
+    if (this.isClosed) return;
+    const json = JSON.stringify(message);
+    this.#outbox.push(json);
+    this.queuedChars += json.length;
+    this.#write();
+  }
+
+  /** Resolves once nothing waits to be sent, or the stream is closed. */
+  async drained(): Promise<void> {
+    if (this.#outbox.length > 0) await new Promise<void>((resolve) => this.#onDrained.push(resolve));
+  }
+
+  /** It counts ticks instead of time, so a page that was frozen does not blame its peer. */
+  tick(): void {
+    if (this.#hasPartialGrown) this.owner.onProgress?.();
+    this.#hasPartialGrown = false;
+    this.#silentTicks += 1;
+    this.#idleTicks += 1;
+    const isQuiet = this.#silentTicks > PING_TICKS || this.#idleTicks > PING_TICKS;
+    if (this.#silentTicks > this.#maxSilentTicks) this.#end();
+    else if (isQuiet && !this.isClosed) this.#transmit(Kind.ping);
+    this.resume();
+  }
+
+  /** Pings the peer, and ends the stream if nothing arrives before the timeout. */
+  probe(timeoutMs: number): void {
+    if (this.hasUnansweredProbe) return;
+    this.#cancelProbe = this.clock.after(timeoutMs, () => this.#end());
+    this.#transmit(Kind.ping);
+  }
+
+  get hasUnansweredProbe(): boolean {
+    return this.#cancelProbe !== null;
+  }
+
+  resume(): void {
+    this.#read();
+    this.#write();
+  }
+
+  /** `lastMessage` must be short. It is dropped if other messages are queued, because one may be partly sent. */
+  close(lastMessage?: unknown): void {
+    if (this.isClosed) return;
+    if (lastMessage !== undefined && this.#outbox.length === 0)
+      this.#transmit(Kind.last + JSON.stringify(lastMessage));
+    this.isClosed = true;
+    this.#outbox = [];
+    this.#inbox = [];
+    for (const bytes of this.#dueAcks.splice(0)) this.#uplink.unacknowledgedBytes -= bytes;
+    this.#cancelBudgetTimer?.();
+    this.#cancelProbe?.();
+    this.wire.close();
+    this.#reportDrained();
+  }
+
+  #end(): void {
+    if (this.isClosed) return;
+    this.close();
+    this.owner.onEnd();
+  }
+
+  #onText(text: string): void {
+    if (this.isClosed) return;
+    this.#cancelProbe?.();
+    this.#cancelProbe = null;
+    this.#silentTicks = 0;
+    this.#maxSilentTicks = SILENT_TICKS;
+    if (this.#accept(text)) this.resume();
+    else this.#end();
+  }
+
+  /** Acks, pings and pongs never wait in the inbox. False: the peer has broken a rule. */
+  #accept(text: string): boolean {
+    switch (text) {
+      case Kind.ack:
+        this.#window.onAck();
+        this.#uplink.unacknowledgedBytes -= this.#dueAcks[0] ?? 0;
+        return this.#dueAcks.shift() !== undefined;
+      case Kind.ping:
+        this.#transmit(Kind.pong);
+        return this.#pings.take();
+      case Kind.pong:
+        return this.#pings.take();
+      default:
+        this.#inbox.push(text);
+        this.#inboxCost += costOf(text);
+        return this.#inboxCost <= MAX_INBOX_COST;
+    }
+  }
+
+  #read(): void {
+    // The owner may call `resume` while it handles a message.
+    if (this.#isReading) return;
+    this.#isReading = true;
+    try {
+      while (this.#canRead()) this.#handle(this.#inbox.shift() ?? '');
+    } catch (error) {
+      this.#end();
+      // With a trusted peer, this is a bug, which the page reports.
+      if (this.limits === undefined)
+        this.clock.soon(() => {
+          throw error;
+        });
+    }
+    this.#isReading = false;
+  }
+
+  #canRead(): boolean {
+    return this.#inbox.length > 0 && this.owner.isBusy?.() !== true && this.#canAfford(this.limits?.input);
+  }
+
+  #handle(text: string): void {
+    this.#inboxCost -= costOf(text);
+    this.limits?.input.charge(costOf(text));
+    if (text === Kind.ackRequest) {
+      this.#transmit(Kind.ack);
+      return;
+    }
+    const json = this.#partial + text.slice(1);
+    if (json.length > (this.limits?.messageChars ?? Infinity))
+      throw new RangeError('The message is too long.');
+    this.#hasPartialGrown = text.startsWith(Kind.part);
+    if (this.#hasPartialGrown) {
+      this.#partial = json;
+    } else {
+      this.#partial = '';
+      this.owner.onMessage(JSON.parse(json));
+    }
+  }
+
+  #write(): void {
+    while (this.#outbox.length > 0 && this.#window.hasCredit && this.#canAfford(this.limits?.output)) {
+      const text = this.#takeText();
+      this.queuedChars -= text.length - Kind.part.length;
+      this.limits?.output.charge(costOf(text));
+      this.#transmit(text);
+      const bytes = utf8Bytes(text) + TEXT_COST;
+      const needsAck = this.#window.needsAck(bytes);
+      this.#window.onSent(bytes, needsAck);
+      if (needsAck) {
+        this.#dueAcks.push(bytes);
+        this.#uplink.unacknowledgedBytes += bytes;
+        this.#transmit(Kind.ackRequest);
+      }
+    }
+    if (this.#outbox.length === 0) this.#reportDrained();
+  }
+
+  /**
+   * Takes the next part of the first message. None ends within a surrogate pair, because a wire encodes each text
+   * alone.
+   */
+  #takeText(): string {
+    const json = this.#outbox.shift() ?? '';
+    const maxChars = Math.min(MAX_PART_CHARS, this.#window.partBytes);
+    if (json.length <= maxChars) return Kind.last + json;
+    const splitsPair = (json.codePointAt(maxChars - 1) ?? 0) > 0xffff;
+    const end = splitsPair ? maxChars - 1 : maxChars;
+    this.#outbox.unshift(json.slice(end));
+    return Kind.part + json.slice(0, end);
+  }
+
+  #transmit(text: string): void {
+    this.#idleTicks = 0;
+    this.wire.send(text);
+  }
+
+  #reportDrained(): void {
+    for (const resolve of this.#onDrained.splice(0)) resolve();
+  }
+
+  /** If the budget is in debt, the stream resumes once that is paid. */
+  #canAfford(budget: Budget | undefined): boolean {
+    const debtMs = budget?.debtMs ?? 0;
+    if (debtMs === 0) return true;
+    this.#cancelBudgetTimer ??= this.clock.after(Math.ceil(debtMs), () => {
+      this.#cancelBudgetTimer = null;
+      this.resume();
+    });
+    return false;
+  }
+}
+
+function costOf(text: string): number {
+  return text.length + TEXT_COST;
+}

@@ -1,0 +1,94 @@
+import { boundsOfPrefix, isInside, type Bounds } from '../../../core/kv/range.ts';
+import { RESERVED } from '../../../core/kv/reserved.ts';
+import { passes, type KeyFilter } from '../../../node/contract/key-filter.ts';
+import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import { ClusterError } from '../../../tab/api/cluster-error.ts';
+import type { Rights } from '../../api/types.ts';
+import { EXECUTOR_KEY, RECEIPTS_PREFIX, VERSION_KEY } from '../../seam/action-protocol.ts';
+import { guestOfTab } from './grants.ts';
+
+/** Exceeds the length of any key. Longer prefixes would only waste the member's memory. */
+const MAX_BOUND_CHARS = 2048;
+
+/** Something that a guest wants to read or use. */
+export type Want =
+  | KeyScope
+  | { readonly range: Bounds }
+  | { readonly action: string }
+  | { readonly channel: string }
+  | { readonly presence: string };
+
+/**
+ * What one tab of a guest may do. The member that serves it checks each request and each key that it sends. The guest
+ * checks too, but only to report errors at once.
+ */
+export class Permit {
+  /** The keys of the app that the guest may read. */
+  readonly readable: KeyFilter;
+
+  constructor(
+    private readonly rights: Rights,
+    /** The tab's id, from `tabOf`. */
+    private readonly tab: string,
+  ) {
+    // All guest ids have the same length, so none is a prefix of another.
+    const own = (rights.readOwn ?? []).map((prefix) => prefix + guestOfTab(tab));
+    this.readable = {
+      prefixes: [...rights.read, ...own],
+      folders: rights.presence.map((name) => `${name}/`),
+    };
+  }
+
+  allows(want: Want): boolean {
+    const { rights } = this;
+    if ('action' in want) return rights.actions.includes(want.action);
+    if ('channel' in want) return rights.channels.includes(want.channel);
+    if ('presence' in want) return rights.presence.includes(want.presence);
+    if ('range' in want) return this.#allowsRange(want.range);
+    return 'key' in want ? this.#allowsKey(want.key) : this.#allowsPrefix(want.prefix);
+  }
+
+  /** Null: the guest may do this. The error names only what the guest has asked for. */
+  refusal(want: Want): ClusterError | null {
+    if (this.allows(want)) return null;
+    return new ClusterError('forbidden', 'failed', `The invitation does not cover ${describe(want)}.`);
+  }
+
+  #allowsKey(key: string): boolean {
+    // A guest needs these three to call actions. Other reserved keys hold secrets, or the results of other callers.
+    if (key === EXECUTOR_KEY || key === VERSION_KEY || key === RECEIPTS_PREFIX + this.tab) return true;
+    return isAppKey(key) && passes(this.readable, key);
+  }
+
+  /** A presence's prefix also matches nested keys, so the member additionally checks each key that it sends. */
+  #allowsPrefix(wanted: string): boolean {
+    const { prefixes, folders } = this.readable;
+    return (
+      isAppKey(wanted) && (folders.includes(wanted) || prefixes.some((prefix) => wanted.startsWith(prefix)))
+    );
+  }
+
+  #allowsRange(range: Bounds): boolean {
+    return (
+      isAppKey(range.from) && this.readable.prefixes.some((prefix) => isInside(range, boundsOfPrefix(prefix)))
+    );
+  }
+}
+
+/** Whether a key, a prefix or the start of a range can belong to the app. */
+function isAppKey(start: string): boolean {
+  return start.length <= MAX_BOUND_CHARS && !start.startsWith(RESERVED);
+}
+
+function describe(want: Want): string {
+  if ('range' in want) return 'this range: it must lie within one prefix';
+  // Every other kind has a single field, whose name is the kind.
+  return Object.entries(want)
+    .map(([kind, name]) => `the ${kind} ${JSON.stringify(name)}`)
+    .join();
+}
+
+/** The keys of a watch's scope, without its other fields. */
+export function keyScopeOf(scope: KeyScope): KeyScope {
+  return 'key' in scope ? { key: scope.key } : { prefix: scope.prefix };
+}

@@ -1,0 +1,69 @@
+import {
+  GUEST_RESPONSE_TOPIC,
+  GUESTS_WAIT_TOPIC,
+  REQUEST_TOPIC,
+  RESPONSE_TOPIC,
+  type CallRequest,
+  type ExecutorResponse,
+} from '../../seam/action-protocol.ts';
+import type { Topics } from '../../../tab/supervisor/topics.ts';
+import type { GuestSession } from './session/guest-session.ts';
+
+/**
+ * `unknown`: this tab has not called `withActions`, and only that add-on can tell who executes. A request then goes to all pages.
+ * Each of them queues it, and only the executor runs it.
+ */
+type Executor = { readonly kind: 'unknown' } | { readonly kind: 'named'; page(): string | null };
+
+/** Carries the requests of this member's guests to the executor of actions, and its responses back. */
+export class CallRouter<V> {
+  #executor: Executor = { kind: 'unknown' };
+  /** A guest has asked for a response since the last tick. */
+  #doGuestsWait = false;
+
+  constructor(
+    readonly topics: Topics,
+    /** Keyed by tab id, which is also the `opening` in a guest's calls. */
+    private readonly sessions: ReadonlyMap<string, GuestSession<V>>,
+  ) {
+    topics.on(GUEST_RESPONSE_TOPIC, (response: ExecutorResponse) => this.#onResponse(response));
+    topics.greetingListeners.add((page) => this.#onGreeted(page));
+  }
+
+  /** `page` returns null while no page executes. */
+  routeTo(page: () => string | null): void {
+    this.#executor = { kind: 'named', page };
+  }
+
+  forward(request: CallRequest): void {
+    if (request.wantsResponse) this.#doGuestsWait = true;
+    if (this.#executor.kind === 'unknown') {
+      this.topics.broadcast(REQUEST_TOPIC, request);
+      return;
+    }
+    const page = this.#executor.page();
+    if (page !== null) this.topics.deliver(page, REQUEST_TOPIC, request);
+  }
+
+  /** Tells the members that guests are waiting, because a guest cannot replace a missing executor itself. */
+  tick(): void {
+    const { topics } = this;
+    if (this.#doGuestsWait && topics.page !== null) {
+      topics.broadcast(GUESTS_WAIT_TOPIC, null);
+      topics.deliver(topics.page, GUESTS_WAIT_TOPIC, null);
+    }
+    this.#doGuestsWait = false;
+  }
+
+  /** Guests do not monitor the executor's liveness, so they need only the responses about their own calls. */
+  #onResponse(response: ExecutorResponse): void {
+    if (response.error === undefined && response.received === undefined) return;
+    void this.sessions.get(response.opening)?.send({ type: 'topic', topic: RESPONSE_TOPIC, body: response });
+  }
+
+  /** Resends recent calls, which may have been lost before the page connected. */
+  #onGreeted(page: string): void {
+    const mayExecute = this.#executor.kind === 'unknown' || this.#executor.page() === page;
+    if (mayExecute) for (const session of this.sessions.values()) session.calls.resend();
+  }
+}

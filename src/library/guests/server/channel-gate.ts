@@ -1,0 +1,86 @@
+import type { Clock } from '../../../shared/base/clock.ts';
+import type { ChannelPacket } from '../../topics/channel-packet.ts';
+
+/** Channels are lossy, so a member that stays behind drops the oldest values. */
+const MAX_HELD_VALUES = 1024;
+const MAX_HOLD_MS = 10_000;
+/** A watch reports a revision that changes none of its keys only on request. */
+const POLL_MS = 50;
+
+interface ChannelGateDeps {
+  readonly clock: Clock;
+  /** Revisions are comparable only within one cluster, and recovery moves a tab to another one. */
+  clusterId(): string;
+  /** Asks for a call of `onMirror`. */
+  requestRevision(revision: number): void;
+  /** Sends the value to the guests whose grants are valid in the mirror. */
+  forward(packet: ChannelPacket): void;
+}
+
+/**
+ * Keeps a channel value from overtaking a revocation that its sender knew of (docs/decisions/guests.md). The value
+ * waits until this member's mirror of the invitations is as recent as the sender's.
+ */
+export class ChannelGate {
+  #mirrorRevision = 0;
+  /** The mirror's revision when the invitations last changed. */
+  #changedRevision = 0;
+  /** This tab's latest revocation, until the mirror has it. */
+  #revocation: { readonly clusterId: string; readonly revision: number } | null = null;
+  #held: { readonly packet: ChannelPacket; readonly until: number }[] = [];
+  #isPolling = false;
+
+  constructor(private readonly deps: ChannelGateDeps) {}
+
+  /** This tab knows of the revocations up to this revision. */
+  grantsRevision(): number {
+    const own = this.#revocation;
+    const isPending = own !== null && own.clusterId === this.deps.clusterId();
+    return isPending ? own.revision : this.#changedRevision;
+  }
+
+  /** `revoke` can resolve before a lagging replica has applied it. */
+  onRevoked(revision: number): void {
+    if (revision > Math.max(this.#mirrorRevision, this.grantsRevision()))
+      this.#revocation = { clusterId: this.deps.clusterId(), revision };
+  }
+
+  onMirror(revision: number, hasChanged: boolean): void {
+    this.#mirrorRevision = revision;
+    const hasCaughtUp = this.#revocation !== null && this.#revocation.revision <= revision;
+    if (hasCaughtUp) this.#revocation = null;
+    if (hasChanged || hasCaughtUp) this.#changedRevision = revision;
+    const ready = this.#held.filter(({ packet }) => this.#isReady(packet));
+    this.#held = this.#held.filter(({ packet }) => !this.#isReady(packet));
+    for (const { packet } of ready) this.#forward(packet);
+  }
+
+  /** A sender's revision does not fall, so its values stay in order. */
+  add(packet: ChannelPacket): void {
+    if (this.#isReady(packet)) {
+      this.#forward(packet);
+      return;
+    }
+    this.#held.push({ packet, until: this.deps.clock.now() + MAX_HOLD_MS });
+    if (this.#held.length > MAX_HELD_VALUES) this.#held.shift();
+    if (!this.#isPolling) this.#poll();
+  }
+
+  #isReady({ grantsRevision = 0 }: ChannelPacket): boolean {
+    return grantsRevision <= this.#mirrorRevision;
+  }
+
+  /** Guests must not learn when other invitations change. */
+  #forward(packet: ChannelPacket): void {
+    this.deps.forward({ ...packet, grantsRevision: undefined });
+  }
+
+  #poll(): void {
+    const { clock } = this.deps;
+    this.#held = this.#held.filter(({ until }) => until > clock.now());
+    this.#isPolling = this.#held.length > 0;
+    if (!this.#isPolling) return;
+    this.deps.requestRevision(this.#mirrorRevision + 1);
+    clock.after(POLL_MS, () => this.#poll());
+  }
+}

@@ -1,0 +1,260 @@
+import { whoMakesRoom } from '../../../../signaling/protocol/fair-share.ts';
+import { Budget } from '../../../shared/base/budget.ts';
+import type { Wire } from '../network/network.ts';
+import { guestIdOf, tabOf, type Grant } from '../protocol/grants.ts';
+import {
+  MessageStream,
+  type SharedUplink,
+  type StreamLimits,
+  type StreamOwner,
+} from '../protocol/message-stream.ts';
+import {
+  GUEST_PROTOCOL,
+  MAX_EARLY_CHARS,
+  MAX_EARLY_REQUESTS,
+  MAX_REQUEST_CHARS,
+  type Hello,
+  type OriginAnswer,
+  type OriginQuestion,
+  type RoomProblem,
+  type Welcome,
+} from '../protocol/messages.ts';
+import { GuestSession, hangUp, type AdmittedGuest, type DismissalReason } from './session/guest-session.ts';
+import { readTerms } from './session/read-terms.ts';
+import {
+  hasVersion,
+  isOriginQuestion,
+  parseHello,
+  parseRequest,
+  type ParsedRequest,
+} from './session/requests.ts';
+import type { ServingMember } from './session/serving-member.ts';
+
+/** The maximum number of tabs that a member serves for one guest. */
+const MAX_TABS_OF_GUEST = 8;
+/** The maximum number of connections awaiting admission. A new one evicts the oldest. */
+const MAX_STRANGERS = 256;
+/** The admission timeout, which allows time to establish a WebRTC path. */
+const MAX_WAIT_TICKS = 30;
+/** Rate limits per guest tab, in characters. A request is charged `REQUEST_COST` in addition to its length. */
+const INPUT = { perSecond: 256 * 1024, burst: 1024 * 1024 };
+const OUTPUT = { perSecond: 1024 * 1024, burst: 4 * 1024 * 1024 };
+
+interface AdmissionDeps {
+  digest(text: string): Promise<string>;
+  clusterId(): string;
+  origin(): string | undefined;
+  /** Rejects if the question has no valid proof, or if it needs a quorum that is missing. */
+  answer(question: OriginQuestion): Promise<OriginAnswer>;
+  canServe(): boolean;
+  problems(): readonly RoomProblem[];
+  belongsToOtherSide(grant: Grant): boolean;
+  /** Called when a connection arrives, or a session starts or ends. */
+  onChange(): void;
+}
+
+/** A connection passes through these stages in order. Before `admitted`, a guest can receive only a refusal. */
+type Stage<V> =
+  | { readonly name: 'awaiting-hello' | 'checking' }
+  | { readonly name: 'admitted'; readonly session: GuestSession<V> };
+
+interface Stranger<V> {
+  readonly stream: MessageStream;
+  readonly limits: StreamLimits;
+  /** The requests that followed the `hello`, buffered until the session starts. */
+  readonly early: ParsedRequest[];
+  stage: Stage<V>;
+  waitedTicks: number;
+}
+
+type Verdict =
+  | { readonly kind: 'invited'; readonly guest: AdmittedGuest; readonly history: string }
+  | { readonly kind: 'refused'; readonly reason: DismissalReason | undefined };
+
+/** Manages guests' connections to this member, and decides which of them get a session. */
+export class GuestAdmission<V> {
+  /** Keyed by tab id, oldest first. */
+  readonly sessions = new Map<string, GuestSession<V>>();
+  /** The connections without a session. The oldest is first. */
+  readonly #strangers = new Set<Stranger<V>>();
+  readonly #uplink: SharedUplink = { unacknowledgedBytes: 0 };
+
+  constructor(
+    private readonly member: ServingMember<V>,
+    private readonly deps: AdmissionDeps,
+  ) {}
+
+  get isEmpty(): boolean {
+    return this.sessions.size === 0 && this.#strangers.size === 0;
+  }
+
+  onWire(wire: Wire): void {
+    const { clock } = this.member.data.deps.platform;
+    const limits: StreamLimits = {
+      messageChars: MAX_EARLY_CHARS,
+      input: new Budget(clock, INPUT.perSecond, INPUT.burst),
+      output: new Budget(clock, OUTPUT.perSecond, OUTPUT.burst),
+      uplink: this.#uplink,
+    };
+    const owner: StreamOwner = {
+      onMessage: (message) => this.#onMessage(stranger, message),
+      onEnd: () => this.#onEnd(stranger),
+      isBusy: () => stranger.stage.name === 'admitted' && stranger.stage.session.isBusy,
+    };
+    const stream = new MessageStream(wire, clock, owner, limits);
+    const stranger: Stranger<V> = {
+      stream,
+      limits,
+      early: [],
+      stage: { name: 'awaiting-hello' },
+      waitedTicks: 0,
+    };
+
+    const [oldest] = this.#strangers;
+    if (oldest !== undefined && this.#strangers.size >= MAX_STRANGERS) this.#turnAway(oldest, 'full');
+    this.#strangers.add(stranger);
+    this.deps.onChange();
+  }
+
+  tick(): void {
+    for (const stranger of this.#strangers) {
+      stranger.waitedTicks += 1;
+      if (stranger.waitedTicks > MAX_WAIT_TICKS) this.#turnAway(stranger);
+      else stranger.stream.tick();
+    }
+    for (const session of this.sessions.values()) session.tick();
+  }
+
+  /** With `no-quorum`, connections that have sent nothing yet stay open: they may be probes from a restored room. */
+  dismissAll(reason?: 'no-quorum'): void {
+    for (const stranger of this.#strangers)
+      if (reason === undefined || stranger.stage.name !== 'awaiting-hello') this.#turnAway(stranger, reason);
+    for (const session of this.sessions.values()) session.end(reason);
+  }
+
+  /** Throws on a protocol violation, which ends the stream. */
+  #onMessage(stranger: Stranger<V>, message: unknown): void {
+    const { stage } = stranger;
+    switch (stage.name) {
+      case 'awaiting-hello':
+        stranger.stage = { name: 'checking' };
+        this.#onHello(stranger, message);
+        return;
+      case 'checking':
+        this.#keepEarly(stranger, parseRequest(message));
+        return;
+      case 'admitted':
+        stage.session.handle(parseRequest(message));
+    }
+  }
+
+  #keepEarly({ early }: Stranger<V>, request: ParsedRequest): void {
+    const hasEffect = request.type !== 'read' && request.type !== 'watch';
+    if (hasEffect || early.length >= MAX_EARLY_REQUESTS)
+      throw new Error('A guest has to wait for its welcome.');
+    early.push(request);
+  }
+
+  #onEnd(stranger: Stranger<V>): void {
+    if (stranger.stage.name === 'admitted') stranger.stage.session.end();
+    else this.#turnAway(stranger);
+  }
+
+  #onHello(stranger: Stranger<V>, message: unknown): void {
+    if (isOriginQuestion(message)) {
+      // The other member hangs up once it has the answer.
+      this.deps.answer(message).then(
+        (answer) => stranger.stream.send(answer),
+        () => this.#turnAway(stranger),
+      );
+      return;
+    }
+    if (!hasVersion(message, GUEST_PROTOCOL)) {
+      this.#turnAway(stranger, 'version');
+      return;
+    }
+    // The check fails if the cluster does not respond.
+    this.#admit(stranger, parseHello(message)).catch(() => this.#turnAway(stranger, 'no-quorum'));
+  }
+
+  async #admit(stranger: Stranger<V>, hello: Hello): Promise<void> {
+    const verdict = await this.#check(stranger.stream, hello);
+    if (verdict.kind === 'refused') this.#turnAway(stranger, verdict.reason);
+    else if (stranger.stream.isClosed) this.#turnAway(stranger);
+    else if (!this.#makeRoom(verdict.guest)) this.#turnAway(stranger, 'full');
+    else this.#welcome(stranger, verdict.guest, verdict.history);
+  }
+
+  /** Authenticates the guest. The invitation id is the digest of `token`, and the guest id is derived from `secret`. */
+  async #check(stream: MessageStream, { token, secret, tab }: Hello): Promise<Verdict> {
+    const { member, deps } = this;
+    if (!deps.canServe()) return { kind: 'refused', reason: 'no-quorum' };
+    const [invitation, guestDigest, history] = await Promise.all([
+      deps.digest(token),
+      deps.digest(secret),
+      deps.digest(deps.clusterId()),
+    ]);
+    const grant = { invitation, guest: guestIdOf(guestDigest) };
+    const terms = await member.data.withOwnTimeout((timeout) => readTerms(member, grant, timeout));
+    // The other side of a fork may have made an invitation that this one lacks.
+    if (terms === 'revoked' && deps.problems().includes('forked'))
+      return { kind: 'refused', reason: 'other-copy' };
+    if (typeof terms === 'string') return { kind: 'refused', reason: terms };
+    if (deps.belongsToOtherSide(grant)) return { kind: 'refused', reason: 'other-copy' };
+    const hasPath = !stream.isClosed && (await stream.wire.admit());
+    if (!hasPath) return { kind: 'refused', reason: 'no-path' };
+    // The grant may have ended while the path was being established. The guest then redials and learns the reason.
+    if (!(await member.confirmer.confirm(grant))) return { kind: 'refused', reason: undefined };
+    return { kind: 'invited', guest: { grant, terms, tab: tabOf(grant, tab) }, history };
+  }
+
+  /** At capacity, evicts a guest of the invitation with the most tabs. Returns false if the new guest does not fit. */
+  #makeRoom({ grant, tab }: AdmittedGuest): boolean {
+    // A tab that dials again replaces its own session.
+    this.sessions.get(tab)?.end();
+    const sessions = [...this.sessions.values()];
+    const ownTabs = sessions.filter((session) => session.grant.guest === grant.guest);
+    if (ownTabs.length >= MAX_TABS_OF_GUEST) return false;
+    if (sessions.length < this.member.limits.guestTabs) return true;
+    const displaced = whoMakesRoom(sessions, (session) => session.grant.invitation, grant.invitation);
+    displaced?.end('full');
+    return displaced !== null;
+  }
+
+  #welcome(stranger: Stranger<V>, guest: AdmittedGuest, history: string): void {
+    const { member, deps } = this;
+    const { stream, limits } = stranger;
+    const onEnd = (): void => {
+      this.sessions.delete(guest.tab);
+      deps.onChange();
+    };
+    const session = new GuestSession(member, guest, { stream, input: limits.input, onEnd });
+    this.#strangers.delete(stranger);
+    this.sessions.set(guest.tab, session);
+    stranger.stage = { name: 'admitted', session };
+    limits.messageChars = MAX_REQUEST_CHARS;
+    const time = member.sharedClock.estimate();
+    stream.send({
+      type: 'welcome',
+      terms: guest.terms,
+      grantsOwnKeys: true,
+      history,
+      origin: deps.origin(),
+      time,
+      problems: deps.problems(),
+      roundTripMs: member.data.roundTripMs,
+    } satisfies Welcome);
+    deps.onChange();
+    try {
+      for (const request of stranger.early.splice(0)) session.handle(request);
+    } catch {
+      // The request violated the protocol.
+      session.end();
+    }
+  }
+
+  #turnAway(stranger: Stranger<V>, reason?: DismissalReason): void {
+    this.#strangers.delete(stranger);
+    hangUp(stranger.stream, reason);
+  }
+}

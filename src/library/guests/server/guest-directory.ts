@@ -1,0 +1,105 @@
+import { Budget } from '../../../shared/base/budget.ts';
+import type { Clock } from '../../../shared/base/clock.ts';
+import type { Invitation } from '../../api/types.ts';
+import type { Topics } from '../../../tab/supervisor/topics.ts';
+import type { Grant } from '../protocol/grants.ts';
+
+const TOPIC = 'guests';
+/** A message may be lost, so a list is repeated this often. */
+const REPEAT_MS = 10_000;
+const FORGET_MS = 3.5 * REPEAT_MS;
+/** Limits the rate of announcements when many guests join at once. */
+const LISTS = { perSecond: 4, burst: 10 };
+
+interface GuestList {
+  /** One for each tab. */
+  readonly grants: readonly Grant[];
+  readonly heardAt: number;
+}
+
+/** Tracks which guests each member serves. Members exchange this directly, to keep guest churn out of the log. */
+export class GuestDirectory {
+  /** Each is called when the guests may have changed. */
+  readonly listeners = new Set<() => void>();
+  /** By the page of the other member. */
+  readonly #lists = new Map<string, GuestList>();
+  readonly #budget: Budget;
+  /** The last list that had guests, with the pages that it went to. Null: the others know that this member serves none. */
+  #announced: { readonly text: string; readonly at: number } | null = null;
+  #hasAnnounced = false;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly topics: Topics,
+    /** One for each tab that this member serves. */
+    private readonly ownGrants: () => Grant[],
+  ) {
+    this.#budget = new Budget(clock, LISTS.perSecond, LISTS.burst);
+    topics.on(TOPIC, (grants: Grant[], page) => this.#onList(grants, page));
+    // The last list may have been lost with the former path.
+    topics.greetingListeners.add((page) => {
+      if (this.#hasAnnounced) topics.send(page, TOPIC, ownGrants());
+    });
+  }
+
+  /** The guests of all members that this tab reaches, by their invitation. Each list is in the order of their ids. */
+  guests(): Map<string, Invitation['guests']> {
+    const othersGrants = this.topics.peers.flatMap(({ page }) => {
+      const list = this.#lists.get(page);
+      return list === undefined || this.#isOld(list) ? [] : list.grants;
+    });
+    const grants = [...this.ownGrants(), ...othersGrants].sort((one, other) =>
+      one.guest < other.guest ? -1 : 1,
+    );
+    const byInvitation = new Map<string, { id: string; tabs: number }[]>();
+    for (const { invitation, guest } of grants) {
+      const guests = byInvitation.get(invitation) ?? [];
+      const last = guests.at(-1);
+      if (last?.id === guest) last.tabs += 1;
+      else guests.push({ id: guest, tabs: 1 });
+      byInvitation.set(invitation, guests);
+    }
+    return byInvitation;
+  }
+
+  /** Called when one of this member's guests joins or leaves. */
+  onOwnChange(): void {
+    this.announce();
+    this.#notify();
+  }
+
+  /** Broadcasts the guest list if needed. Returns `postponed` if it is rate-limited; the caller must then retry. */
+  announce(): 'done' | 'postponed' {
+    const grants = this.ownGrants();
+    const pages = this.topics.peers.map(({ page }) => page);
+    const text = grants.length === 0 ? null : JSON.stringify([grants, pages]);
+    if (this.#isKnown(text)) return 'done';
+    if (!this.#budget.take()) return 'postponed';
+    this.#announced = text === null ? null : { text, at: this.clock.now() };
+    this.#hasAnnounced = true;
+    this.topics.broadcast(TOPIC, grants);
+    return 'done';
+  }
+
+  /** An empty list is sent only once. If that message is lost, the previous list expires after `FORGET_MS`. */
+  #isKnown(text: string | null): boolean {
+    const last = this.#announced;
+    if (last === null) return text === null;
+    return text === last.text && this.clock.now() - last.at < REPEAT_MS;
+  }
+
+  #onList(grants: readonly Grant[], page: string): void {
+    for (const [other, list] of this.#lists) if (this.#isOld(list)) this.#lists.delete(other);
+    // The spread throws for a malformed message, which is then rejected.
+    this.#lists.set(page, { grants: [...grants], heardAt: this.clock.now() });
+    this.#notify();
+  }
+
+  #notify(): void {
+    for (const listener of this.listeners) listener();
+  }
+
+  #isOld({ heardAt }: GuestList): boolean {
+    return this.clock.now() - heardAt > FORGET_MS;
+  }
+}

@@ -1,0 +1,355 @@
+import type { Clock } from '../../../shared/base/clock.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
+import { GUEST_KEYS_KEY, GUESTS, ORIGIN_KEY } from '../../../core/kv/reserved.ts';
+import type { NodeNotice } from '../../../node/contract/contract.ts';
+import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
+import { ClusterError } from '../../../tab/api/cluster-error.ts';
+import { Mirror } from '../../data/views/mirror.ts';
+import type { Source } from '../../data/transactions/write-overlay.ts';
+import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
+import type { RoomTab } from '../../member/room-tab.ts';
+import type { PageLimits } from '../../../tab/supervisor/page-limits.ts';
+import type { InvitationAt } from '../../seam/seam.ts';
+import type { GuestsDiagnosis } from '../../status/diagnosis.ts';
+import type { PageNetworkOptions } from '../../../tab/supervisor/connections.ts';
+import type { OperationCalls } from '../../../tab/supervisor/operation-calls.ts';
+import { electionTimeoutOf } from '../../common/votes.ts';
+import type { Channels } from '../../topics/channels.ts';
+import type { SharedClock } from '../../topics/shared-clock.ts';
+import type { Topics } from '../../../tab/supervisor/topics.ts';
+import type { GuestKeys, GuestNetwork, GuestNetworkOptions, WireListener } from '../network/network.ts';
+import { invitationKeyOf, keysOfGrant, termsOf, type Grant } from '../protocol/grants.ts';
+import { TICK_MS } from '../protocol/message-stream.ts';
+import {
+  PROBLEMS_TOPIC,
+  type OriginAnswer,
+  type OriginQuestion,
+  type RoomProblem,
+} from '../protocol/messages.ts';
+import { CallRouter } from './call-router.ts';
+import { ChannelGate } from './channel-gate.ts';
+import { ExpiryIndex } from './expiry-index.ts';
+import { GuestAdmission } from './guest-admission.ts';
+import { GuestDirectory } from './guest-directory.ts';
+import { invitationsIn } from './invitation-list.ts';
+import { LeftoverCollector } from './leftovers.ts';
+import { OriginProbe, proofOf } from './origin-probe.ts';
+import { Confirmer } from './session/confirmer.ts';
+import type { GuestSession } from './session/guest-session.ts';
+import type { ServingMember } from './session/serving-member.ts';
+
+export interface GuestServerSetup {
+  readonly app: string;
+  /** Absent: this tab cannot serve guests. */
+  readonly guestNetwork?: GuestNetwork | undefined;
+  readonly network: PageNetworkOptions;
+  readonly onNotice: (notice: NodeNotice) => void;
+}
+
+/** A member that has had no quorum for this many election timeouts disconnects its guests. Elections are faster. */
+const NO_QUORUM_TIMEOUTS = 4;
+/** The worker's alarm may come this much early by the page's clock. */
+const ALARM_TOLERANCE_MS = TICK_MS / 10;
+/** A voter broadcasts each fork that its probe finds. Gossip reports only changes, which later members would miss. */
+const OTHER_ORIGIN_TOPIC = 'other-origin';
+
+interface Listening {
+  /** All sessions belong to this node, because the copy of the next one may be older. */
+  readonly node: OperationCalls;
+  /** The stored `GuestKeys`. */
+  readonly keys: string;
+  /** Null: this tab could not start to listen. */
+  readonly listener: WireListener | null;
+}
+
+/** Serves guests while this tab's node runs and the cluster has had an invitation. Until then, it costs nothing. */
+export class GuestServer<V> implements ServingMember<V> {
+  readonly data: SharedData<V>;
+  readonly limits: PageLimits;
+  readonly topics: Topics;
+  readonly confirmer: Confirmer;
+  readonly directory: GuestDirectory;
+  readonly calls: CallRouter<V>;
+  readonly channelGate: ChannelGate;
+  /** Replaced whenever the mirror is reopened. */
+  expiries = new ExpiryIndex();
+  readonly #admission: GuestAdmission<V>;
+  readonly #leftovers: LeftoverCollector<V>;
+  readonly #clock: Clock;
+  /** The guest keys and the invitations. Null: the cluster has none, or is closed. */
+  #mirror: Mirror | null = null;
+  #listening: Listening | null = null;
+  /** Null unless this tab is a voter in a restored cluster that has a quorum. */
+  #probe: OriginProbe | null = null;
+  /** Null: no alarm is set, because no guest is connected. */
+  #nextTickAt: number | null = null;
+  #ticksWithoutQuorum = 0;
+  #problems: readonly RoomProblem[] = [];
+
+  constructor(
+    readonly tab: RoomTab<V>,
+    private readonly setup: GuestServerSetup,
+    readonly sharedClock: SharedClock,
+    channels: Channels,
+  ) {
+    const { data, topics } = tab;
+    this.data = data;
+    this.limits = tab.setup.platform.limits;
+    this.topics = topics;
+    this.#clock = tab.setup.platform.clock;
+    this.confirmer = new Confirmer({
+      read: (keys) => data.items(keys, { consistency: 'local' }),
+      now: () => sharedClock.latest(),
+    });
+    this.#admission = new GuestAdmission(this, {
+      digest: (text) => this.network.digest(text),
+      clusterId: () => tab.supervisor.keys.clusterId,
+      origin: () => this.#origin,
+      answer: (question) => this.#answer(question),
+      canServe: () => this.#hasQuorum && sharedClock.isSet,
+      problems: () => this.#problems,
+      belongsToOtherSide: (grant) => this.#belongsToOtherSide(grant),
+      onChange: () => {
+        this.directory.onOwnChange();
+        this.#setAlarm();
+      },
+    });
+    this.directory = new GuestDirectory(this.#clock, topics, () => this.#sessions.map(({ grant }) => grant));
+    this.calls = new CallRouter(topics, this.#admission.sessions);
+    const isLeader = (): boolean => tab.supervisor.run?.status?.role === 'leader';
+    this.#leftovers = new LeftoverCollector(data, isLeader, this.limits.sweptKeys);
+    this.channelGate = this.#connectChannels(channels);
+    topics.on(OTHER_ORIGIN_TOPIC, () => this.#onOtherOrigin());
+    tab.listeners.add(() => this.#review());
+  }
+
+  get network(): GuestNetwork {
+    const { guestNetwork } = this.setup;
+    if (guestNetwork === undefined)
+      throw new ClusterError('not-running', 'failed', 'This tab cannot serve guests.');
+    return guestNetwork;
+  }
+
+  /** The keys of invitations, as far as this tab has them. */
+  get items(): ReadonlyMap<string, ItemView> {
+    return this.#mirror?.items ?? new Map();
+  }
+
+  isGranted(grant: Grant): boolean {
+    return termsOf(grant, this.items, this.sharedClock.estimate()) !== null;
+  }
+
+  audienceOf(channel: string): number {
+    return this.#sessions.filter(({ permit }) => permit.allows({ channel })).length;
+  }
+
+  /** Reads a grant for the action executor. The guest may be connected to another member. */
+  async readGrant(grant: Grant, source: Source): Promise<InvitationAt> {
+    const found = await Promise.all(keysOfGrant(grant).map((key) => source.item(key)));
+    const items = byKey(found.filter((item) => item !== undefined));
+    return (now) => {
+      const terms = termsOf(grant, items, now);
+      return terms === null ? null : { id: terms.id, label: terms.label };
+    };
+  }
+
+  /** Tells the guests of a change. */
+  setProblems(problems: readonly RoomProblem[]): void {
+    if (problems.join() === this.#problems.join()) return;
+    this.#problems = problems;
+    for (const session of this.#sessions)
+      void session.send({ type: 'topic', topic: PROBLEMS_TOPIC, body: problems });
+  }
+
+  diagnose(): GuestsDiagnosis {
+    const invitations = invitationsIn(this, [...this.items.values()]);
+    return {
+      invitations: invitations.length,
+      connected: invitations.flatMap(({ guests }) => guests),
+      servedTabs: this.#admission.sessions.size,
+    };
+  }
+
+  #connectChannels(channels: Channels): ChannelGate {
+    const { sessions } = this.#admission;
+    const gate = new ChannelGate({
+      clock: this.#clock,
+      clusterId: () => this.tab.supervisor.keys.clusterId,
+      requestRevision: (revision) => this.#mirror?.watch.reach(revision),
+      forward: (packet) => {
+        for (const session of sessions.values()) session.channels.toGuest(packet);
+      },
+    });
+    channels.grantsRevision = () => gate.grantsRevision();
+    channels.onPacket = (packet) => {
+      if (sessions.size > 0) gate.add(packet);
+    };
+    return gate;
+  }
+
+  #belongsToOtherSide({ invitation }: Grant): boolean {
+    const revision = this.items.get(invitationKeyOf(invitation))?.revision ?? 0;
+    return this.tab.supervisor.run?.survivors?.forks.sendsGuestsOn(revision) === true;
+  }
+
+  get #sessions(): GuestSession<V>[] {
+    return [...this.#admission.sessions.values()];
+  }
+
+  get #origin(): string | undefined {
+    return this.items.get(ORIGIN_KEY)?.value;
+  }
+
+  /** Null: this tab does not listen. */
+  get #keys(): GuestKeys | null {
+    return this.#listening?.listener ? (JSON.parse(this.#listening.keys) as GuestKeys) : null;
+  }
+
+  get #networkOptions(): GuestNetworkOptions {
+    return { ...this.setup.network, app: this.setup.app };
+  }
+
+  get #hasQuorum(): boolean {
+    return this.tab.supervisor.run?.status?.hasQuorum === true;
+  }
+
+  /** Starts or stops listening, as the node and the guest keys come and go. */
+  #review(): void {
+    const { run } = this.tab.supervisor;
+    const { node } = this.data.calls;
+    if (node === null || run?.status?.hasGuestKeys !== true || this.setup.guestNetwork === undefined) {
+      this.#stopListening();
+      return;
+    }
+    this.#mirror ??= this.#openMirror();
+    this.#leftovers.review();
+    const keys = this.items.get(GUEST_KEYS_KEY)?.value;
+    if (keys === undefined || run.hasDeparted) {
+      this.#stopListening();
+    } else if (this.#listening?.node !== node || this.#listening.keys !== keys) {
+      this.#stopListening();
+      this.#listening = { node, keys, listener: this.#listen(JSON.parse(keys) as GuestKeys) };
+    }
+    if (this.#hasQuorum && ['leader', 'follower'].includes(run.status.role))
+      this.#probe ??= this.#startProbe();
+    else this.#stopProbe();
+  }
+
+  #startProbe(): OriginProbe | null {
+    const origin = this.#origin;
+    const keys = this.#keys;
+    if (origin === undefined || keys === null) return null;
+    return new OriginProbe({
+      clock: this.#clock,
+      origin,
+      proof: proofOf(this.network, keys),
+      search: (onChange) => this.network.search(keys.address, this.#networkOptions, onChange),
+      onFork: () => {
+        this.topics.broadcast(OTHER_ORIGIN_TOPIC, null);
+        this.#onOtherOrigin();
+      },
+    });
+  }
+
+  /** A cluster of another origin accepts the same links, and has a quorum. */
+  #onOtherOrigin(): void {
+    this.tab.supervisor.run?.survivors?.forks.onOtherOrigin();
+  }
+
+  #stopProbe(): void {
+    this.#probe?.close();
+    this.#probe = null;
+  }
+
+  async #answer({ origin, proof }: OriginQuestion): Promise<OriginAnswer> {
+    const { data } = this;
+    const keys = this.#keys;
+    if (keys === null || proof !== (await proofOf(this.network, keys)))
+      throw new Error('The proof is wrong.');
+    if (origin === this.#origin) return { type: 'origin', isSame: true };
+    if (!this.#hasQuorum) {
+      // Without a quorum this is not a fork, but the tab must not start anew.
+      this.#onOtherOrigin();
+      throw new Error('This cluster serves no guests now.');
+    }
+    // The status still shows a quorum just after its loss. A linearizable read does not.
+    await data.withOwnTimeout((timeout) => data.items([ORIGIN_KEY], { timeout }, 'apart'));
+    this.#onOtherOrigin();
+    return { type: 'origin', isSame: false };
+  }
+
+  #openMirror(): Mirror {
+    const onEnd = (): void => {
+      this.#mirror = null;
+    };
+    this.expiries = new ExpiryIndex();
+    const mirror: Mirror = new Mirror(
+      this.data,
+      { prefix: GUESTS },
+      { onMessage: (hasChanged) => this.#onMirror(mirror, hasChanged), onEnd },
+    );
+    return mirror;
+  }
+
+  #listen(keys: GuestKeys): WireListener | null {
+    const warn = (error: unknown): void =>
+      this.setup.onNotice({ level: 'warning', text: `This tab cannot serve guests: ${messageOf(error)}` });
+    try {
+      return this.network.listen(keys, this.#networkOptions, (wire) => this.#admission.onWire(wire), warn);
+    } catch (error) {
+      warn(error);
+      return null;
+    }
+  }
+
+  #stopListening(): void {
+    if (this.#listening === null) return;
+    this.#listening.listener?.close();
+    this.#listening = null;
+    this.#stopProbe();
+    this.#admission.dismissAll();
+    this.#nextTickAt = null;
+  }
+
+  /** A message without a change is the alarm. */
+  #onMirror(mirror: Mirror, hasChanged: boolean): undefined {
+    this.channelGate.onMirror(mirror.revision, hasChanged);
+    if (hasChanged) {
+      this.expiries.update(mirror);
+      this.#leftovers.onChange(mirror);
+      this.#review();
+      this.#confirmDoubtfulGrants();
+    }
+    if (this.#nextTickAt === null) return;
+    if (this.#clock.now() >= this.#nextTickAt - ALARM_TOLERANCE_MS) this.#tick();
+    else this.#setAlarm();
+  }
+
+  /** The mirror may be behind the read that has admitted a guest, so the session asks the node before it ends. */
+  #confirmDoubtfulGrants(): void {
+    for (const session of this.#sessions) if (!this.isGranted(session.grant)) void session.confirmGrant();
+  }
+
+  /** The worker keeps the time, because a browser delays the timers of a hidden page. */
+  #setAlarm(): void {
+    const now = this.#clock.now();
+    this.#nextTickAt ??= now + TICK_MS;
+    this.#mirror?.watch.ask(Math.max(0, this.#nextTickAt - now));
+  }
+
+  #tick(): void {
+    this.#nextTickAt = null;
+    this.#ticksWithoutQuorum = this.#hasQuorum ? 0 : this.#ticksWithoutQuorum + 1;
+    const patienceMs = NO_QUORUM_TIMEOUTS * electionTimeoutOf(this.tab.supervisor.run?.status ?? null);
+    if (this.#ticksWithoutQuorum * TICK_MS >= patienceMs) this.#admission.dismissAll('no-quorum');
+    for (const session of this.#sessions)
+      if (this.#belongsToOtherSide(session.grant)) session.end('other-copy');
+    this.#admission.tick();
+    // An invitation expires without a change of its key.
+    this.#confirmDoubtfulGrants();
+    this.calls.tick();
+    const needsTick = this.directory.announce() === 'postponed' || !this.#admission.isEmpty;
+    if (needsTick) this.#setAlarm();
+    else this.#ticksWithoutQuorum = 0;
+  }
+}

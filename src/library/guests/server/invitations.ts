@@ -1,0 +1,163 @@
+import { deadlineOf, timeoutUntil, type Timeout } from '../../../shared/base/deadline.ts';
+import { checkValue } from '../../../shared/base/text-checks.ts';
+import type { Instruction } from '../../../core/kv/instruction.ts';
+import { rangeOfPrefix } from '../../../core/kv/range.ts';
+import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
+import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
+import { badInvitation, invalid } from '../../../tab/api/cluster-error.ts';
+import type { ReadOptions } from '../../../tab/api/types.ts';
+import { linkOf, parseGuestLink } from '../../api/guest-link.ts';
+import type { Invitation, InvitationsView, InviteOptions, RevokeOptions } from '../../api/types.ts';
+import { check, checkOptions } from '../../../tab/data/calls/call-options.ts';
+import {
+  hasExpired,
+  invitationIn,
+  invitationKeyOf,
+  removalKeyOf,
+  type StoredInvitation,
+} from '../protocol/grants.ts';
+import type { GuestServer } from './guest-server.ts';
+import { createInvitationsView, guestKeysIn, invitationsIn } from './invitation-list.ts';
+import { checkExpiry, checkSameTerms, parseTerms } from './invite-options.ts';
+
+/** A new invitation deletes up to this many that have expired. */
+const MAX_EXPIRED = 50;
+const INVITATION_ID = /^[\w-]{22}$/;
+const GUEST_ID = /^guest-[\w-]{22}$/;
+
+/**
+ * `invite`, `invitations`, `liveInvitations` and `revoke`. Their commits do not wait for the claims of transactions.
+ */
+export class Invitations<V> {
+  constructor(private readonly server: GuestServer<V>) {}
+
+  async invite(options: InviteOptions): Promise<string> {
+    const { data, network, tab, sharedClock } = this.server;
+    const terms = parseTerms(options, sharedClock.estimate());
+    const timeLeft = this.#startTimeout(options);
+    const token = tab.setup.platform.createSecret();
+    const id = await network.digest(token);
+    const stored: StoredInvitation = { terms: { id, ...terms }, token };
+    if (checkValue(JSON.stringify(stored), data.deps.config.limits.valueBytes) !== null)
+      throw invalid('invite: the rights are too long');
+
+    // Retries if a concurrent call has created the guest keys or taken the same name.
+    for (;;) {
+      const items = await this.#read(terms.name, timeLeft);
+      // A browser that is new to the cluster has learned the time meanwhile.
+      checkExpiry(terms.expiresAt, sharedClock.estimate());
+      const link = await this.#findOrStore(stored, items, timeLeft);
+      if (link !== null) return link;
+    }
+  }
+
+  /** The oldest is first. */
+  async list(options: ReadOptions | undefined): Promise<Invitation[]> {
+    check(checkOptions(options, ['consistency', 'timeoutMs']));
+    return invitationsIn(this.server, await this.server.data.items(rangeOfPrefix(GUESTS), options));
+  }
+
+  live(): InvitationsView {
+    return createInvitationsView(this.server);
+  }
+
+  /** Resolves with false if there is no such invitation. */
+  async revoke(given: unknown, options: RevokeOptions | undefined): Promise<boolean> {
+    check(checkOptions(options, ['guest', 'timeoutMs']));
+    const guest = guestToRemove(options);
+    if (typeof given !== 'string') throw invalid('revoke: expected a link, or the id of an invitation');
+    const timeLeft = this.#startTimeout(options);
+    const invitation = INVITATION_ID.test(given) ? given : await this.#idOfLink(given, timeLeft());
+    const key = invitationKeyOf(invitation);
+    const exists: Instruction = { op: 'ASSERT_VERSION', key, version: 1 };
+    const change: Instruction =
+      guest === null
+        ? { op: 'DELETE_PREFIX', key }
+        : { op: 'SET', key: removalKeyOf({ invitation, guest }), val: '1' };
+    const { applied, revision } = await this.server.data.commit([exists, change], timeLeft(), 'first');
+    this.server.channelGate.onRevoked(revision);
+    return applied;
+  }
+
+  /**
+   * Reads the guest keys, the name and its invitation at one revision. This tab's mirror usually knows which one that
+   * is.
+   */
+  async #read(name: string | null, timeLeft: () => Timeout): Promise<ReadonlyMap<string, ItemView>> {
+    const read = async (...keys: string[]): Promise<Map<string, ItemView>> =>
+      byKey(await this.server.data.items([GUEST_KEYS_KEY, ...keys], { timeout: timeLeft() }));
+    if (name === null) return read();
+    const nameKey = NAMES_PREFIX + name;
+    let expectedId = this.server.items.get(nameKey)?.value;
+    for (;;) {
+      const items = await (expectedId === undefined
+        ? read(nameKey)
+        : read(nameKey, invitationKeyOf(expectedId)));
+      const id = items.get(nameKey)?.value;
+      if (id === undefined || id === expectedId) return items;
+      expectedId = id;
+    }
+  }
+
+  /** Resolves with the link. Null: another call has changed `items`. */
+  async #findOrStore(
+    invitation: StoredInvitation,
+    items: ReadonlyMap<string, ItemView>,
+    timeLeft: () => Timeout,
+  ): Promise<string | null> {
+    const { data, network, expiries, sharedClock } = this.server;
+    const { terms, token } = invitation;
+    const storedKeys = items.get(GUEST_KEYS_KEY);
+    const keys = storedKeys === undefined ? await network.createGuestKeys() : guestKeysIn(storedKeys);
+    const nameKey = terms.name === null ? null : NAMES_PREFIX + terms.name;
+    const namesakeId = nameKey === null ? undefined : items.get(nameKey)?.value;
+    const namesake = namesakeId === undefined ? undefined : items.get(invitationKeyOf(namesakeId));
+    if (namesake !== undefined && !this.#hasExpired(namesake)) {
+      const found = invitationIn(namesake);
+      checkSameTerms(terms, found.terms);
+      return linkOf({ address: keys.address, token: found.token });
+    }
+
+    const instructions: Instruction[] = [HIDES_KEYS, unchangedIn(items, GUEST_KEYS_KEY)];
+    if (nameKey !== null)
+      instructions.push(unchangedIn(items, nameKey), { op: 'SET', key: nameKey, val: terms.id });
+    if (storedKeys === undefined)
+      instructions.push({ op: 'SET', key: GUEST_KEYS_KEY, val: JSON.stringify(keys) });
+    const expired = expiries.expired(sharedClock.estimate(), MAX_EXPIRED);
+    // An expired invitation would become valid again if the cluster's time went back.
+    for (const { key } of [...expired, ...(namesake === undefined ? [] : [namesake])])
+      instructions.push({ op: 'DELETE_PREFIX', key });
+    instructions.push({ op: 'SET', key: invitationKeyOf(terms.id), val: JSON.stringify(invitation) });
+    const { applied } = await data.commit(instructions, timeLeft(), 'first');
+    return applied ? linkOf({ address: keys.address, token }) : null;
+  }
+
+  async #idOfLink(link: string, timeout: Timeout): Promise<string> {
+    const { data, network } = this.server;
+    const { address, token } = parseGuestLink(link);
+    const [storedKeys] = await data.items([GUEST_KEYS_KEY], { timeout });
+    if (storedKeys === undefined || guestKeysIn(storedKeys).address !== address)
+      throw badInvitation('This link belongs to another cluster.');
+    return network.digest(token);
+  }
+
+  #hasExpired(item: ItemView): boolean {
+    return hasExpired(invitationIn(item).terms, this.server.sharedClock.estimate());
+  }
+
+  /** A call has one timeout for all its steps. The result says how much of it is left. */
+  #startTimeout(options: ReadOptions | undefined): () => Timeout {
+    const { data } = this.server;
+    const { clock } = data.deps.platform;
+    const deadline = deadlineOf(data.startTimeout(options), clock.now());
+    return () => timeoutUntil(deadline, clock.now());
+  }
+}
+
+/** Null: the whole invitation is revoked. A `guest` that is undefined by mistake must not do that, so it throws. */
+function guestToRemove(options: RevokeOptions | undefined): string | null {
+  if (!options || !('guest' in options)) return null;
+  const guest: unknown = options.guest;
+  if (typeof guest === 'string' && GUEST_ID.test(guest)) return guest;
+  throw invalid('guest: expected the self.id of a guest, which starts with "guest-"');
+}

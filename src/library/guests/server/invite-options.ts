@@ -1,0 +1,55 @@
+import { checkNames } from '../../../shared/config/option-names.ts';
+import { checkTerms } from '../../contract/invitation-terms.ts';
+import { invalid } from '../../../tab/api/cluster-error.ts';
+import type { InvitationTerms, InviteOptions } from '../../api/types.ts';
+import { check } from '../../../tab/data/calls/call-options.ts';
+
+const TERM_NAMES = [
+  'name',
+  'read',
+  'readOwn',
+  'actions',
+  'channels',
+  'presence',
+  'label',
+  'expiresAt',
+] as const;
+const OPTION_NAMES = [...TERM_NAMES, 'timeoutMs'];
+
+export type WantedTerms = Omit<InvitationTerms, 'id'>;
+
+/** Throws `invalid` with the cause. `now` is the cluster's time. */
+export function parseTerms(options: InviteOptions, now: number): WantedTerms {
+  check(checkNames(options, OPTION_NAMES));
+  const { name = null, label = null, expiresAt = null } = options;
+  const { read = [], readOwn = [], actions = [], channels = [], presence = [] } = options;
+  check(checkTerms({ name, label, read, readOwn, actions, channels, presence }));
+  checkExpiry(expiresAt, now);
+  return {
+    name,
+    read: [...new Set(read)],
+    readOwn: [...new Set(readOwn)],
+    actions: [...new Set(actions)],
+    channels: [...new Set(channels)],
+    presence: [...new Set(presence)],
+    label,
+    expiresAt,
+  };
+}
+
+/** Throws `invalid` unless an invitation has the wanted terms. The order within a list does not count. */
+export function checkSameTerms(wanted: WantedTerms, stored: InvitationTerms): void {
+  const textOf = (term: unknown): string => JSON.stringify(Array.isArray(term) ? term.toSorted() : term);
+  const differing = TERM_NAMES.filter((option) => textOf(wanted[option]) !== textOf(stored[option]));
+  if (differing.length === 0) return;
+  const subject = `invite: the invitation ${JSON.stringify(wanted.name)}`;
+  throw invalid(
+    `${subject} exists, and differs in ${differing.join(' and ')}. Revoke it, or use another name.`,
+  );
+}
+
+export function checkExpiry(expiresAt: number | null, now: number): void {
+  if (expiresAt === null) return;
+  if (!Number.isFinite(expiresAt) || expiresAt <= now)
+    throw invalid('expiresAt: expected a time in the future, in milliseconds, as now() gives it');
+}

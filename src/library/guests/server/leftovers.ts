@@ -1,0 +1,115 @@
+import { sleep } from '../../../shared/base/clock.ts';
+import type { Instruction } from '../../../core/kv/instruction.ts';
+import { rangeOfPrefix } from '../../../core/kv/range.ts';
+import { NAMES_PREFIX } from '../../../core/kv/reserved.ts';
+import { unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
+import type { Mirror } from '../../data/views/mirror.ts';
+import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
+import { RECEIPTS_PREFIX } from '../../seam/action-protocol.ts';
+import { grantOfTab, invitationIn, invitationKeyOf, isInvitation, removalKeyOf } from '../protocol/grants.ts';
+
+/** A scan reads all receipts. The pause after it grows with their number, so that revocations share scans. */
+const PAUSE_PER_RECEIPT_MS = 1;
+
+/** A key that belongs to a grant or an invitation which has ended, with the condition that proves it. */
+interface Leftover {
+  readonly key: string;
+  readonly condition: Instruction;
+}
+
+/**
+ * Deletes the receipts of revoked or removed guests, and the names of deleted invitations. An ended grant never becomes
+ * valid again, so deleting a receipt cannot make a call run twice. Only the leader does this.
+ */
+export class LeftoverCollector<V> {
+  /** The mirrored invitation keys. They may be stale, in which case the commit's conditions fail. */
+  #items: ReadonlyMap<string, ItemView> = new Map();
+  /** The keys of the names whose invitation is deleted. */
+  readonly #unusedNames = new Set<string>();
+  /** Grants may have ended since the last scan. */
+  #isDue = false;
+  #isRunning = false;
+
+  constructor(
+    private readonly data: SharedData<V>,
+    private readonly isLeader: () => boolean,
+    private readonly keysPerCommit: number,
+  ) {}
+
+  /** Schedules a scan if a grant may have ended. New invitations need none. */
+  onChange({ items, changed }: Pick<Mirror, 'items' | 'changed'>): void {
+    if (items !== this.#items) this.#unusedNames.clear();
+    this.#items = items;
+    for (const [key, former] of changed) {
+      const item = items.get(key);
+      if (key.startsWith(NAMES_PREFIX)) this.#reviewName(key);
+      // The change is a revocation, a removal, or the guest keys, which arrive with every full state.
+      else if (item === undefined || !isInvitation(item)) this.#isDue = true;
+      const name = former !== undefined && isInvitation(former) ? invitationIn(former).terms.name : null;
+      if (name !== null) this.#reviewName(NAMES_PREFIX + name);
+    }
+    this.review();
+  }
+
+  /** Call this after a change of the status. */
+  review(): void {
+    if (!this.#isRunning) void this.#run();
+  }
+
+  #reviewName(key: string): void {
+    const id = this.#items.get(key)?.value;
+    if (id === undefined || this.#items.has(invitationKeyOf(id))) this.#unusedNames.delete(key);
+    else this.#unusedNames.add(key);
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    try {
+      while (this.#isDue && this.isLeader()) {
+        this.#isDue = false;
+        await this.#collect();
+      }
+    } catch {
+      // The node has failed or lost its quorum. The resulting status change triggers a retry.
+      this.#isDue = true;
+    }
+    this.#isRunning = false;
+  }
+
+  async #collect(): Promise<void> {
+    const { data } = this;
+    const receipts = await data.items(rangeOfPrefix(RECEIPTS_PREFIX), { consistency: 'local' });
+    const leftovers = leftoversIn(receipts, this.#unusedNames, this.#items);
+    if (leftovers.length > 0) await this.#delete(leftovers);
+    if (leftovers.length > this.keysPerCommit) this.#isDue = true;
+    else await sleep(data.deps.platform.clock, receipts.length * PAUSE_PER_RECEIPT_MS);
+  }
+
+  async #delete(leftovers: readonly Leftover[]): Promise<void> {
+    const { data } = this;
+    const instructions = leftovers
+      .slice(0, this.keysPerCommit)
+      .flatMap(({ key, condition }): Instruction[] => [condition, { op: 'SET', key, val: null }]);
+    const { applied } = await data.commit(instructions, data.startOwnTimeout(), 'first');
+    if (!applied) this.#isDue = true;
+  }
+}
+
+function leftoversIn(
+  receipts: readonly ItemView[],
+  unusedNames: Iterable<string>,
+  items: ReadonlyMap<string, ItemView>,
+): Leftover[] {
+  const leftovers: Leftover[] = [];
+  for (const { key } of receipts) {
+    const grant = grantOfTab(key.slice(RECEIPTS_PREFIX.length));
+    if (grant === null) continue;
+    const invitationKey = invitationKeyOf(grant.invitation);
+    const removalKey = removalKeyOf(grant);
+    if (items.has(removalKey)) leftovers.push({ key, condition: unchangedIn(items, removalKey) });
+    else if (!items.has(invitationKey)) leftovers.push({ key, condition: unchangedIn(items, invitationKey) });
+  }
+  // A new invitation may take the name before this commit.
+  for (const key of unusedNames) leftovers.push({ key, condition: unchangedIn(items, key) });
+  return leftovers;
+}

@@ -1,0 +1,90 @@
+import type { Clock } from '../../../shared/base/clock.ts';
+import type { GuestKeys, GuestNetwork, ListeningMember, MemberSearch } from '../network/network.ts';
+import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
+import type { OriginAnswer, OriginQuestion, Refused } from '../protocol/messages.ts';
+
+/** How often to query a member of another cluster, which may gain a quorum at any time. */
+const REPEAT_MS = 5000;
+
+/** Only members can compute this. The signaling server knows another digest of the secret. */
+export function proofOf(network: GuestNetwork, { secret }: GuestKeys): Promise<string> {
+  return network.digest(`tabraft 1 origin ${secret}`);
+}
+
+interface ProbeDeps {
+  readonly clock: Clock;
+  readonly origin: string;
+  readonly proof: Promise<string>;
+  search(onChange: () => void): MemberSearch;
+  /** A cluster of another origin has a quorum. */
+  onFork(): void;
+}
+
+interface AskedMember {
+  readonly stream: MessageStream;
+  readonly askedAt: number;
+  /** The member has the same origin, or runs a release that cannot answer. */
+  isSettled: boolean;
+}
+
+/**
+ * Looks for other clusters that accept the links of a restored one (docs/decisions/recovery.md). They share only the guests' room,
+ * where members do not see each other. So the probe enters it as a guest, and asks each member for its origin.
+ */
+export class OriginProbe {
+  readonly #search: MemberSearch;
+  /** By the member's id. */
+  readonly #asked = new Map<string, AskedMember>();
+  /** Null: all members are settled, so no timer runs. */
+  #cancelTick: (() => void) | null = null;
+  #isClosed = false;
+
+  constructor(private readonly deps: ProbeDeps) {
+    this.#search = deps.search(() => deps.clock.soon(() => this.#review()));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelTick?.();
+    this.#search.close();
+  }
+
+  #review(): void {
+    if (this.#isClosed) return;
+    const { clock } = this.deps;
+    const { members } = this.#search;
+    for (const [id, { stream, askedAt, isSettled }] of this.#asked) {
+      const isDue = !isSettled && stream.isClosed && clock.now() - askedAt >= REPEAT_MS;
+      if (isDue || !members.some((member) => member.id === id)) this.#asked.delete(id);
+    }
+    for (const member of members) if (!this.#asked.has(member.id)) this.#ask(member);
+    if ([...this.#asked.values()].some(({ isSettled }) => !isSettled))
+      this.#cancelTick ??= clock.after(TICK_MS, () => this.#tick());
+  }
+
+  #tick(): void {
+    this.#cancelTick = null;
+    for (const { stream } of this.#asked.values()) stream.tick();
+    this.#review();
+  }
+
+  #ask(member: ListeningMember): void {
+    const { clock, origin } = this.deps;
+    const stream = new MessageStream(this.#search.dial(member), clock, {
+      onMessage: (answer) => this.#onAnswer(asked, answer as OriginAnswer | Refused),
+      onEnd: () => undefined,
+    });
+    const asked: AskedMember = { stream, askedAt: clock.now(), isSettled: false };
+    this.#asked.set(member.id, asked);
+    void this.deps.proof.then((proof) =>
+      stream.send({ type: 'origin', origin, proof } satisfies OriginQuestion),
+    );
+  }
+
+  #onAnswer(asked: AskedMember, answer: OriginAnswer | Refused): void {
+    asked.stream.close();
+    if (answer.type === 'refused') asked.isSettled = answer.reason === 'version';
+    else if (answer.isSame) asked.isSettled = true;
+    else this.deps.onFork();
+  }
+}

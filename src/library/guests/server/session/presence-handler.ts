@@ -1,0 +1,120 @@
+import { Budget } from '../../../../shared/base/budget.ts';
+import { sleep } from '../../../../shared/base/clock.ts';
+import { checkValue } from '../../../../shared/base/text-checks.ts';
+import type { Instruction } from '../../../../core/kv/instruction.ts';
+import { ClusterError } from '../../../../tab/api/cluster-error.ts';
+import type { TransactionResult } from '../../../../tab/api/types.ts';
+import { writeOfEntry } from '../../../data/presence/own-entry.ts';
+import { conditionsOfGrant } from '../../protocol/grants.ts';
+import {
+  MAX_PRESENCE_BYTES,
+  PRESENCE_INTERVAL_MS,
+  type DataMessage,
+  type PresenceRequest,
+} from '../../protocol/messages.ts';
+import { REQUEST_COST, type SessionContext } from './session-context.ts';
+
+const RETRY_MS = 1000;
+/** The network may deliver values in bursts, even if the guest respects the rate limit. */
+const BURST = 3;
+/** A guest whose socket was cut has this long to write its entries again. */
+const RETURN_MS = 3000;
+
+/** Resolves with the revision of a write. Null: the write has failed, or its outcome is unknown. */
+type LastWrite = Promise<number | null>;
+
+/** Stores one guest's presence entries. They are the member's ephemeral keys, so they expire if it crashes. */
+export class PresenceHandler<V> {
+  /** By key. Each of these keys is deleted when the session ends. */
+  readonly #lastWrites = new Map<string, LastWrite>();
+  /** By key. */
+  readonly #rates = new Map<string, Budget>();
+
+  constructor(private readonly session: SessionContext<V>) {}
+
+  handle({ id, name, text }: PresenceRequest): void {
+    const { session } = this;
+    session.charge(REQUEST_COST.presence);
+    if (checkValue(text, MAX_PRESENCE_BYTES) !== null) throw new Error('The guest may not store this.');
+    if (!session.authorize(id, [{ presence: name }])) return;
+    // The member names the key, so a guest can write only its own entry.
+    session.enqueue(() => this.#write(id, `${name}/${session.tab}`, text));
+  }
+
+  /** `wasCut`: the session ended because a socket to the server closed, so the guest may reconnect soon. */
+  close(wasCut: boolean): void {
+    const removeAll = (): void => {
+      for (const [key, lastWrite] of this.#lastWrites) void this.#remove(key, lastWrite);
+    };
+    if (wasCut) this.session.member.data.deps.platform.clock.after(RETURN_MS, removeAll);
+    else removeAll();
+  }
+
+  async #write(id: number, key: string, text: string | null): Promise<void> {
+    const { session } = this;
+    if (text !== null && !this.#isDecodable(key, text)) {
+      const message = 'The member’s codec or schema rejects this value.';
+      await session.send({ type: 'failed', id, code: 'invalid', message });
+      return;
+    }
+    const instructions: Instruction[] = [...conditionsOfGrant(session.grant), writeOfEntry(key, text)];
+    const commit = this.#commit(key, instructions);
+    const lastWrite = commit.then(
+      ({ applied, revision }) => (applied ? revision : null),
+      () => null,
+    );
+    this.#lastWrites.set(key, lastWrite);
+    await session.send(await responseTo(id, commit));
+  }
+
+  /** Waits for the entry's rate limit and for transactions' claims, without blocking the member's own calls. */
+  async #commit(key: string, instructions: readonly Instruction[]): Promise<TransactionResult> {
+    const { data } = this.session.member;
+    const { clock } = data.deps.platform;
+    const rate = this.#rates.get(key) ?? new Budget(clock, 1000 / PRESENCE_INTERVAL_MS, BURST);
+    this.#rates.set(key, rate);
+    rate.charge(1);
+    if (rate.debtMs > 0) await sleep(clock, rate.debtMs);
+    await data.calls.claims.untilFree(instructions, data.ownTimeoutMs / 2);
+    return data.withOwnTimeout((timeout) => data.commit(instructions, timeout, 'first'));
+  }
+
+  /** A value that does not decode would put an error into everybody's view. */
+  #isDecodable(key: string, text: string): boolean {
+    try {
+      this.session.member.data.decode(key, text);
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /**
+   * The guest may have moved, and written the key through another member. That entry stays. If the outcome of the last write is
+   * unknown, the key is deleted anyway, and the guest writes it again.
+   */
+  async #remove(key: string, lastWrite: LastWrite): Promise<void> {
+    const { data } = this.session.member;
+    const revision = await lastWrite;
+    const conditions: Instruction[] = revision === null ? [] : [{ op: 'ASSERT_REVISION', key, revision }];
+    while (data.failure === null) {
+      try {
+        await this.#commit(key, [...conditions, { op: 'SET', key, val: null }]);
+        return;
+      } catch {
+        await sleep(data.deps.platform.clock, RETRY_MS);
+      }
+    }
+  }
+}
+
+/** Reports a full cluster to the guest, since switching members would not help. Other failures end the session. */
+async function responseTo(id: number, commit: Promise<TransactionResult>): Promise<DataMessage> {
+  try {
+    const { revision } = await commit;
+    return { type: 'result', id, items: [], revision };
+  } catch (error) {
+    if (!(error instanceof ClusterError) || error.code !== 'too-large') throw error;
+    return { type: 'failed', id, code: 'too-large', message: 'The cluster’s data has reached its limit.' };
+  }
+}

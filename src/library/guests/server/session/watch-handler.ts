@@ -1,0 +1,172 @@
+import type { WatchMessage, WatchScope } from '../../../../node/contract/contract.ts';
+import type { KeyScope } from '../../../../node/contract/key-scope.ts';
+import { scopeAfter } from '../../../../node/contract/resumed-scope.ts';
+import type { Watch } from '../../../../tab/data/reads/watch.ts';
+import { RECEIPTS_PREFIX } from '../../../seam/action-protocol.ts';
+import { MAX_WATCHES, type FeedRequest, type WatchRequest } from '../../protocol/messages.ts';
+import { REQUEST_COST, type SessionContext } from './session-context.ts';
+
+/** How many ticks the node buffers a watch's changes while the guest does not ask for more. */
+const PATIENCE_TICKS = 5;
+
+/** `waiting`: the guest waits for a message. `holding`: it has had one for some ticks, and has not asked for more. */
+type ReaderState = { readonly state: 'waiting' } | { readonly state: 'holding'; ticks: number };
+
+interface GuestWatch {
+  readonly id: number;
+  /** The scope with which the watch would resume. Its `from` follows the last revision sent to the guest. */
+  scope: WatchScope;
+  /** Null: the watch waits for its turn, or the guest was too slow. */
+  source: Watch<WatchMessage> | null;
+  reader: ReaderState;
+}
+
+/** Serves one guest's watches and views. Each has at most one message in flight, as between a page and its node. */
+export class WatchHandler<V> {
+  readonly #watches = new Map<number, GuestWatch>();
+  /** The sources of ended watches for which the node may still be building a message. The guest is charged for it. */
+  readonly #ending = new Set<Watch<WatchMessage>>();
+
+  constructor(private readonly session: SessionContext<V>) {}
+
+  open({ id, scope, from, mark, also }: WatchRequest): void {
+    const { session } = this;
+    session.charge(REQUEST_COST.watch);
+    if (this.#watches.has(id) || this.#watches.size >= MAX_WATCHES)
+      throw new Error('The guest has too many watches.');
+    if (also !== undefined && [...this.#watches.values()].some((watch) => watch.scope.also !== undefined))
+      throw new Error('Only one watch of a guest may have further scopes.');
+    if (!session.authorize(id, [scope, ...(also ?? [])])) return;
+    const watch: GuestWatch = {
+      id,
+      scope: {
+        ...scope,
+        ...(from === undefined ? { standing: 'unconfirmed' } : { from, mark }),
+        ...(also !== undefined && { also }),
+      },
+      source: null,
+      reader: { state: 'waiting' },
+    };
+    this.#watches.set(id, watch);
+    this.#start(watch);
+  }
+
+  feed({ id, response, reach = Infinity }: FeedRequest): void {
+    if (typeof response !== 'string') this.session.charge(REQUEST_COST.watch);
+    const watch = this.#watches.get(id);
+    if (watch === undefined) return;
+    if (response === 'more') this.#sendMore(watch);
+    else if (response === 'now') this.#advance(watch, reach);
+    else if (response === 'end') this.#end(watch);
+    else this.#replaceFurtherScopes(watch, response);
+  }
+
+  /** A guest that does not read must not make the node keep changes. Its watch starts again when it asks for more. */
+  tick(): void {
+    for (const watch of this.#watches.values()) {
+      const { reader } = watch;
+      if (reader.state === 'waiting') continue;
+      reader.ticks += 1;
+      if (reader.ticks <= PATIENCE_TICKS) continue;
+      void watch.source?.return();
+      watch.source = null;
+    }
+  }
+
+  close(): void {
+    for (const watch of this.#watches.values()) this.#end(watch);
+    for (const source of this.#ending) void source.return();
+  }
+
+  #sendMore(watch: GuestWatch): void {
+    if (watch.reader.state === 'waiting') throw new Error('The guest has asked for more already.');
+    watch.reader = { state: 'waiting' };
+    if (watch.source === null) this.#start(watch);
+    else this.#sendNext(watch, watch.source).catch(() => this.session.end());
+  }
+
+  /** Makes the node send a message, unless the watch has reached the revision. */
+  #advance(watch: GuestWatch, revision: number): void {
+    if (revision < (watch.scope.from ?? 0)) return;
+    this.session.charge(REQUEST_COST.keyRead);
+    watch.source?.reach(revision);
+  }
+
+  /** An action resolves once all views reach its receipt's revision. Pushing that saves the guest a round trip. */
+  #advanceAllToReceiptIn(message: WatchMessage): void {
+    if (message.type !== 'changes') return;
+    const receiptKey = RECEIPTS_PREFIX + this.session.tab;
+    const receipt = message.changes.findLast(({ key }) => key === receiptKey);
+    if (receipt === undefined) return;
+    for (const watch of this.#watches.values()) this.#advance(watch, receipt.revision);
+  }
+
+  /** A watch that started without additional scopes cannot add any. */
+  #replaceFurtherScopes(watch: GuestWatch, also: readonly KeyScope[]): void {
+    if (watch.scope.also === undefined || !this.session.authorize(watch.id, also)) {
+      this.#end(watch);
+      return;
+    }
+    watch.scope = { ...watch.scope, also };
+    watch.source?.watchAlso(also);
+  }
+
+  #end(watch: GuestWatch): void {
+    const { source } = watch;
+    this.#watches.delete(watch.id);
+    if (source === null || watch.reader.state === 'holding') {
+      void source?.return();
+      return;
+    }
+    this.#ending.add(source);
+    source.ask();
+  }
+
+  #isOpen(watch: GuestWatch): boolean {
+    return this.#watches.get(watch.id) === watch;
+  }
+
+  /** Starts the watch in the task queue, because its first message may contain a full state. */
+  #start(watch: GuestWatch): void {
+    const { session } = this;
+    session.enqueue(async () => {
+      if (!this.#isOpen(watch)) return;
+      const scope = { ...watch.scope, filter: session.permit.readable };
+      const source = session.member.data.open(scope, function* (message) {
+        yield message;
+      });
+      watch.source = source;
+      // Without this, a resumed watch would occupy its task slot until a key changes.
+      if (watch.scope.from !== undefined) source.ask();
+      await this.#sendNext(watch, source);
+    });
+  }
+
+  async #sendNext(watch: GuestWatch, source: Watch<WatchMessage>): Promise<void> {
+    const { session } = this;
+    await session.drained();
+    const { value: message } = await source.next();
+    if (this.#ending.delete(source)) {
+      void source.return();
+      session.charge(JSON.stringify(message ?? '').length * REQUEST_COST.droppedChar);
+    }
+    if (message === undefined || !this.#isOpen(watch)) return;
+    watch.scope = scopeAfter(watch.scope, message);
+    watch.reader = { state: 'holding', ticks: 0 };
+    this.#advanceAllToReceiptIn(message);
+    await session.send({ type: 'watch', id: watch.id, message: this.#withoutForbiddenKeys(message) });
+  }
+
+  /** The node already filters forbidden keys. Check again, so that a bug in one check leaks nothing. */
+  #withoutForbiddenKeys(message: WatchMessage): WatchMessage {
+    const isAllowed = ({ key }: { readonly key: string }): boolean => this.session.permit.allows({ key });
+    const filtered: WatchMessage =
+      message.type === 'state'
+        ? { ...message, items: message.items.filter(isAllowed) }
+        : { ...message, changes: message.changes.filter(isAllowed) };
+    const { also } = message;
+    return also === undefined
+      ? filtered
+      : { ...filtered, also: { ...also, items: also.items.filter(isAllowed) } };
+  }
+}

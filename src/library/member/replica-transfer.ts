@@ -1,0 +1,132 @@
+import { messageOf } from '../../core/common/error-text.ts';
+import type { NodeNotice } from '../../node/contract/contract.ts';
+import type { DiscardResult, RollbackTarget } from '../contract/discard-terms.ts';
+import type { BackupRequest } from '../contract/room-contract.ts';
+import { ClusterError } from '../../tab/api/cluster-error.ts';
+import type { Lineage } from '../successors/lineage.ts';
+import type { Survivors } from '../successors/survivors.ts';
+import { COPY_TIMEOUT_MS } from '../../tab/supervisor/node-handle.ts';
+import { nullIfGone } from '../../tab/supervisor/operation-calls.ts';
+import type { RoomRun } from '../common/room-run.ts';
+import type { SeenWrites } from './seen-writes.ts';
+import type { TabProgress } from './tab-progress.ts';
+
+/** `fetchCopy` waits at most this long for connections that are being set up. */
+const SEARCH_MS = 8000;
+/** `fetchCopy` first waits this long, because the signaling server may not have listed the other tabs yet. */
+const SETTLING_MS = 1000;
+
+const NO_SPACE =
+  'This browser has no space for a backup of its own changes, so it keeps its data. Free space on this device.';
+const DROPPED = 'This browser had no space for a rollback, so the dropped writes are not saved.';
+
+interface TransferringRun extends RoomRun {
+  readonly lineage: Lineage;
+  readonly survivors: Survivors | null;
+  until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
+}
+
+interface TransferDeps {
+  readonly target: RollbackTarget;
+  readonly seenWrites: SeenWrites;
+  readonly progress: TabProgress;
+  /** Ends the tab's use of the replica, before it is replaced. */
+  retire(): Promise<void>;
+  onNotice(notice: NodeNotice): void;
+}
+
+/** Moves a member's whole replica: into a backup, to another tab, or from a tab whose history replaces this one. */
+export class ReplicaTransfer {
+  #backups: Promise<void> = Promise.resolve();
+
+  constructor(
+    private readonly run: TransferringRun,
+    private readonly deps: TransferDeps,
+  ) {}
+
+  get target(): RollbackTarget {
+    return this.deps.target;
+  }
+
+  /** Resolves once the worker has written all backups that were requested so far. */
+  get backupsWritten(): Promise<void> {
+    return this.#backups;
+  }
+
+  /** The pages with the copies that can replace this one, best first. In a fork, those of the other side. */
+  get forkedPages(): string[] {
+    return this.run.connections.pagesOf(this.run.status?.copies?.sources ?? []);
+  }
+
+  /** The page with the best copy to replace this one. Null: there is none. */
+  get sourcePage(): string | null {
+    return this.forkedPages[0] ?? null;
+  }
+
+  /** All that this member stores, for another member. Null: it offers nothing, or its node does not respond. */
+  async logCopy(): Promise<Uint8Array | null> {
+    return this.run.within(COPY_TIMEOUT_MS, this.run.node.logCopy().catch(nullIfGone));
+  }
+
+  /**
+   * Called once `isOutdated` is true. Fetches the log of the copy that replaces this one. Null: no tab has sent it. The
+   * node must first meet all open tabs, because one of them may have a newer copy, or run this very member.
+   */
+  async fetchCopy(): Promise<Uint8Array | null> {
+    // A page is *apart* once the two nodes have compared their copies, and exchange no Raft messages.
+    const hasMetAll = (): boolean =>
+      this.sourcePage !== null && this.run.peers().every(({ page }) => this.run.connections.isApart(page));
+    await this.run.until(() => !this.run.isRunning, SETTLING_MS);
+    await this.run.until(() => !this.run.isRunning || hasMetAll(), SEARCH_MS);
+    const { sourcePage } = this;
+    const { survivors } = this.run;
+    if (sourcePage === null || survivors === null) return null;
+    // `true` requests all that the source stores, with its log, instead of only its state.
+    const state = await survivors.transfer.fetch(sourcePage, true).catch((error: unknown) => {
+      // The source may have abandoned its own replica meanwhile. The next run compares again.
+      const text = `This tab could not fetch the copy of another tab: ${messageOf(error)}`;
+      if (this.run.isRunning) this.deps.onNotice({ level: 'warning', text });
+      return null;
+    });
+    return state?.data ?? null;
+  }
+
+  /**
+   * Stops the node, stores the result of `fetchCopy` for `newMember`, and deletes this member. If the cluster needs
+   * this member's vote, it gets the fetched copy instead of being deleted. `newMember` is null for the member of a
+   * closed tab.
+   */
+  async adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void> {
+    await this.deps.retire();
+    this.checkSpace(await this.run.node.adoptCopy(copy, newMember, this.target));
+    const { isForked, record } = this.run.lineage;
+    // The copies of this browser's closed members may have been replaced too, so their noted writes no longer count.
+    if (isForked) this.deps.seenWrites.forgetClosed();
+    // Adopting a replica ends a fork within one cluster, but not a fork between two clusters. The kind is `unknown` if
+    // another release reported the fork.
+    if (isForked && ['copied-browser', 'unknown'].includes(record.kind)) this.run.lineage.endFork();
+    this.onReplaced(newMember);
+  }
+
+  /** The tab continues with `newMember`, which has another history. */
+  onReplaced(newMember: string | null): void {
+    if (newMember !== null) this.deps.progress.prefer(newMember);
+    this.deps.progress.forget();
+  }
+
+  /** Throws if a replica stays because its rollback does not fit, and warns if one was dropped without a rollback. */
+  checkSpace(results: readonly DiscardResult[]): void {
+    if (results.includes('no-space')) throw new ClusterError('too-large', 'failed', NO_SPACE);
+    if (results.includes('dropped')) this.deps.onNotice({ level: 'warning', text: DROPPED });
+  }
+
+  /**
+   * Lets the worker write a backup file from a state that the node has captured, for `export`. Null: the worker has
+   * ended.
+   */
+  backup(request: BackupRequest): Promise<Blob | null> {
+    const file = this.run.node.backup(request).catch(nullIfGone);
+    this.#backups = Promise.allSettled([this.#backups, file]).then(() => undefined);
+    return file;
+  }
+}

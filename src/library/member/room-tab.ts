@@ -1,0 +1,27 @@
+import type { RoomConfig } from '../contract/room-contract.ts';
+import type { Log } from '../status/logger.ts';
+import type { Catalog, CatalogEntry } from '../../tab/supervisor/platform.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+import type { AppHandle } from './app-handle.ts';
+import { MemberTab, type TabSetup } from '../../tab/member-tab.ts';
+import { Redirects } from './redirects.ts';
+
+export interface RoomSetup<V> extends TabSetup<RoomConfig, V> {
+  readonly platform: RoomPlatform;
+  /** This browser stays open for the room. While a room has such keepers, only they vote. */
+  readonly keeper?: boolean;
+  /** The app's logger. */
+  readonly log?: Log;
+}
+
+/** One opening of a room in a page. */
+export type RoomTab<V> = MemberTab<AppHandle, RoomConfig, V, RoomSetup<V>>;
+
+/** Calls `MemberTab.open` with the settings of a room. */
+export function openRoomTab<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) => Promise<T>): Promise<T> {
+  // A room's node deletes its browser's surplus replicas once it has downloaded the data.
+  const keepsRemoved = setup.config.voting !== undefined;
+  const listCatalog = (catalog: Catalog): Promise<CatalogEntry[]> =>
+    new Redirects(catalog, setup.platform.browserStorage).list();
+  return MemberTab.open({ ...setup, keepsRemoved, listCatalog }, start);
+}

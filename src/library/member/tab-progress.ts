@@ -1,0 +1,54 @@
+import { STORAGE_KEYS, type BrowserKey, type TabKey } from '../../shared/base/storage-keys.ts';
+import type { NodeConfig } from '../../shared/config/node-config.ts';
+import type { RoomStatus } from '../contract/room-contract.ts';
+import type { HandleOptions } from '../../tab/supervisor/node-handle.ts';
+import type { Platform } from '../../tab/supervisor/platform.ts';
+
+/**
+ * Records how far a tab has read, and which member has that data, so that a reload or a new tab shows nothing older.
+ */
+export class TabProgress {
+  readonly #platform: Platform;
+  /** Null: the run is a stand-in, or belongs to a recovery call. */
+  readonly #shownKey: TabKey | null;
+  readonly #preferredKey: BrowserKey;
+  #shownIndex: number;
+
+  /** `hasMovedHere`: the browser has had the data of this room's predecessor. */
+  constructor({ platform, keys, memoryKey }: HandleOptions<NodeConfig>, hasMovedHere: boolean) {
+    this.#platform = platform;
+    this.#shownKey = memoryKey === undefined ? null : STORAGE_KEYS.shownIndex.key(memoryKey);
+    this.#preferredKey = STORAGE_KEYS.preferredMember.key(keys.clusterId);
+    const stored = this.#shownKey === null ? 0 : Number(platform.tabStorage.getItem(this.#shownKey));
+    // A browser that has had data must not show a new, empty replica.
+    const hasHadData = hasMovedHere || platform.browserStorage.getItem(this.#preferredKey) !== null;
+    this.#shownIndex = stored || (hasHadData ? 1 : 0);
+  }
+
+  /** Local reads wait until the node has applied this index. */
+  get shownIndex(): number {
+    return this.#shownIndex;
+  }
+
+  /**
+   * Records the commit index that the node has stored while idle. New tabs then prefer this member, unless the
+   * preferred one is known to be running.
+   */
+  onStatus({ memberId, voting }: RoomStatus): void {
+    if (this.#shownKey === null || voting === undefined || voting.idleIndex <= this.#shownIndex) return;
+    this.#shownIndex = voting.idleIndex;
+    this.#platform.tabStorage.setItem(this.#shownKey, String(this.#shownIndex));
+    const preferred = this.#platform.browserStorage.getItem(this.#preferredKey) ?? '';
+    const { stored = [], closed = [] } = voting.siblings ?? {};
+    if (!stored.includes(preferred) || closed.includes(preferred)) this.prefer(memberId);
+  }
+
+  prefer(member: string): void {
+    this.#platform.browserStorage.setItem(this.#preferredKey, member);
+  }
+
+  /** Call this when the tab gives up its replica, because the index belongs to that history. */
+  forget(): void {
+    if (this.#shownKey !== null) this.#platform.tabStorage.removeItem(this.#shownKey);
+  }
+}

@@ -1,0 +1,102 @@
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
+import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
+import { isGuestLink } from '../api/guest-link.ts';
+import { browserRoomPlatform } from '../browser/platform.ts';
+import { hintStorage } from '../../tab/browser/hint-storage.ts';
+import { findMissingNeed } from '../../tab/net/needs.ts';
+import { badInvitation, ClusterError } from '../../tab/api/cluster-error.ts';
+import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
+import { deleteRoom, listRooms } from '../app/rooms.ts';
+import { TabRoom } from '../app/tab-room.ts';
+import { linkUseOf, onRoomCreated } from '../api/taken-link.ts';
+import { workerStarter } from '../browser/find-worker.ts';
+import { browserWeb } from '../../tab/browser/web.ts';
+import { guestNetworkOf } from '../guests/network/guest-network.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+import { openNetwork, tell, warn } from './open-network.ts';
+import { parseOptions, type OpeningCall, type ParsedOptions } from '../api/options.ts';
+import { keeperHook, type RoomOpening } from './keeper-hook.ts';
+import { testHook } from './test-hook.ts';
+import type { Cluster } from '../api/types.ts';
+
+const GUEST_TAB =
+  'This tab has a guest’s link, so it cannot create a room. Open this page in a new tab to create one.';
+const GUEST_BROWSER =
+  'This browser is a guest of another room, but this page has no link, so it is creating a new, empty room. ' +
+  'To return to the other room, open the guest link again.';
+
+/** Each call opens one more cluster: a page may have several, of one app or of many. */
+export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
+  const hook = testHook();
+  const [parsed, platform] = await prepareOpening<V>(options, call);
+  const isNew = call === 'createCluster';
+  const secret = isNew ? null : await new TabRoom(platform, parsed.app).choose(parsed);
+  // This is not an error, because a guest may want to host a room too.
+  if (!isNew && secret === null && (await isOnlyGuest(platform, parsed.app))) warn(parsed, GUEST_BROWSER);
+  const network = openNetwork(parsed, hook?.simulated !== undefined);
+  await network.iceServers.renew();
+  const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
+  const setup: AppSetup<V> = {
+    ...parsed,
+    secret,
+    ...(isNew && { secret: platform.createSecret(), bootstrap: true }),
+    platform,
+    config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
+    network,
+    guestNetwork: hook?.simulated ? hook.simulated.guestNetwork : guestNetworkOf(browserWeb),
+    onNotice: tell,
+  };
+  const start = (chosen: AppSetup<V>): Promise<Cluster<V>> =>
+    AppCluster.open(hook?.adjust(chosen, options) ?? chosen);
+  const opening: RoomOpening<V> = {
+    secret,
+    asAsked: () => start(setup),
+    asKeeper: () => start({ ...setup, keeper: true }),
+    restore: (from) =>
+      start({ ...setup, from, secret: platform.createSecret(), bootstrap: true, guestNetwork: undefined }),
+    list: () => listRooms(platform, parsed.app),
+    erase: (other) => deleteRoom(platform, parsed.app, other),
+  };
+  const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
+  if (isNew) onRoomCreated(platform.tabStorage, parsed.app);
+  return cluster;
+}
+
+/** Whether the browser is a guest in one of the app's rooms, and a member of none. */
+async function isOnlyGuest(platform: RoomPlatform, app: string): Promise<boolean> {
+  const isGuest = platform.browserStorage.getItem(STORAGE_KEYS.lastGuestRoom.key(app)) !== null;
+  return isGuest && (await listRooms(platform, app)).length === 0;
+}
+
+/**
+ * A tab carries its link to every page of the origin. A member's page ignores the link of another app. It also ignores one
+ * that the tab has opened as a guest, but then opens only a room that the browser already has.
+ */
+async function prepareOpening<V>(
+  options: unknown,
+  call: OpeningCall,
+): Promise<[ParsedOptions<V>, RoomPlatform]> {
+  const given = Object(options) as { readonly invitation?: string };
+  const tabStorage =
+    testHook()?.simulated?.platform.tabStorage ?? hintStorage('sessionStorage', () => undefined);
+  const use = linkUseOf(tabStorage, given);
+  const isGuest = use === 'used' && isGuestLink(given.invitation ?? '');
+  const ignoresLink = isGuest || use === 'other-app';
+  const [parsed, platform] = await prepare<V>(ignoresLink ? { ...given, invitation: '' } : options, call);
+  if (isGuest && parsed.roomId === undefined && (await listRooms(platform, parsed.app)).length === 0)
+    throw badInvitation(GUEST_TAB);
+  return [parsed, platform];
+}
+
+/** Throws if no cluster can be opened, or if the options are invalid. */
+export async function prepare<V>(
+  options: unknown,
+  call: Parameters<typeof parseOptions>[2],
+): Promise<[ParsedOptions<V>, RoomPlatform]> {
+  const simulated = testHook()?.simulated;
+  if (simulated) return [parseOptions<V>(options, simulated.baseUrl, call), simulated.platform];
+  const missing = await findMissingNeed();
+  if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
+  const parsed = parseOptions<V>(options, document.baseURI, call);
+  return [parsed, browserRoomPlatform(workerStarter(parsed.worker), (text) => warn(parsed, text))];
+}

@@ -1,0 +1,94 @@
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
+import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
+import { createId } from '../../shared/base/base64url.ts';
+import { pageClock } from '../../tab/browser/page-clock.ts';
+import { findMissingPage } from '../../tab/net/needs.ts';
+import { hintStorage, type OwnHints } from '../../tab/browser/hint-storage.ts';
+import { withEarlySocket } from '../browser/early-socket.ts';
+import { announceDeletion, onDeletion } from '../browser/deletion-notices.ts';
+import { forgetTakenLink, linkUseOf, onLinkOpened } from '../api/taken-link.ts';
+import { hasServiceWorker, onPageEvent } from '../../tab/browser/page.ts';
+import { browserWeb } from '../../tab/browser/web.ts';
+import { badInvitation, ClusterError } from '../../tab/api/cluster-error.ts';
+import { openNetwork, warn } from './open-network.ts';
+import { parseGuestOptions } from '../api/options.ts';
+import { testHook } from './test-hook.ts';
+import { guestIdOf } from '../guests/protocol/grants.ts';
+import { parseGuestLink } from '../api/guest-link.ts';
+import { checkX25519 } from '../guests/network/guest-keys.ts';
+import { guestSideOf } from '../guests/network/guest-network.ts';
+import type { Guest } from '../api/guest-types.ts';
+import { CacheStore } from '../guests/cache/cache-store.ts';
+import { AppGuest } from '../guests/client/app-guest.ts';
+import { PAGE_LIMITS } from '../../tab/supervisor/page-limits.ts';
+
+/** The guests of one page share their id, even if the browser does not store it. */
+const ownHints: OwnHints = new Map();
+
+export async function open<V>(options: unknown): Promise<Guest<V>> {
+  const hook = testHook();
+  const simulated = hook?.simulated;
+  const missing = simulated ? null : findMissingPage();
+  if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
+  const parsed = parseGuestOptions<V>(options, simulated?.baseUrl ?? document.baseURI);
+  const { invitation } = options as { invitation?: unknown };
+  if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
+  const { address, token } = parseGuestLink(invitation);
+  if (!simulated) await checkX25519(crypto);
+  // Another tab may sign out after this page has closed its guest.
+  if (!simulated && ownHints.size === 0) onDeletion((key) => ownHints.delete(key));
+  const platform = simulated?.platform ?? {
+    clock: pageClock,
+    limits: PAGE_LIMITS,
+    createSecret: createId,
+    onPageEvent,
+    hasServiceWorker,
+    announceDeletion,
+    onDeletion,
+    tabStorage: hintStorage('sessionStorage', () => undefined),
+    browserStorage: hintStorage('localStorage', (text) => warn(parsed, text), ownHints),
+  };
+  if (linkUseOf(platform.tabStorage, { app: parsed.app, invitation }) === 'other-app')
+    throw badInvitation('This tab’s link belongs to another app. Open a guest’s link to this one.');
+  const given = simulated?.guestNetwork ?? guestSideOf(withEarlySocket(browserWeb));
+  const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
+  // The guest keeps its id under each invitation to this cluster.
+  const secretKey = STORAGE_KEYS.guestSecret.key(address);
+  const stored = platform.browserStorage.getItem(secretKey) ?? '';
+  const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
+  platform.browserStorage.setItem(secretKey, secret);
+  const lastRoomKey = STORAGE_KEYS.lastGuestRoom.key(parsed.app);
+  platform.browserStorage.setItem(lastRoomKey, address);
+  onLinkOpened(platform.tabStorage, address, secretKey, parsed.app);
+  const paths = openNetwork(parsed, simulated !== undefined);
+  const [id, digest] = await Promise.all([network.digest(token), network.digest(secret)]);
+  const grant = { invitation: id, guest: guestIdOf(digest) };
+  const cacheStore = new CacheStore({
+    // Bypass `hintStorage`, whose in-memory copy would survive when another tab erases the cache.
+    storage: () => simulated?.platform.browserStorage ?? localStorage,
+    app: parsed.app,
+    grant,
+    warn: (text) => warn(parsed, text),
+  });
+  const guest = new AppGuest<V>({
+    ...parsed,
+    config: APP_DEFAULTS,
+    platform,
+    grant,
+    cacheStore,
+    token,
+    secret,
+    secretKey,
+    forgetSecret() {
+      // A frozen tab learns of the sign-out late, possibly after the next guest has stored its secret.
+      if (platform.browserStorage.getItem(secretKey) === secret)
+        platform.browserStorage.removeItem(secretKey);
+      if (platform.browserStorage.getItem(lastRoomKey) === address)
+        platform.browserStorage.removeItem(lastRoomKey);
+      forgetTakenLink(platform.tabStorage, address);
+    },
+    search: (onChange) => network.search(address, { ...paths, app: parsed.app }, onChange),
+  });
+  hook?.adjustGuest?.(guest, options);
+  return guest;
+}

@@ -1,0 +1,29 @@
+import type { AppSetup } from '../app/app-cluster.ts';
+import type { GuestNetwork, GuestSide } from '../guests/network/network.ts';
+import type { Guest } from '../api/guest-types.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+
+/**
+ * Where `tabraft/testing` and `tabraft/playwright` attach to the library (docs/decisions/testing.md). Only a script of this
+ * page can set the hook. Raise the number when a kit can no longer serve the pages of an earlier release.
+ */
+export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');
+
+export interface TestHook {
+  /** Replaces the browser. Relative URLs are resolved against `baseUrl`. */
+  readonly simulated?: {
+    readonly platform: RoomPlatform;
+    readonly baseUrl: string;
+    readonly guestNetwork?: GuestNetwork;
+  };
+  /** Returns the setup with which a cluster is opened. `options` are those of the app. */
+  adjust<V>(setup: AppSetup<V>, options: unknown): AppSetup<V>;
+  /** Returns the network over which a guest connects. */
+  adjustGuestNetwork?(network: GuestSide, clock: RoomPlatform['clock']): GuestSide;
+  /** Called with each new guest, before it connects. */
+  adjustGuest?<V>(guest: Guest<V>, options: unknown): void;
+}
+
+export function testHook(): TestHook | undefined {
+  return (globalThis as { [TEST_HOOK]?: TestHook })[TEST_HOOK];
+}

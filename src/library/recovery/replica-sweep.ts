@@ -1,0 +1,94 @@
+import { sleep } from '../../shared/base/clock.ts';
+import type { DiscardResult, DiscardTerms } from '../contract/discard-terms.ts';
+import { memberLock } from '../../node/platform/claim.ts';
+import type { AppHandle } from '../member/app-handle.ts';
+import { readSeenWrite } from '../member/seen-writes.ts';
+import type { ExaminedReplica } from '../../tab/supervisor/platform.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+
+/** How long to wait for a replica whose worker is starting or ending. */
+const PATIENCE_MS = 5000;
+const POLL_MS = 100;
+
+/**
+ * After a move, the old link leads the whole browser to the new room, which hides every replica of the old one. This
+ * passes them all to the worker's `Discarder` first.
+ */
+export class ReplicaSweep {
+  /** The last result for each member. Null: another worker holds it, and has not sent it. */
+  readonly #results = new Map<string, DiscardResult | null>();
+  readonly #examined = new Map<string, ExaminedReplica>();
+  /** The members that another worker was running at their last examination. */
+  readonly #running = new Set<string>();
+
+  constructor(
+    private readonly platform: Pick<RoomPlatform, 'clock' | 'browserStorage' | 'canShareHints' | 'heldLocks'>,
+    private readonly ownWrites: DiscardTerms['ownWrites'],
+  ) {}
+
+  get results(): DiscardResult[] {
+    return [...this.#results.values()].flatMap((result) => result ?? []);
+  }
+
+  /**
+   * False: the old link must keep opening the old room. Either a replica could not be examined, or another tab could
+   * write to one without leaving the record that `Redirects` checks.
+   */
+  async allowsRedirect(): Promise<boolean> {
+    if (this.results.length < this.#results.size || this.results.includes('unknown')) return false;
+    const held = await this.platform.heldLocks();
+    const isInUse = this.examined.some(
+      ({ clusterId, member }) => this.#running.has(member) || held.includes(memberLock(clusterId, member)),
+    );
+    return !isInUse || this.platform.canShareHints();
+  }
+
+  /** A redirect is valid only until one of these applies a later write. */
+  get examined(): ExaminedReplica[] {
+    return [...this.#examined.values()];
+  }
+
+  /** Once `run` has stopped, this examines only its own replica and the closed ones. */
+  async examine(run: AppHandle, survivor: DiscardTerms['survivor']): Promise<void> {
+    const terms = { ...run.replica.target, survivor, ownWrites: this.ownWrites };
+    await this.#record(terms, run.memberId ?? '', () => run.node.discardOwn(terms));
+    for (const member of await run.node.storedMembers())
+      if (member !== run.memberId)
+        await this.#record(terms, member, () => this.#examineOther(run, member, terms));
+  }
+
+  /** Reads the member's last write first, so that the result covers it. */
+  async #record(
+    { clusterId }: DiscardTerms,
+    member: string,
+    examine: () => Promise<DiscardResult | null>,
+  ): Promise<void> {
+    const seenIndex = readSeenWrite(this.platform.browserStorage, clusterId, member)?.index ?? 0;
+    const result = await examine();
+    this.#results.set(member, result ?? this.#results.get(member) ?? null);
+    if (result !== null) this.#examined.set(member, { clusterId, member, seenIndex });
+  }
+
+  async #examineOther(run: AppHandle, member: string, terms: DiscardTerms): Promise<DiscardResult | null> {
+    const { clock } = this.platform;
+    const deadline = clock.now() + PATIENCE_MS;
+    for (;;) {
+      const result = await run.node.discardClosed(member, terms);
+      if (result === null) this.#running.add(member);
+      else this.#running.delete(member);
+      if (result !== null || !run.isRunning) return result;
+      const peer = run
+        .peers()
+        .find(({ memberId, state, isLocal }) => memberId === member && isLocal && state === 'connected');
+      const isLinked = run.status?.links.some(({ memberId }) => memberId === member) === true;
+      if (peer !== undefined && (isLinked || run.connections.isApart(peer.page))) {
+        // A tab that does not respond must not block the recovery. Its replica then stays visible.
+        const state = await run.survivors?.transfer.fetchIfAny(peer.page).catch(() => null);
+        if (state === 'empty') return 'discarded';
+        if (state) return run.node.discardFetched(state, terms);
+      }
+      if (clock.now() >= deadline) return null;
+      await sleep(clock, POLL_MS);
+    }
+  }
+}

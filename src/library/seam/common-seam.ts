@@ -1,0 +1,76 @@
+import { checkValue } from '../../shared/base/text-checks.ts';
+import { RESERVED } from '../../core/kv/reserved.ts';
+import { ScopeIndex } from '../../node/contract/scope-index.ts';
+import { parseSchemas } from '../api/options.ts';
+import { validate } from '../../tab/api/schemas.ts';
+import { toJson } from '../../tab/api/to-json.ts';
+import { liveScopeOf } from '../data/views/live.ts';
+import { Mirror } from '../data/views/mirror.ts';
+import { PredictedItems } from '../data/views/predicted-items.ts';
+import type { ReadableData } from '../../tab/data/reads/readable-data.ts';
+import { ViewEntries } from '../data/views/view-entries.ts';
+import { createViewStore } from '../data/views/view-store.ts';
+import { Layer } from '../data/transactions/write-overlay.ts';
+import { openScope } from '../data/transactions/transaction-scope.ts';
+import type { SharedClock } from '../topics/shared-clock.ts';
+import type { PeerTopics } from '../../tab/supervisor/topics.ts';
+import { SEAM_ADDITIONS, type CommonSeam } from './seam.ts';
+
+/** The objects behind a seam. Only the test kits and the simulator reach them, under the property `TAB_PARTS`. */
+export interface TabParts<Data, Topics = PeerTopics> {
+  readonly data: Data;
+  readonly topics: Topics;
+  readonly sharedClock: SharedClock;
+}
+
+export const TAB_PARTS: unique symbol = Symbol.for('tabraft/tab-parts/1');
+
+const ALL_KEYS = [{ prefix: '' }, { prefix: RESERVED }];
+
+export function createCommonSeam(
+  { data, topics, sharedClock }: TabParts<ReadableData<unknown>>,
+  { clock, limits }: Pick<CommonSeam, 'clock' | 'limits'>,
+): Omit<CommonSeam, 'noteVersion' | 'remedyForMembers'> {
+  const { valueBytes } = data.deps.config.limits;
+  return {
+    additions: SEAM_ADDITIONS,
+    clock,
+    limits,
+    clusterTime: () => sharedClock.estimate(),
+    failure: () => data.failure,
+    defaultTimeoutMs: () => data.longTimeoutMs,
+    transferAdvancedAt: () => data.progress.advancedAt,
+    openWrites: data.openWrites,
+    beginWait: () => data.waits.begin('executor'),
+
+    page: () => topics.page,
+    send: (page, topic, body) => topics.deliver(page, topic, body),
+    listen: (topic, listener) => topics.on(topic, listener),
+
+    read: (of, options) => data.items(of, options),
+    mirror: (scope, listener) => new Mirror(data, scope, listener),
+    untilShown: (revision, deadline, keys) =>
+      data.untilShown(keys?.map((key) => ({ key })) ?? ALL_KEYS, revision, deadline),
+    createView(options) {
+      const entries = new ViewEntries(data);
+      return {
+        scope: liveScopeOf(data, options),
+        items: new PredictedItems(),
+        entries,
+        decode: (items) => entries.replace(items),
+        ...createViewStore(clock),
+      };
+    },
+    createScopeIndex: () => new ScopeIndex(),
+
+    parse: (key, value) => validate(data.schemas ?? {}, key, value),
+    replaceSchemas: (schemas) => data.replaceSchemas(parseSchemas(schemas)),
+    onSchemas: (listener) => void data.schemaListeners.add(listener),
+
+    layer: (below, writes) => new Layer(below, writes),
+    openScope: (source) => openScope(data, source),
+    toJson,
+    checkText: (text, maxBytes = valueBytes) =>
+      typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a string',
+  };
+}

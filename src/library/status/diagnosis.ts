@@ -1,0 +1,143 @@
+import type { NodeConfig } from '../../shared/config/node-config.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+import type { RoomRun } from '../common/room-run.ts';
+import { redact } from './logger.ts';
+import type { IceProblem, IceReport } from '../../tab/webrtc/ice-report.ts';
+import type { LinkChannel, PathKind } from '../../tab/net/path.ts';
+import type { ClusterStatus } from './status.ts';
+
+/** The state of one tab, as plain JSON for a bug report. It holds no keys, lock names, values or credentials. */
+export interface Diagnosis extends ClusterStatus {
+  /** Null: the node has never reported. */
+  readonly node: NodeDiagnosis | null;
+  /** One for each tab to which this one is connected, or tries to connect. */
+  readonly links: readonly LinkDiagnosis[];
+  readonly storage: StorageDiagnosis;
+  /** Null: this tab has not called `withActions`. */
+  readonly actions: ActionsDiagnosis | null;
+  readonly guests: GuestsDiagnosis;
+  /** One sentence for each part that is missing or old. Empty: the diagnosis is complete. */
+  readonly gaps: readonly string[];
+}
+
+export interface NodeDiagnosis {
+  readonly term: number;
+  readonly commitIndex: number;
+  readonly appliedIndex: number;
+  readonly lastIndex: number;
+  readonly snapshotIndex: number;
+  /** The cluster version. It rises once all tabs run a release that supports the next version. */
+  readonly level: number;
+  /** How many inputs this tab has rejected or lost since its node started, by kind. */
+  readonly counters: Readonly<Record<string, number>>;
+}
+
+export interface LinkDiagnosis {
+  /** The id of the other tab's page, as in the log. */
+  readonly peer: string;
+  /** Null: that tab is not known as a member. */
+  readonly name: string | null;
+  readonly state: 'connecting' | 'connected' | 'failed';
+  /** How the link gets to the other tab. Null: not open. */
+  readonly path: PathKind | null;
+  /** How its frames get to the node's worker: directly, through the page, or within this browser. Null: not open. */
+  readonly channel: LinkChannel | null;
+  /** What the last attempt at WebRTC found, and why it failed. Null: none has run for long enough. */
+  readonly ice: (IceReport & { readonly problem: IceProblem | null }) | null;
+  /** The last measured round trip. Null: no ping has had a response over this link. */
+  readonly roundTripMs: number | null;
+}
+
+/** Null stands for a figure that is not known. */
+export interface StorageDiagnosis {
+  readonly kind: 'indexeddb' | 'opfs' | 'memory';
+  /** The size of the cluster's data in this tab. */
+  readonly stateBytes: number | null;
+  /** The browser's estimate of what the whole site uses. */
+  readonly usageBytes: number | null;
+  readonly quotaBytes: number | null;
+  /** The browser keeps the site's data when space gets short. */
+  readonly isPersistent: boolean | null;
+  /** When this tab opened the room, the browser had lost the copy that it once had. */
+  readonly wasLost: boolean;
+}
+
+/** The state of actions in this tab's replica. */
+export interface ActionsDiagnosis {
+  /** The version that this tab has given to `withActions`. */
+  readonly version: number;
+  /** Only tabs with this version execute. Null: none has executed yet. */
+  readonly highestVersion: number | null;
+  /** The tab that last became the executor. It has no `name` once it is closed. Null: there has been none. */
+  readonly executor: {
+    readonly peer: string;
+    readonly name: string | null;
+    readonly isReachable: boolean;
+  } | null;
+  /** `due` counts the timers whose time has come. `firstAt` is the earliest time, or null without timers. */
+  readonly timers: { readonly count: number; readonly due: number; readonly firstAt: number | null };
+}
+
+export interface GuestsDiagnosis {
+  /** The number of valid invitations. */
+  readonly invitations: number;
+  /** The guests of all members that this tab reaches, once for each invitation that they use. */
+  readonly connected: readonly { readonly id: string; readonly tabs: number }[];
+  /** How many of their tabs this tab serves. */
+  readonly servedTabs: number;
+}
+
+const TIMEOUT_MS = 1000;
+/** `tabraft keep` matches this text, including in pages of other releases. */
+export const SILENT_NODE = 'The node did not answer. Its figures are from its last report, if any.';
+
+/** Asks the node and the browser, and waits at most a second. `statusOf` is called after that. */
+export async function diagnose(
+  run: RoomRun | null,
+  { platform, config }: { readonly platform: RoomPlatform; readonly config: NodeConfig },
+  wasLost: boolean,
+  statusOf: () => ClusterStatus & Pick<Diagnosis, 'actions' | 'guests'>,
+): Promise<Diagnosis> {
+  const [isFresh, site] = await Promise.all([
+    run?.refresh().catch(() => false),
+    platform.siteStorage && run?.within(TIMEOUT_MS, platform.siteStorage()).catch(() => null),
+  ]);
+  const status = statusOf();
+  const report = run?.status ?? null;
+  const gaps: string[] = [];
+  if (isFresh !== true) gaps.push(SILENT_NODE);
+  if (site?.quota === undefined) gaps.push('The browser did not report its storage.');
+  const diagnosis: Diagnosis = {
+    ...status,
+    message: status.message && redact(status.message),
+    node: report && {
+      term: report.term,
+      commitIndex: report.commitIndex,
+      appliedIndex: report.appliedIndex,
+      lastIndex: report.lastIndex,
+      snapshotIndex: report.snapshotIndex,
+      level: report.level,
+      counters: { ...report.counters, ...Object.fromEntries(run?.connections.counters ?? []) },
+    },
+    links: (run?.peers() ?? []).map(({ page, memberId, state, link, ice }) => ({
+      peer: page,
+      name: status.members.find(({ id }) => id === memberId)?.name ?? null,
+      state,
+      path: link?.path ?? null,
+      channel: link?.channel ?? null,
+      ice,
+      roundTripMs: report?.links.find((view) => view.link === link?.id)?.roundTripMs ?? null,
+    })),
+    storage: {
+      kind: run?.storageKind ?? config.storage.kind,
+      stateBytes: report?.stateBytes ?? null,
+      usageBytes: site?.usage ?? null,
+      quotaBytes: site?.quota ?? null,
+      isPersistent: site?.isPersistent ?? null,
+      wasLost,
+    },
+    gaps,
+  };
+  // The caller may change its copy.
+  return JSON.parse(JSON.stringify(diagnosis)) as Diagnosis;
+}

@@ -1,0 +1,219 @@
+import type { RoomStatus } from '../contract/room-contract.ts';
+import type { QuotaState } from '../../node/space/space.ts';
+import type { Advice, Problem } from './advice.ts';
+import type { SignalingState } from '../../tab/net/signaling-client.ts';
+import type { ForkKind } from '../common/departure-messages.ts';
+import { describeArrival, type MemberPhase } from '../../tab/supervisor/phase.ts';
+import {
+  awaitsSilentSibling,
+  describeOutage,
+  describeSilent,
+  mayBeSplit,
+  outageOf,
+  type Outage,
+} from './outage.ts';
+import type { ForkSources, StatusSources } from './status-sources.ts';
+
+/** Chooses the message and the advice of a member's status. */
+
+const NO_CONNECTION =
+  'Another tab is open, but this tab cannot connect to it. The network may block connections between devices.';
+const SILENT_SIBLING = 'Another tab in this browser is not responding. Switch to that tab once, or close it.';
+const PERMISSION = {
+  prompt:
+    'The browser is asking whether this page may use the local network. Allow that to reach the other tabs.',
+  denied:
+    'The browser is blocking access to the local network. Allow it in the site’s settings to reach the other tabs.',
+};
+const OUTDATED = 'This page runs an older version of the app and cannot run actions.';
+const FORK_CAUSES = {
+  'started-anew': 'A tab has started anew',
+  'copied-browser': 'A browser was restored or copied',
+  'restored-backup': 'A backup was restored',
+  unknown: 'A tab has started anew, or a browser was restored or copied',
+} as const satisfies Record<ForkKind, string>;
+const FORK_STEPS = {
+  'join-other-side': 'This tab can join the other version, unless that would lose a change.',
+  'drop-writes':
+    'This tab can join the other version, but its own changes are then kept only in a backup, and its changes to guests’ links are undone.',
+  'start-anew':
+    'Another version of the room lacks changes that this tab has. If this tab starts anew, that version can join it.',
+  'follow-message':
+    'Only this version has new changes. Reload all tabs of both versions, so that the other one can join it.',
+  wait: 'The tabs of the other version are asked to join this one.',
+  'ask-owner': 'The room’s owner must choose one version, and delete the other.',
+  'dismiss-fork': 'The other version is not in use now. If nobody needs it, dismiss this notice.',
+} as const satisfies Partial<Record<Advice, string>>;
+const STARTED_ANEW = 'Too many tabs have left, and another tab has started anew';
+const REPLACED =
+  'Too many tabs have left, and the room was restored from a backup elsewhere. Ask its owner for the new link.';
+const KEEPER_LOST = 'If that storage is lost for good, this tab can start anew.';
+const RENEWING =
+  'This tab is replacing its data with another tab’s copy, because a browser was restored or copied.';
+
+const OUTAGE_ADVICE = {
+  election: 'wait',
+  stalled: 'follow-message',
+  'leader-unreachable': 'follow-message',
+  'cut-off': 'follow-message',
+  'needs-reload': 'reload',
+} as const satisfies Partial<Record<Outage['cause'], Advice>>;
+
+export function problemOf(phase: MemberPhase, outage: Outage | null, sources: StatusSources): Problem | null {
+  const { isSettled, status, stoppedReason } = sources;
+  if (phase === 'joining' || phase === 'no-quorum') {
+    if (status?.copies?.isOutdated === true) return wait(RENEWING);
+    // The missing voters may be open on the other side of the fork.
+    if (sources.otherSide?.kind === 'copied-browser') return duringFork(sources);
+    if (!isSettled) return null;
+    if (status !== null && awaitsSilentSibling(status, sources)) return follow(SILENT_SIBLING);
+  }
+  switch (phase) {
+    case 'starting':
+      return wait(stoppedReason ?? 'This tab is opening its storage.');
+    case 'joining':
+      return whileJoining(sources);
+    case 'no-quorum':
+      return outage && duringOutage(outage, sources);
+    case 'removed':
+      return wait('This tab is rejoining the cluster as a new member.');
+    case 'stopped':
+      return { message: stoppedReason ?? '', advice: sources.stopAdvice ?? 'follow-message' };
+    case 'alone':
+    case 'ready':
+      return whileReady(sources);
+  }
+}
+
+export function successorProblem({ move, isSuccessorOlder }: ForkSources): Problem {
+  if (move === 'drop-writes')
+    return { message: `${STARTED_ANEW} from an older copy. ${FORK_STEPS[move]}`, advice: move };
+  const message = isSuccessorOlder
+    ? `${STARTED_ANEW} from an older copy. It may lack changes that this tab has.`
+    : `${STARTED_ANEW}. This tab can join it.`;
+  return { message, advice: 'join-other-side' };
+}
+
+/** Only one side is told to move. */
+function duringFork({ reported, otherSide, move, isSettled }: StatusSources): Problem {
+  const cause = FORK_CAUSES[otherSide?.kind ?? reported ?? 'unknown'];
+  const forked = `${cause}, so there are now two versions of the data. Changes in one do not reach the other.`;
+  // A tab that has just started may not have met the other side yet.
+  if (otherSide === null && !isSettled) return wait(forked);
+  const whileOpen = otherSide?.prevails === true && move !== null ? move : 'wait';
+  const advice =
+    otherSide === null ? 'dismiss-fork' : otherSide.kind === 'restored-backup' ? 'ask-owner' : whileOpen;
+  return { message: `${forked} ${FORK_STEPS[advice]}`, advice };
+}
+
+/** `message` says who is missing. They may only be reloading, so at first the advice is to wait. */
+function withoutMajority(message: string, cause: Outage['cause'], sources: StatusSources): Problem {
+  const { status, isOutageLong, otherSide, move, isKeeper } = sources;
+  if (otherSide?.kind === 'restored-backup') return { message: REPLACED, advice: 'ask-owner' };
+  if (!isOutageLong) return wait(message);
+  if (move === 'start-anew' && status !== null && !mayBeSplit(status, sources))
+    return { message: `${message} ${FORK_STEPS[move]}`, advice: move };
+  // Only the owner knows whether a keeper is permanently lost, and would then open a new one.
+  const isKeeperAway = cause === 'keeper-away';
+  if (isKeeperAway && !(isKeeper && status?.role === 'joining')) return { message, advice: 'ask-owner' };
+  if (move === null || move === 'start-anew') {
+    if (isKeeperAway) return { message: `${message} ${KEEPER_LOST}`, advice: 'start-anew' };
+    if (status === null || !mayBeSplit(status, sources)) return { message, advice: 'start-anew' };
+    return follow(withReason(describeSilent(outageOf(status, sources)), lossOf(sources.signaling)));
+  }
+  return {
+    message: `Too many tabs have left, but another version of the room is open. ${FORK_STEPS[move]}`,
+    advice: move,
+  };
+}
+
+function whileJoining(sources: StatusSources): Problem {
+  const { status, isLinked, findsNoCopy, listed } = sources;
+  const arrival = status && describeArrival(status);
+  if (arrival !== null) return wait(`${arrival}.`);
+  if (typeof status?.joinRefusal === 'string') return wait(`This tab cannot join yet. ${status.joinRefusal}`);
+  const unconnected = whyUnconnected(sources);
+  if (unconnected !== null) return follow(unconnected);
+  if (!isLinked || (findsNoCopy && sources.isOutageLong)) {
+    const search = 'This tab is looking for other tabs in its cluster. At least one must be open.';
+    const lost = lossOf(sources.signaling);
+    const hasList = ['connected', 'none'].includes(sources.signaling.state);
+    const isAlone = hasList && (listed.length === 0 || isLinked);
+    if (!isAlone || !sources.isOutageLong) return wait(withReason(search, lost));
+    return {
+      message: `${search} Ask the room’s owner to open it, or for the new link.`,
+      advice: 'ask-owner',
+    };
+  }
+  const outage = status && outageOf(status, sources);
+  // A new tab leaves `startAnew` to the members, unless it is a keeper or has data, which may be the last replica.
+  const knowsVoters = outage !== null && outage.missing.length > 0;
+  const mayStartAnew =
+    knowsVoters && (sources.isKeeper || status?.lastIndex !== 0 || sources.standIns.length > 0);
+  if (outage?.cause === 'keeper-away' || (outage?.cause === 'others-left' && mayStartAnew))
+    return withoutMajority(describeOutage(outage), outage.cause, sources);
+  return wait('This tab is waiting for the others to add it. A majority of them must be open.');
+}
+
+function duringOutage(outage: Outage, sources: StatusSources): Problem {
+  const { cause } = outage;
+  // A tab that reaches the signaling server has a working network. The missing device is probably asleep.
+  const isOnline = cause === 'cut-off' && sources.signaling.state === 'connected';
+  const message = withReason(
+    isOnline ? describeSilent(outage) : describeOutage(outage),
+    lossOf(sources.signaling) ?? whyUnconnected(sources),
+  );
+  if (cause === 'others-left' || cause === 'keeper-away') return withoutMajority(message, cause, sources);
+  return { message, advice: OUTAGE_ADVICE[cause] };
+}
+
+function whileReady(sources: StatusSources): Problem | null {
+  const { status, outdated, waitMessage } = sources;
+  const space = status && spaceMessage(status);
+  if (space !== null) return follow(space);
+  if (sources.reported !== null) return duringFork(sources);
+  if (outdated !== null) return { message: `${OUTDATED} ${outdated.text}`, advice: outdated.advice };
+  const arrival = status && describeArrival(status);
+  if (arrival !== null) return wait(`${arrival}.`);
+  if (waitMessage !== null) return wait(waitMessage);
+  const lost = lossOf(sources.signaling);
+  if (lost !== null) return wait(`Tabs on other devices cannot join now. ${lost}`);
+  const unconnected = whyUnconnected(sources);
+  return unconnected === null ? null : follow(unconnected);
+}
+
+function whyUnconnected({ permission, failedConnections }: StatusSources): string | null {
+  if (permission) return PERMISSION[permission];
+  return failedConnections > 0 ? NO_CONNECTION : null;
+}
+
+function spaceMessage({ room = 'ample', fullMembers }: RoomStatus): string | null {
+  if (room === 'short' || fullMembers === undefined) return QUOTA_MESSAGES[room];
+  return `The browser of tab ${fullMembers.join(', ')} is almost out of storage space for this site, so nothing can be added. Delete data that is no longer needed, free space on that device, or close that tab.`;
+}
+
+const QUOTA_MESSAGES = {
+  ample: null,
+  low: 'This browser has used most of the space that it allows this site. Delete data that is no longer needed, or free space on this device.',
+  short:
+    'This browser is almost out of storage space for this site, so nothing can be added. Delete data that is no longer needed, or free space on this device.',
+} as const satisfies Record<QuotaState, string | null>;
+
+/** Null: the signaling server is not lost. */
+function lossOf(signaling: SignalingState): string | null {
+  if (signaling.state !== 'lost') return null;
+  const loss = signaling.refusal === 'full' ? 'This cluster is full' : 'The signaling server cannot be used';
+  return `${loss}: ${signaling.detail}.`;
+}
+
+function withReason(text: string, reason: string | null): string {
+  return reason === null ? text : `${text} ${reason}`;
+}
+
+function wait(message: string): Problem {
+  return { message, advice: 'wait' };
+}
+
+function follow(message: string): Problem {
+  return { message, advice: 'follow-message' };
+}

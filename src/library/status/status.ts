@@ -1,0 +1,131 @@
+import type { Quorum } from '../../core/session/voting.ts';
+import type { MemberView, Role } from '../../node/contract/contract.ts';
+import type { RoomStatus } from '../contract/room-contract.ts';
+import type { Advice } from './advice.ts';
+import { isEssential, outageOf, type Outage } from './outage.ts';
+import { phaseOf } from '../../tab/supervisor/phase.ts';
+import type { ForkKind } from '../common/departure-messages.ts';
+import { problemOf, successorProblem } from './problem.ts';
+import type { StatusSources } from './status-sources.ts';
+
+/**
+ * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added or for the cluster's time.
+ * `ready`: a leader is known, and writes are possible. `no-quorum`: too few tabs are there for that. `removed`: the
+ * cluster has removed this tab's member, and a new one is about to join. `stopped`: this tab's node cannot continue. `closed`: the cluster was closed,
+ * left or deleted.
+ */
+export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' | 'stopped' | 'closed';
+
+export interface ClusterMember extends MemberView {
+  /** Its browser is a keeper. It stays one while it is closed. */
+  readonly isKeeper: boolean;
+}
+
+/** The room exists twice, and its two sides can never merge. */
+export interface Fork {
+  readonly kind: ForkKind;
+  /** A tab of the other side answers now. */
+  readonly isOtherSideOpen: boolean;
+}
+
+export interface ClusterStatus {
+  /** `ready`: the tab can write. docs/troubleshooting.md explains the other phases. */
+  readonly phase: Phase;
+  /** A message for the user. Null: there is no problem. */
+  readonly message: string | null;
+  /** The one thing that this tab's user can do about `message`. Null: there is nothing to do. */
+  readonly advice: Advice | null;
+  /** A leader can commit writes now. */
+  readonly hasQuorum: boolean;
+  /** Why writes are not possible, and which members must come back. Null unless the phase is `no-quorum`. */
+  readonly outage: Outage | null;
+  /** Closing this tab would stop the other browsers, so the app may warn its user. */
+  readonly isEssential: boolean;
+  /** There is no quorum, and another tab has started anew. `joinOtherSide` joins it. */
+  readonly hasSuccessor: boolean;
+  /** Null: no fork is reported. */
+  readonly fork: Fork | null;
+  /** `fork` is not null. */
+  readonly isForked: boolean;
+  /** The policy chosen by the cluster's creator. Null until this tab has joined. */
+  readonly quorum: Quorum | null;
+  /** This tab's role in Raft, such as `leader` or `follower`. */
+  readonly role: Role;
+  /** This tab's name in the cluster, such as `A`. Null: it has none yet. */
+  readonly name: string | null;
+  /** The leader's name. */
+  readonly leader: string | null;
+  /** All members, also those whose tabs are closed. Guests are not among them. */
+  readonly members: readonly ClusterMember[];
+  /** The connection to the signaling server. `none`: the cluster was opened without one. */
+  readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
+  /** How many tabs have failed to connect for ten seconds, even through the signaling server. */
+  readonly failedConnections: number;
+}
+
+export const CLOSED: ClusterStatus = {
+  phase: 'closed',
+  message: 'This cluster was closed.',
+  advice: null,
+  hasQuorum: false,
+  outage: null,
+  isEssential: false,
+  hasSuccessor: false,
+  fork: null,
+  isForked: false,
+  quorum: null,
+  role: 'stopped',
+  name: null,
+  leader: null,
+  members: [],
+  signaling: 'none',
+  failedConnections: 0,
+};
+
+export const DELETED: ClusterStatus = { ...CLOSED, message: 'This cluster was deleted from this browser.' };
+
+export function clusterStatus(sources: StatusSources): ClusterStatus {
+  const { status, stoppedReason, isRestarting, signaling, isLinked } = sources;
+  const { phase } = phaseOf(status, stoppedReason, isLinked, isRestarting);
+  const outage = phase === 'no-quorum' && status !== null ? outageOf(status, sources) : null;
+  const isStuck = phase === 'joining' ? status?.leader === null : outage !== null && outage.needed > 0;
+  const hasSuccessor = sources.knowsSuccessor && isStuck;
+  const { reported, otherSide } = sources;
+  const hasQuorum = phase === 'alone' || phase === 'ready';
+  const problem =
+    hasSuccessor && sources.move !== 'start-anew'
+      ? successorProblem(sources)
+      : problemOf(phase, outage, sources);
+  return {
+    phase: hasQuorum ? (sources.lacksTime ? 'joining' : 'ready') : phase,
+    message: problem?.message ?? null,
+    advice: problem?.advice ?? null,
+    hasQuorum,
+    outage,
+    isEssential: phase === 'ready' && status !== null && isEssential(status, sources),
+    hasSuccessor,
+    fork: reported && { kind: reported, isOtherSideOpen: otherSide !== null },
+    isForked: reported !== null,
+    quorum: status?.role === 'joining' ? null : (status?.voting?.policy.quorum ?? null),
+    role: stoppedReason === null ? (status?.role ?? 'joining') : 'stopped',
+    name: status?.name ?? null,
+    leader: status?.leader ?? null,
+    members: status === null ? [] : membersOf(status),
+    signaling: signaling.state,
+    failedConnections: sources.failedConnections,
+  };
+}
+
+/**
+ * During a handover, reports the old voters, which the cluster still needs. Without a quorum, reports the newest
+ * configuration instead, as `outage` does.
+ */
+function membersOf({ members, voting, hasQuorum }: RoomStatus): readonly ClusterMember[] {
+  const former = voting?.formerVoters ?? [];
+  const all = members.map((member) => ({
+    ...member,
+    isKeeper: voting?.keepers?.includes(member.id) === true,
+  }));
+  if (!hasQuorum || former.length === 0) return all;
+  return all.map((member) => ({ ...member, kind: former.includes(member.id) ? 'voter' : 'learner' }));
+}

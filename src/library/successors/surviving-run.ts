@@ -1,0 +1,53 @@
+import type { Clock } from '../../shared/base/clock.ts';
+import { ClusterError } from '../../tab/api/cluster-error.ts';
+import type { PageMesh } from '../../tab/supervisor/platform.ts';
+import type { RoomRun } from '../common/room-run.ts';
+import type { Lineage, Successor } from './lineage.ts';
+
+export const NO_RESPONSE = 'The tab with the newest data does not answer. Try again.';
+
+/**
+ * One run of a member's node, from its start to its end, as the code of this folder sees it. That code replaces a
+ * cluster that has lost its majority with a successor: a new cluster that the surviving tabs create from their data.
+ */
+export interface SurvivingRun extends Pick<
+  RoomRun,
+  'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'connections' | 'node'
+> {
+  readonly lineage: Lineage;
+  /** The cluster to which this tab can move. */
+  readonly destination: Successor | null;
+  readonly replica: {
+    /** The connected pages whose copies have forked from this one. */
+    readonly forkedPages: readonly string[];
+    logCopy(): Promise<Uint8Array | null>;
+  };
+  /** A page is connected, but its first message has not arrived. It may announce a successor. */
+  readonly awaitsAnnouncement: boolean;
+  /** A reachable member has announced that it has a quorum. */
+  readonly hearsOfLeader: boolean;
+  until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
+}
+
+export interface SurvivorDeps {
+  readonly clock: Clock;
+  readonly mesh: PageMesh;
+  readonly run: SurvivingRun;
+  /** The secret of the run's cluster. */
+  readonly secret: string;
+  readonly onChange: () => void;
+}
+
+/**
+ * Waits until `holds` is true or the timeout passes, which is no error. Throws as soon as the node does not run, so
+ * that a recovery stops with its node. Without `holds`, it is a sleep. With no time left, it only checks that the node
+ * runs.
+ */
+export async function waitWhileRunning(
+  run: SurvivingRun,
+  timeoutMs: number,
+  holds = (): boolean => false,
+): Promise<void> {
+  if (timeoutMs > 0) await run.until(() => !run.isRunning || holds(), timeoutMs);
+  if (!run.isRunning) throw new ClusterError('not-running', 'failed', 'This tab’s node has ended.');
+}

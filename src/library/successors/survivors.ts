@@ -1,0 +1,57 @@
+import type { DepartureMessage } from '../common/departure-messages.ts';
+import { CopyTransfer } from './copy-transfer.ts';
+import { Forks } from './forks.ts';
+import { FounderElection } from './creator-election.ts';
+import { LineageGossip } from './lineage-gossip.ts';
+import type { SurvivorDeps } from './surviving-run.ts';
+
+/**
+ * Bundles the parts with which tabs recover from a lost majority: they elect the creator of a new cluster, transfer the
+ * newest data to it, announce the new cluster, and detect a fork if the old one continues. It hands each message to its
+ * part.
+ */
+export class Survivors {
+  readonly election: FounderElection;
+  readonly gossip: LineageGossip;
+  readonly forks: Forks;
+  readonly transfer: CopyTransfer;
+
+  constructor(deps: SurvivorDeps) {
+    this.transfer = new CopyTransfer(deps);
+    this.election = new FounderElection(deps, this.transfer);
+    this.forks = new Forks(deps);
+    this.gossip = new LineageGossip(deps, this.forks);
+  }
+
+  /**
+   * Call it when the tab's status or connections change, and after `onMessage`. `forks` goes first, because `gossip`
+   * sends what it finds.
+   */
+  onChange(): void {
+    this.forks.onChange();
+    this.gossip.onChange();
+    this.transfer.onChange();
+    this.election.onChange();
+  }
+
+  /**
+   * Routes a message from another page. The caller handles `presence` and `goodbye`, which are about tabs that come and
+   * go.
+   */
+  onMessage(page: string, message: Exclude<DepartureMessage, { type: 'presence' | 'goodbye' }>): void {
+    switch (message.type) {
+      case 'survey':
+      case 'survivor':
+        this.election.onMessage(page, message);
+        return;
+      case 'copy-request':
+      case 'copy-part':
+        this.transfer.onMessage(page, message);
+        return;
+      case 'successor':
+      case 'fork':
+      case 'lineage':
+        this.gossip.onMessage(page, message);
+    }
+  }
+}

@@ -1,0 +1,250 @@
+import type { DeviceClock } from '../../shared/base/clock.ts';
+import type { PeerTopics } from '../../tab/supervisor/topics.ts';
+
+export const CLOCK_TOPIC = 'clock';
+
+/** If the date and the monotonic clock move apart by more than this, the device has slept, or its date was set. */
+const JUMP_MS = 250;
+/** The intervals between time requests, while the tab is unsure of the time and once it is sure. */
+const UNSURE_MS = 1000;
+const SURE_MS = 20_000;
+/**
+ * A time derived from the device's date counts as a guess until another tab supplies the time, or until the page has
+ * had a quorum for this long.
+ */
+const GUESS_MS = 20_000;
+/** The interval between broadcast requests while the time is a guess and there is no leader to ask. */
+const GUESS_ASK_MS = GUESS_MS / 4;
+/** A backward step of the date that is not undone within this time is assumed to have been a correction. */
+const SET_BACK_MS = 24 * 3_600_000;
+/**
+ * A user may correct a date in several steps. A forward step counts as undoing a backward step if it is at least this
+ * fraction of its size.
+ */
+const UNDOING_SHARE = 0.5;
+/** Smaller backward steps are not stored, because the time since `seenDate` could be mistaken for their correction. */
+const MIN_STORED_MS = 3 * SURE_MS;
+
+/** The device's date was set back. */
+export interface StepBack {
+  readonly byMs: number;
+  /** The date just after the step, and the last one that a page has seen since. */
+  readonly toDate: number;
+  readonly seenDate: number;
+}
+
+/** The requester's monotonic time and date. A response adds the responder's time and, after 0.5.0, `isGuess`. */
+type Message = readonly [askedAt: number, askedOn: number, time?: number, isGuess?: boolean];
+
+export interface TimeQuestion {
+  readonly askedAt: number;
+  readonly askedOn: number;
+}
+
+export function timeResponseOf({ askedAt, askedOn }: TimeQuestion, time: number): Message {
+  return [askedAt, askedOn, time];
+}
+
+interface SharedClockDeps {
+  readonly clock: DeviceClock;
+  readonly topics: PeerTopics;
+  /** The page to synchronize with. Null if that is this page, or if it is unknown. */
+  reference(): string | null;
+  hasQuorum(): boolean;
+  /** Stores how far the shared time is ahead of the device's date, and a step back that may yet be undone. */
+  store(aheadMs: number, stepBack: StepBack | null): void;
+}
+
+/**
+ * The cluster's shared time (docs/decisions/leases.md). It starts at the creator's date, and each tab then synchronizes
+ * with the leader's page by Cristian's algorithm. A clock that has kept running takes precedence over a guess, even the
+ * leader's.
+ */
+export class SharedClock {
+  /** The shared time minus the monotonic time. Null: it is not known yet. */
+  #offsetMs: number | null = null;
+  /** The device's date minus the monotonic time. */
+  #dateMs: number;
+  /** The date has jumped forward. That counts as sleep, unless another tab tells the time before `until`. */
+  #jump: { readonly byMs: number; readonly until: number } | null = null;
+  #stepBack: StepBack | null = null;
+  #guessUntil = 0;
+  /** A response slower than this was delayed somewhere, so it only bounds the time. */
+  #usualMs = Infinity;
+  /** How long the last two responses took. */
+  #tookMs: readonly number[] = [];
+  #shown = 0;
+  #shownAt = 0;
+  #cancel = (): void => undefined;
+
+  constructor(private readonly deps: SharedClockDeps) {
+    this.#dateMs = deps.clock.deviceNow() - this.#monotonic();
+    deps.topics.on(CLOCK_TOPIC, (message: Message, page) => this.#onMessage(message, page));
+  }
+
+  get isSet(): boolean {
+    return this.#offsetMs !== null;
+  }
+
+  /** Whether this tab may tell others the time. After a sleep, it has to learn it again. */
+  get isSure(): boolean {
+    return this.estimate() !== 0 && this.#jump === null;
+  }
+
+  /** The time comes from the device's date, which may have changed since this browser last knew the time. */
+  get isGuess(): boolean {
+    return this.deps.clock.now() < this.#guessUntil;
+  }
+
+  /** The round trip to the time source: the lower of the last two samples. Null before the first response. */
+  get roundTripMs(): number | null {
+    return this.#tookMs.length === 0 ? null : Math.min(...this.#tookMs);
+  }
+
+  /** Starts from the device's date, as a guess, with what an earlier page has stored. */
+  set(aheadMs: number, stepBack: StepBack | null = null): void {
+    const date = this.deps.clock.deviceNow();
+    this.#stepBack = stepBack;
+    this.#guessUntil = this.deps.clock.now() + GUESS_MS;
+    const undoneMs = this.#undoStepBack(date - (stepBack?.seenDate ?? date));
+    this.#setOffset(date + aheadMs - undoneMs - this.#monotonic());
+    // Even a tab without peers needs this timer, to detect changes of the device's date.
+    this.#askIn(GUESS_ASK_MS);
+  }
+
+  /** Starts a new cluster's time at the creator's date. */
+  found(): void {
+    this.set(0);
+    this.#guessUntil = 0;
+  }
+
+  /** Never runs backwards. If it is ahead of the estimate, it runs at half speed. */
+  now(): number {
+    const at = this.#monotonic();
+    if (!this.isSet) return 0;
+    this.#shown = Math.max(this.estimate(), this.#shown + (at - this.#shownAt) / 2);
+    this.#shownAt = at;
+    return Math.floor(this.#shown);
+  }
+
+  /** The best guess of the shared time. A correction may set it back. 0: it is not known yet. */
+  estimate(): number {
+    if (this.#offsetMs === null) return 0;
+    const at = this.#monotonic();
+    const byMs = this.deps.clock.deviceNow() - at - this.#dateMs;
+    if (Math.abs(byMs) > JUMP_MS) this.#onJump(at, byMs, this.#offsetMs);
+    if (this.#jump !== null && this.deps.clock.now() >= this.#jump.until)
+      this.#setOffset(this.#offsetMs + this.#jump.byMs);
+    return at + this.#offsetMs;
+  }
+
+  /** Like `estimate`, but a jump of the date counts as sleep at once. No deadline is then missed after a wake-up. */
+  latest(): number {
+    return this.estimate() + (this.#jump?.byMs ?? 0);
+  }
+
+  /**
+   * Requests the time from the leader's page. Broadcasts instead if the time is unknown, or if it is a guess and there
+   * is no leader to ask.
+   */
+  ask(): void {
+    const { topics, clock } = this.deps;
+    const message = [this.#monotonic(), clock.deviceNow()];
+    const reference = this.deps.reference();
+    const isUnsure = !this.isSet || this.#jump !== null;
+    const { isGuess } = this;
+    if (isGuess && !this.deps.hasQuorum()) this.#guessUntil = clock.now() + GUESS_MS;
+    if (isUnsure || (isGuess && reference === null)) topics.broadcast(CLOCK_TOPIC, message);
+    else if (reference !== null) topics.send(reference, CLOCK_TOPIC, message);
+    if (isUnsure || reference !== null) this.#askIn(UNSURE_MS);
+    else this.#askIn(isGuess ? GUESS_ASK_MS : SURE_MS);
+  }
+
+  close(): void {
+    this.#cancel();
+    this.#askIn = () => undefined;
+  }
+
+  #askIn = (delayMs: number): void => {
+    this.#cancel();
+    this.#cancel = this.deps.clock.after(delayMs, () => {
+      this.estimate();
+      this.#ageStepBack();
+      this.ask();
+    });
+  };
+
+  #onJump(at: number, byMs: number, offsetMs: number): void {
+    const waitMs = this.deps.topics.peers.length === 0 ? 0 : UNSURE_MS;
+    const totalMs = byMs + (this.#jump?.byMs ?? 0);
+    this.#dateMs += byMs;
+    // A step back may hide a sleep, too.
+    this.#guessUntil = this.deps.clock.now() + GUESS_MS;
+    const date = at + this.#dateMs;
+    if (totalMs < 0)
+      this.#stepBack = { byMs: (this.#stepBack?.byMs ?? 0) - totalMs, toDate: date, seenDate: date };
+    const sleptMs = totalMs - this.#undoStepBack(totalMs);
+    // A date frozen by a test keeps falling behind, which must not extend the wait.
+    const until = byMs < 0 && this.#jump !== null ? this.#jump.until : this.deps.clock.now() + waitMs;
+    if (sleptMs <= 0) this.#setOffset(offsetMs);
+    else this.#jump = { byMs: sleptMs, until };
+    this.ask();
+  }
+
+  #ageStepBack(): void {
+    if (this.#stepBack === null || this.#jump !== null) return;
+    const seenDate = this.deps.clock.deviceNow();
+    this.#stepBack = seenDate - this.#stepBack.toDate > SET_BACK_MS ? null : { ...this.#stepBack, seenDate };
+    this.#setOffset(this.#offsetMs ?? 0);
+  }
+
+  /** Returns the part of a forward step that undoes an earlier backward step, and so does not count as sleep. */
+  #undoStepBack(forwardMs: number): number {
+    const back = this.#stepBack;
+    if (back === null || forwardMs < UNDOING_SHARE * back.byMs) return 0;
+    const date = this.deps.clock.deviceNow();
+    const leftMs = back.byMs - forwardMs;
+    this.#stepBack = leftMs > 0 ? { byMs: leftMs, toDate: date, seenDate: date } : null;
+    return Math.min(forwardMs, back.byMs);
+  }
+
+  #onMessage([askedAt, askedOn, time, isGuess = false]: Message, page: string): void {
+    const { topics, clock } = this.deps;
+    const own = this.estimate();
+    const { isSure } = this;
+    if (time === undefined) {
+      if (isSure) topics.send(page, CLOCK_TOPIC, [askedAt, askedOn, own, this.isGuess]);
+      return;
+    }
+    const at = this.#monotonic();
+    const tookMs = at - askedAt;
+    // The device may have slept since it asked.
+    const isCurrent = Math.abs(clock.deviceNow() - askedOn - tookMs) <= JUMP_MS;
+    const isReference = page === this.deps.reference();
+    const needsTime = !isSure || this.isGuess;
+    const counts = isGuess ? (isReference && needsTime) || !this.isSet : isReference || needsTime;
+    if (!isCurrent || !(time > 0) || !counts) return;
+    if (!isGuess) this.#guessUntil = 0;
+    else if (!this.isSet) this.#guessUntil = clock.now() + GUESS_MS;
+    this.#tookMs = [...this.#tookMs.slice(-1), tookMs];
+    const isUsual = !isSure || (isReference && tookMs <= this.#usualMs);
+    const next = isUsual ? time + tookMs / 2 : Math.min(Math.max(own, time), time + tookMs);
+    this.#usualMs = Math.min(this.#usualMs, tookMs) * 1.2 + 1;
+    this.#setOffset(next - at);
+    if (isUsual && Math.abs(next - own) <= tookMs / 4 + 1) this.#askIn(SURE_MS);
+  }
+
+  #setOffset(offsetMs: number): void {
+    const at = this.#monotonic();
+    this.#offsetMs = offsetMs;
+    this.#dateMs = this.deps.clock.deviceNow() - at;
+    this.#jump = null;
+    const isLarge = (this.#stepBack?.byMs ?? 0) >= MIN_STORED_MS;
+    this.deps.store(offsetMs - this.#dateMs, isLarge ? this.#stepBack : null);
+  }
+
+  #monotonic(): number {
+    const { clock } = this.deps;
+    return clock.exactNow?.() ?? clock.now();
+  }
+}

@@ -1,0 +1,77 @@
+import { sleep } from '../../shared/base/clock.ts';
+import { RANGE_VERSION } from '../../core/common/cluster-version.ts';
+import type { Payload } from '../../core/raft/log-entry.ts';
+import { encodeEnvelope } from '../../core/session/envelope.ts';
+import type { RoomApi, RoomConfig, RoomStatus } from '../contract/room-contract.ts';
+import { readBackup, writeBackup } from './backups/backup.ts';
+import { memberLock } from '../../node/platform/claim.ts';
+import type { RoomWorkerPlatform } from './platform/platform.ts';
+import { RoomNode } from './room-node.ts';
+import { statusKeyOf, WorkerMain, type NodeKind } from '../../node/worker-main.ts';
+
+/** How often a stand-in checks whether a tab wants its member back. */
+const WANTED_PERIOD_MS = 50;
+
+export type AppKind = NodeKind<RoomNode, RoomStatus, RoomConfig, RoomWorkerPlatform>;
+
+/** An app's node has no faults, traces or registers. Only its page can stop or read it. */
+export const APP_NODE: AppKind = {
+  start: (parts) => RoomNode.start(parts),
+  statusKey: (status) => [
+    statusKeyOf(status),
+    status.voting,
+    status.copies,
+    status.forkedSiblings,
+    status.newerSibling,
+    status.ancestors,
+    status.hasLostWrite,
+    status.resent,
+    status.hasGuestKeys,
+  ],
+  firstPayloads,
+  readBackup,
+};
+
+/** The calls that an app's worker offers to its page. */
+export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = APP_NODE): RoomApi {
+  const host = new WorkerMain(platform, kind, false);
+  const isWanted = async (): Promise<boolean> => {
+    const { pending } = await platform.queryLocks();
+    const { identity } = host;
+    return identity !== null && pending.includes(memberLock(identity.clusterId, identity.memberId));
+  };
+  return {
+    ...host.api,
+    logCopy: () => host.node.copyCalls.logCopy(),
+    fingerprint: () => host.node.copyCalls.fingerprint(),
+    successorState: (...given) => host.node.copyCalls.successorState(...given),
+    digestAt: (revision) => host.node.copyCalls.digestAt(revision),
+    storedMembers: () => host.node.copyCalls.storedMembers(),
+    discardOwn: (terms) => host.node.copyCalls.discardOwn(terms),
+    discardFetched: (...given) => host.node.copyCalls.discardFetched(...given),
+    discardClosed: (...given) => host.node.copyCalls.discardClosed(...given),
+    closedState: (member) => host.node.copyCalls.closedState(member),
+    leaveFork: () => host.node.copyCalls.leaveFork(),
+    dropOtherSide: (target) => host.node.copyCalls.dropOtherSide(target),
+    adoptCopy: (...given) => host.node.copyCalls.adoptCopy(...given),
+    backup: ({ app, roomId, capture, withInvitations }) => {
+      const captured = host.node.operations.takeCapture(capture);
+      return writeBackup({ ...captured, roomId }, app, platform.inShortTasks, withInvitations);
+    },
+    handOver: async (...given) => host.node.handOver(...given),
+    untilWanted: async () => {
+      while (!(await isWanted())) await sleep(platform.clock, WANTED_PERIOD_MS);
+    },
+  };
+}
+
+/** A new room starts at the version that its first leader's mark needs. The default voting policy needs no entry. */
+function firstPayloads({ voting, servers }: RoomConfig): Payload[] {
+  if (voting === undefined) return [];
+  const version: Payload = { kind: 'level', level: RANGE_VERSION };
+  if (voting.quorum === 'fixed' && voting.voters === servers.length) return [version];
+  return [
+    version,
+    { kind: 'command', command: encodeEnvelope({ kind: 'voting', policy: voting }), timeMs: 0 },
+  ];
+}

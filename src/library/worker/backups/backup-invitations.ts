@@ -1,0 +1,68 @@
+import { GUEST_KEYS_KEY, INVITATIONS_PREFIX, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
+import { crc32 } from '../../../core/raft/checksum.ts';
+import { checkTerms } from '../../contract/invitation-terms.ts';
+
+/**
+ * Checks the keys under `GUESTS` in a backup, because members trust their state. The values are secrets, so error
+ * messages never quote them.
+ */
+
+const ID = /^[\w-]{22}$/;
+const REMOVAL = /^[\w-]{22}\/guest-[\w-]{22}$/;
+const ADDRESS = /^[\w-]{65}$/;
+const SECRET = /^[\w-]{43}$/;
+
+type Fields = Partial<Record<string, unknown>>;
+
+/** Detects corruption that looks valid but could break a link or readmit a removed guest. Ignores key order. */
+export function checksumOfInvitations(items: ReadonlyMap<string, string>): number {
+  const encoder = new TextEncoder();
+  let sum = 0;
+  for (const item of items) sum = (sum + crc32(encoder.encode(JSON.stringify(item)))) % 2 ** 32;
+  return sum;
+}
+
+/** Null: members can serve guests from these keys. */
+export function checkInvitations(items: ReadonlyMap<string, string>, checksum: unknown): string | null {
+  if (checksum !== checksumOfInvitations(items)) return 'their checksum is wrong';
+  if (items.size > 0 && !items.has(GUEST_KEYS_KEY)) return 'the guests’ key is missing';
+  for (const [key, value] of items) {
+    const problem = checkItem(key, value);
+    if (problem !== null) return problem;
+  }
+  return null;
+}
+
+function checkItem(key: string, value: string): string | null {
+  if (key === GUEST_KEYS_KEY) {
+    const { address, secret } = fieldsIn(value);
+    return matches(ADDRESS, address) && matches(SECRET, secret) ? null : 'the guests’ key is invalid';
+  }
+  if (key.startsWith(NAMES_PREFIX)) return ID.test(value) ? null : 'a name has no valid id';
+  const path = key.startsWith(INVITATIONS_PREFIX) ? key.slice(INVITATIONS_PREFIX.length) : '';
+  if (ID.test(path)) return checkInvitation(path, fieldsIn(value));
+  return REMOVAL.test(path) ? null : 'a key is unknown';
+}
+
+function checkInvitation(id: string, stored: Fields): string | null {
+  // The terms of 0.3.0 lack two fields.
+  const terms: Fields = { name: null, readOwn: [], ...(Object(stored['terms']) as Fields) };
+  if (terms['id'] !== id) return 'id: expected that of the key';
+  if (!matches(ID, stored['token'])) return 'token: expected 22 letters, digits, - or _';
+  const { expiresAt } = terms;
+  if (expiresAt !== null && !Number.isFinite(expiresAt)) return 'expiresAt: expected a time';
+  return checkTerms(terms);
+}
+
+function matches(pattern: RegExp, text: unknown): boolean {
+  return typeof text === 'string' && pattern.test(text);
+}
+
+/** A value that is not a JSON object has no fields. */
+function fieldsIn(value: string): Fields {
+  try {
+    return Object(JSON.parse(value)) as Fields;
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,217 @@
+import { encodeTransaction } from '../../../core/kv/instruction.ts';
+import { KeyValueMachine } from '../../../core/kv/machine.ts';
+import { ANCESTORS_KEY, GUESTS, ORIGIN_KEY, RESERVED, TRANSIENT } from '../../../core/kv/reserved.ts';
+import { CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
+import { MAX_STATE_BYTES } from '../../../core/raft/log-entry.ts';
+import { SessionMachine } from '../../../core/session/machine.ts';
+import { checkKey, checkValue } from '../../../shared/base/text-checks.ts';
+import { encodingOf } from '../../../shared/text/decode.ts';
+import { LineSplitter } from '../../../shared/text/lines.ts';
+import type { RoomConfig } from '../../contract/room-contract.ts';
+import { type BootstrapState, BackupError } from '../../../node/replica/bootstrap-state.ts';
+import type { Backup } from '../../../node/contract/contract.ts';
+import { checkInvitations, checksumOfInvitations } from './backup-invitations.ts';
+import type { Capture } from '../../../node/operations/node-operations.ts';
+import type { WorkerPlatform } from '../../../node/platform/platform.ts';
+
+/** Writes and reads backups. docs/library-reference.md describes the format. */
+
+const FORMAT = 'tabraft-backup';
+const VERSION = 1;
+/** Earlier releases reject this version. They would serve its guests without looking for the original cluster. */
+const VERSION_WITH_INVITATIONS = 2;
+/** Files are written and read in chunks of about this size. */
+const CHUNK_SIZE = 1024 * 1024;
+/** The library's own keys have a prefix in front of the app's text, such as a timer's id. It is shorter than this. */
+const RESERVED_PREFIX_BYTES = 64;
+/**
+ * A cluster can exceed its limit: by an eighth through the concurrent writes of followers, and by a little more through
+ * writes that are not applied yet (`size-limit.ts`). Its backup must still open.
+ */
+const MAX_RESTORED_BYTES = (MAX_STATE_BYTES * 4) / 3;
+
+/** Writes a captured state as a backup. The node keeps running meanwhile. */
+export async function writeBackup(
+  { revision, view, roomId }: Capture & { readonly roomId?: string },
+  app: string,
+  inShortTasks: WorkerPlatform['inShortTasks'],
+  withInvitations = false,
+): Promise<Blob> {
+  const lineOf = (record: object): string => `${JSON.stringify(record)}\n`;
+  const chunks: Blob[] = [];
+  const invitations: { key: string; value: string; modified: number }[] = [];
+  const version = withInvitations ? VERSION_WITH_INVITATIONS : VERSION;
+  let text = lineOf({ format: FORMAT, version, app, roomId, revision });
+  let keys = 0;
+  await inShortTasks(view.items(), ([key, read]) => {
+    const { value, owner, modified } = read();
+    if (withInvitations && key.startsWith(GUESTS) && key !== ORIGIN_KEY)
+      invitations.push({ key, value, modified });
+    if (owner !== 0 || key.startsWith(TRANSIENT)) return;
+    keys += 1;
+    text += lineOf({ key, value });
+    if (text.length < CHUNK_SIZE) return;
+    chunks.push(new Blob([text]));
+    text = '';
+  });
+  invitations.sort((one, other) => one.modified - other.modified);
+  const oldestFirst = new Map(invitations.map(({ key, value }) => [key, value]));
+  for (const [key, value] of oldestFirst) text += lineOf({ key, value });
+  const checksum = withInvitations ? checksumOfInvitations(oldestFirst) : undefined;
+  text += lineOf({ end: true, keys: keys + oldestFirst.size, checksum });
+  return new Blob([...chunks, text], { type: 'application/x-ndjson' });
+}
+
+/** Throws a `BackupError`. All keys of the app get revision 1. */
+export async function readBackup(
+  { file, app }: Backup,
+  config: RoomConfig,
+  createId: () => string,
+): Promise<BootstrapState> {
+  const reader = new BackupReader(app, config);
+  await readRecords(file, (record) => reader.take(record));
+  return reader.finish(createId);
+}
+
+type BackupRecord = Partial<Record<string, unknown>>;
+
+/** Builds a state from the records of a backup. */
+class BackupReader {
+  readonly #values = new KeyValueMachine();
+  readonly #machine = new SessionMachine(this.#values);
+  /** The keys under `GUESTS`. They are stored last. */
+  readonly #invitations = new Map<string, string>();
+  #invitationChars = 0;
+  #hasInvitations = false;
+  #stage: 'header' | 'keys' | 'end' = 'header';
+
+  constructor(
+    private readonly app: string,
+    private readonly config: RoomConfig,
+  ) {
+    this.#machine.upgrade(CLUSTER_VERSION, 1);
+    this.#machine.voting = config.voting ?? null;
+  }
+
+  /** Returns the record's problem. Null: it has none. */
+  take(record: BackupRecord): string | null {
+    if (this.#stage === 'end') return 'there is more after the last line';
+    if (this.#stage === 'header') return this.#takeHeader(record);
+    return record['end'] === true ? this.#takeEnd(record) : this.#takeKey(record);
+  }
+
+  finish(createId: () => string): BootstrapState {
+    if (this.#stage !== 'end') throw rejection(this.#stage === 'header' ? 'it is empty' : TRUNCATED);
+    let index = 1;
+    if (this.#invitations.size > 0) this.#set(ORIGIN_KEY, createId(), index);
+    // The list of invitations is in the order of their revisions.
+    for (const [key, value] of this.#invitations) {
+      index += 1;
+      this.#set(key, value, index);
+    }
+    return { index, term: 1, timeMs: 0, data: this.#machine.snapshot(), registers: [] };
+  }
+
+  #takeHeader({ format, version, app }: BackupRecord): string | null {
+    this.#stage = 'keys';
+    this.#hasInvitations = version === VERSION_WITH_INVITATIONS;
+    if (format !== FORMAT) return 'it is not a tabraft backup';
+    if (version !== VERSION && !this.#hasInvitations)
+      return `it has version ${String(version)}, and this release reads versions ${VERSION} and ${VERSION_WITH_INVITATIONS}`;
+    return app === this.app ? null : `it is a backup of the app "${String(app)}"`;
+  }
+
+  #takeKey({ key, value }: BackupRecord): string | null {
+    const { limits } = this.config;
+    const isReserved = typeof key === 'string' && key.startsWith(RESERVED);
+    const problem =
+      checkKey(key, limits.keyBytes + (isReserved ? RESERVED_PREFIX_BYTES : 0)) ??
+      (typeof value === 'string' ? checkValue(value, limits.valueBytes) : 'value: expected a string');
+    return problem ?? this.#add(key as string, value as string);
+  }
+
+  #add(key: string, value: string): string | null {
+    if (this.#values.get(key) !== null || this.#invitations.has(key)) return `the key "${key}" comes twice`;
+    if (key === ANCESTORS_KEY) return 'a backup cannot name earlier rooms';
+    if (key.startsWith(GUESTS)) {
+      if (!this.#hasInvitations) return `a backup of version ${VERSION} cannot have invitations`;
+      this.#invitations.set(key, value);
+      this.#invitationChars += key.length + value.length;
+    } else {
+      this.#set(key, value, 1);
+    }
+    const bytes = this.#values.bytes + this.#invitationChars;
+    return bytes > MAX_RESTORED_BYTES ? 'it is larger than a cluster may be' : null;
+  }
+
+  #takeEnd({ keys, checksum }: BackupRecord): string | null {
+    this.#stage = 'end';
+    const count = this.#values.size + this.#invitations.size;
+    if (keys !== count) return `it should have ${String(keys)} keys, and has ${count}`;
+    const problem = this.#hasInvitations ? checkInvitations(this.#invitations, checksum) : null;
+    // The problem is not specific to this line, so the message has no line number.
+    if (problem !== null) throw rejection(`its invitations are damaged: ${problem}`);
+    return null;
+  }
+
+  #set(key: string, val: string, revision: number): void {
+    const at = { clusterVersion: CLUSTER_VERSION, revision, hasSession: () => false };
+    this.#values.apply(encodeTransaction([{ op: 'SET', key, val }]), at);
+  }
+}
+
+const TRUNCATED = 'it is truncated';
+
+function rejection(problem: string): BackupError {
+  return new BackupError(`The backup cannot be restored: ${problem}.`);
+}
+
+/** Reads one JSON object a line, or one JSON array of them. Stops at the first problem that `take` returns. */
+async function readRecords(file: Blob, take: (record: object) => string | null): Promise<void> {
+  const splitter = new LineSplitter();
+  let decoder: TextDecoder | undefined;
+  let number = 0;
+  let count = 0;
+  const add = (record: unknown, place: string): void => {
+    count += 1;
+    const problem = take(Object(record) as object);
+    if (problem !== null) throw rejection(count === 1 ? problem : `${place}: ${problem}`);
+  };
+  /** Null: the file has one object a line. */
+  let array: string[] | null = null;
+  for (let offset = 0; offset < file.size; offset += CHUNK_SIZE) {
+    const isLast = offset + CHUNK_SIZE >= file.size;
+    const bytes = new Uint8Array(await file.slice(offset, offset + CHUNK_SIZE).arrayBuffer());
+    let text: string;
+    try {
+      text = (decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true })).decode(bytes, {
+        stream: true,
+      });
+    } catch {
+      throw rejection('it is neither UTF-8 nor UTF-16');
+    }
+    if (offset === 0 && text.trimStart().startsWith('[')) array = [];
+    if (array?.push(text)) continue;
+    const lines = splitter.split(text, isLast);
+    for (const [at, line] of lines.entries()) {
+      number += 1;
+      if (line.trim() === '') continue;
+      const record = parsed(line);
+      if (record === undefined && count > 0)
+        throw rejection(isLast && at === lines.length - 1 ? TRUNCATED : `line ${number}: it is not JSON`);
+      add(record, `line ${number}`);
+    }
+  }
+  if (array === null) return;
+  const records = parsed(array.join('')) as unknown[] | undefined;
+  if (records === undefined) throw rejection('it is truncated or not JSON');
+  for (const [at, record] of records.entries()) add(record, `element ${at + 1}`);
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,56 @@
+import type { DiscardResult, DiscardTerms } from '../../contract/discard-terms.ts';
+import { hasOwnWrites, isBehind } from '../../contract/fingerprint.ts';
+import { writeBackup } from '../backups/backup.ts';
+import { Rollbacks } from '../../rollbacks/rollbacks.ts';
+import type { RoomWorkerPlatform } from '../platform/platform.ts';
+import type { Fingerprinter } from './fingerprinter.ts';
+import type { ReplicaState } from './replica-state.ts';
+
+/**
+ * Recovery discards every replica through this class. A mistake in fork detection therefore costs a restore, and not
+ * the data (docs/decisions/recovery.md).
+ */
+export class Discarder {
+  constructor(
+    private readonly platform: RoomWorkerPlatform,
+    private readonly fingerprinter: Fingerprinter,
+  ) {}
+
+  /**
+   * Saves the replica as a rollback, unless the survivor provably has all of its writes. Only then calls `remove`. A
+   * caller without `remove` abandons the replica itself, after the result `discarded` or `dropped`.
+   */
+  async discard(
+    replica: ReplicaState,
+    terms: DiscardTerms,
+    remove?: () => Promise<void>,
+  ): Promise<DiscardResult> {
+    const result = await this.#save(replica, terms);
+    if (result === 'discarded' || result === 'dropped') await remove?.();
+    return result;
+  }
+
+  async #save(replica: ReplicaState, terms: DiscardTerms): Promise<DiscardResult> {
+    const { platform } = this;
+    const { survivor, ownWrites, app, roomId, clusterId } = terms;
+    const fingerprint = await this.fingerprinter.take(replica);
+    if (!hasOwnWrites(fingerprint, survivor)) return 'discarded';
+    if (ownWrites === 'keep') return isBehind(survivor, fingerprint) ? 'ahead' : 'diverged';
+    const capture = { revision: replica.index, view: replica.values.view(), roomId };
+    const file = {
+      id: platform.createId(),
+      backup: await writeBackup(capture, app, platform.inShortTasks),
+    };
+    try {
+      await new Rollbacks(platform.rollbacks, clusterId).add(
+        file,
+        fingerprint,
+        Math.round(platform.clock.deviceNow()),
+      );
+      return 'discarded';
+    } catch (error) {
+      if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
+      return ownWrites === 'drop' ? 'dropped' : 'no-space';
+    }
+  }
+}

@@ -1,0 +1,155 @@
+import type { MemberId } from '../../../core/common/ids.ts';
+import { isSettled } from '../../../core/raft/quiescence.ts';
+import { RENEW_MS, type ConfirmTerm } from '../../../node/session/lease.ts';
+import type { RestDeps, RestMessage } from './idle-deps.ts';
+
+/** A member holds its pong back for this long. So a round renews a lease as often as the log would. */
+export const ROUND_MS = RENEW_MS;
+/** After its pong, a member waits this long for the next round. That is less than any election timeout. */
+export const GRACE_MS = 600;
+/** The nonce of a ping that only wakes its receiver. No round and no other ping has it. */
+export const WAKE_NONCE = 0;
+/** A follower that wakes up wakes the others after this delay, unless it hears from the leader, which then does so. */
+const TELL_MS = 100;
+
+/** What a node knows from its last pong. */
+interface Responded {
+  readonly term: number;
+  readonly round: number;
+  /** Confirm the lease terms that start at this pong and at the previous one, respectively. */
+  readonly confirm: ConfirmTerm;
+  readonly confirmEarlier: ConfirmTerm | null;
+}
+
+/** One node's side of quiescence (docs/decisions/idle-rooms.md). The leader runs it too, and receives its own pings. */
+export class RestingNode {
+  #responded: Responded | null = null;
+  /**
+   * When the node wakes, log time resumes from this moment: the leader's last ping, or a follower's last pong while
+   * quiescent. The pong of the preparation round does not count, because other leases may have been renewed after it.
+   */
+  #logTimeFrom = 0;
+  /** Cancels the next pong, the wait for the next round, or the pings that wake the others. */
+  #cancel = (): void => undefined;
+
+  constructor(
+    private readonly deps: RestDeps,
+    private readonly onWake: () => void,
+  ) {}
+
+  onPing(ping: RestMessage): void {
+    if (!this.isFromLeader(ping)) return;
+    if (ping.rest.index === 0) {
+      this.wake();
+      this.#responded = null;
+      // The election timeout depends on the round trip, which is not measured during quiescence, so measure it now. The
+      // pong arrives before the first round.
+      void this.deps.pinger.ping(ping.from, GRACE_MS);
+      this.deps.lease.renewNow(() => this.#respond(ping));
+    } else if (this.mayRest(ping)) this.#rest(ping);
+    else {
+      this.wake();
+      // The leader is quiescent, so no heartbeat would come.
+      this.#sendWake([ping.from]);
+      this.#setTimer(TELL_MS, () => this.wakeOthers());
+    }
+  }
+
+  isFromLeader({ from, rest }: RestMessage): boolean {
+    const { raft } = this.deps;
+    return rest.term === raft.term && from === raft.leader;
+  }
+
+  /** This node has responded to the round before, and has done nothing since. */
+  mayRest({ nonce, rest }: RestMessage): boolean {
+    const { raft, driver } = this.deps;
+    const isNext = this.#responded?.term === rest.term && this.#responded.round + 1 === nonce;
+    const isIdle = driver.isResting || (driver.isBetweenTurns && isSettled(raft));
+    return isNext && isIdle && raft.appliedIndex === rest.index;
+  }
+
+  #rest(ping: RestMessage): void {
+    const { clock, raft, driver, pinger, lease } = this.deps;
+    const isLeader = raft.leadership !== null;
+    if (isLeader || !driver.isResting) this.#logTimeFrom = clock.now();
+    if (driver.isResting) this.#responded?.confirmEarlier?.(this.leaseMs());
+    else {
+      driver.rest(() => this.wake());
+      pinger.rest();
+      lease.rest();
+    }
+    this.#setTimer(this.pauseMs(), () => {
+      if (!isLeader) this.#logTimeFrom = clock.now();
+      this.#setTimer(GRACE_MS, () => this.wake('unanswered'));
+      this.#respond(ping);
+    });
+  }
+
+  pauseMs(): number {
+    return ROUND_MS;
+  }
+
+  /**
+   * How long the lease lasts from this node's pong before the last one. The round after that pong is complete. So each member
+   * has paused for `ROUND_MS` since then, and still followed this leader, whose log time was then that of the newest entry.
+   */
+  leaseMs(): number {
+    const { machine, lease } = this.deps;
+    return ROUND_MS + machine.leftMsOf(lease.id ?? 0);
+  }
+
+  #respond({ from, nonce, rest }: RestMessage): void {
+    const { raft, lease, send } = this.deps;
+    const confirmEarlier = this.#responded?.confirm ?? null;
+    this.#responded = {
+      term: rest.term,
+      round: nonce,
+      confirm: lease.startTerm(),
+      confirmEarlier,
+    };
+    send({ type: 'pong', from: raft.id, to: from, nonce, rest: { ...rest, lease: lease.id ?? 0 } });
+  }
+
+  /** The log time that the core has missed. A tab that has slept makes up for no more than a round. */
+  restedMs(): number {
+    return Math.floor(Math.min(this.deps.clock.now() - this.#logTimeFrom, ROUND_MS + GRACE_MS));
+  }
+
+  wake(outcome: 'unanswered' | 'woken' = 'woken'): void {
+    const { raft, driver, pinger, lease } = this.deps;
+    if (!driver.isResting) return;
+    const isOverdue = outcome === 'unanswered' && raft.leadership === null;
+    driver.noteRested(isOverdue ? GRACE_MS : this.restedMs(), outcome);
+    this.#responded = null;
+    pinger.wake();
+    lease.wake();
+    this.#setTimer(isOverdue ? 0 : TELL_MS, () => this.wakeOthers());
+    this.onWake();
+  }
+
+  /** A leader wakes the others with its heartbeats. If it hangs, each voter must be awake for the election. */
+  wakeOthers(): void {
+    const { raft } = this.deps;
+    if (raft.leadership === null) this.#sendWake(raft.membership.linked);
+  }
+
+  /** Call it after a message that the leader sends to all members, and that wakes them. */
+  onLeaderHeard(): void {
+    if (!this.deps.driver.isResting) this.#cancel();
+  }
+
+  close(): void {
+    this.wake();
+    this.#cancel();
+  }
+
+  #sendWake(members: readonly MemberId[]): void {
+    const { raft, send } = this.deps;
+    for (const to of members) send({ type: 'ping', from: raft.id, to, nonce: WAKE_NONCE });
+  }
+
+  #setTimer(delayMs: number, callback: () => void): void {
+    this.#cancel();
+    this.#cancel = this.deps.clock.after(delayMs, callback);
+  }
+}

@@ -1,0 +1,134 @@
+import type { MemberId } from '../../../core/common/ids.ts';
+import { hasWholeLog, isSettled, membersToRest } from '../../../core/raft/quiescence.ts';
+import type { RestDeps, RestMessage } from './idle-deps.ts';
+
+/** A room becomes quiescent after this long without work. */
+export const QUIET_MS = 5000;
+/** Quiescence must begin within this time of its preparation, while the leases are still fresh. */
+const PREPARE_MS = 1500;
+/** A room with a slower member stays awake. Its elections take so long that a lease has no time to spare. */
+const MAX_ROUND_TRIP_MS = 300;
+
+export interface RoundsDeps extends RestDeps {
+  /** Whether the member's release supports quiescence. */
+  canRest(member: MemberId): boolean;
+  /** Whether other parts of the node need the room awake. */
+  isNeeded(): boolean;
+}
+
+interface Round {
+  readonly term: number;
+  /** The last log index, at which the room is quiescent. 0 in the preparation round. */
+  readonly index: number;
+  readonly members: readonly MemberId[];
+  readonly startedAt: number;
+  /** The lease of each member that has responded. */
+  readonly leases: Map<MemberId, number>;
+}
+
+/** The leader's ping rounds, which start and maintain quiescence (docs/decisions/idle-rooms.md). */
+export class RestRounds {
+  #round: Round | null = null;
+  /** The number of the newest round. */
+  #number = 0;
+  #workedAt: number;
+  #workCount = 0;
+
+  constructor(
+    private readonly deps: RoundsDeps,
+    private readonly wake: () => void,
+  ) {
+    this.#workedAt = deps.clock.now();
+  }
+
+  /** Whether the member takes part in the current round. */
+  includes(member: MemberId): boolean {
+    return this.#round?.members.includes(member) === true;
+  }
+
+  /** Ends the current round. The next one waits until the room has been quiet again. */
+  onWork(): void {
+    this.#round = null;
+    this.#workedAt = this.deps.clock.now();
+  }
+
+  onTurn(): void {
+    const { raft, values, clock } = this.deps;
+    const round = this.#round;
+    if (round !== null && round.index > 0) return;
+    const workCount = raft.term + values.changeCount + (raft.leadership?.readRound ?? 0);
+    const isLate = round !== null && clock.now() - round.startedAt > PREPARE_MS;
+    if (workCount !== this.#workCount || raft.leadership === null || isLate) this.onWork();
+    else if (round !== null) this.#continue(round);
+    else if (clock.now() - this.#workedAt >= QUIET_MS) this.#prepare();
+    this.#workCount = workCount;
+  }
+
+  onPong({ from, nonce, rest }: RestMessage): void {
+    const round = this.#round;
+    if (round?.term !== rest.term || nonce !== this.#number || !this.includes(from)) return;
+    round.leases.set(from, rest.lease);
+    this.#continue(round);
+  }
+
+  #prepare(): void {
+    const members = this.#membersToRest();
+    if (members !== null) this.#start(0, members);
+  }
+
+  /** Starts the next round, once this one is complete. A room that prepares may still wait for the last entries. */
+  #continue(round: Round): void {
+    const { raft, driver, clock } = this.deps;
+    if (!this.isComplete(round)) return;
+    const isResting = round.index > 0;
+    if (this.#mayContinue(round) && (isResting || clock.now() - round.startedAt <= PREPARE_MS)) {
+      if (isResting) driver.noteRested(Math.floor(clock.now() - round.startedAt), 'complete');
+      this.#start(raft.log.lastIndex, round.members);
+    } else if (isResting) this.wake();
+  }
+
+  isComplete({ members, leases }: Round): boolean {
+    return leases.size === members.length;
+  }
+
+  #mayContinue(round: Round): boolean {
+    const { raft, driver } = this.deps;
+    return (
+      driver.isBetweenTurns &&
+      isSettled(raft) &&
+      round.term === raft.term &&
+      this.#membersToRest()?.join() === round.members.join() &&
+      round.members.every((member) => hasWholeLog(raft, member)) &&
+      this.hasEachOwnerResponded(round)
+    );
+  }
+
+  /** A departed tab's lease must expire, which requires log time to advance. */
+  hasEachOwnerResponded({ leases }: Round): boolean {
+    const responded = new Set(leases.values());
+    return [...this.deps.values.owners()].every((lease) => responded.has(lease));
+  }
+
+  /** Returns null if the room must stay awake. Every reachable tab must take part. */
+  #membersToRest(): MemberId[] | null {
+    const { raft, pinger } = this.deps;
+    const members = this.deps.isNeeded() ? null : membersToRest(raft);
+    if (members === null) return null;
+    const heard = raft.membership.linked.filter((id) => pinger.isReachable(id));
+    const areAllFit = heard.every((id) => members.includes(id) && this.isFit(id));
+    return areAllFit && heard.length + 1 === members.length ? members : null;
+  }
+
+  isFit(member: MemberId): boolean {
+    return this.deps.canRest(member) && this.deps.pinger.typicalMs(member) <= MAX_ROUND_TRIP_MS;
+  }
+
+  #start(index: number, members: readonly MemberId[]): void {
+    const { raft, clock, send } = this.deps;
+    const { id: from, term } = raft;
+    this.#number += 1;
+    this.#round = { term, index, members, startedAt: clock.now(), leases: new Map() };
+    const ping = { type: 'ping', from, nonce: this.#number, rest: { term, index, lease: 0 } } as const;
+    for (const to of members) send({ ...ping, to });
+  }
+}

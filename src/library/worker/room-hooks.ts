@@ -1,0 +1,106 @@
+import type { MemberId } from '../../core/common/ids.ts';
+import type { Message } from '../../core/message.ts';
+import type { NodeStatus, SeenWrite } from '../../node/contract/contract.ts';
+import type { RoomHint, RoomStatus } from '../contract/room-contract.ts';
+import { CopyGuard } from './copies/copy-guard.ts';
+import { StoredCopies } from './copies/stored-copies.ts';
+import { Departures } from './voters/departures.ts';
+import { Rest } from './idle/quiescence.ts';
+import type { ExtendedNode, ExtensionHooks } from '../../node/network/extensions.ts';
+import type { RunningParts } from '../../node/network/networked-replica.ts';
+
+/** Connects a node to the three mechanisms of a room: replica comparison, voter placement and idling. */
+export class RoomHooks implements ExtensionHooks {
+  readonly guard: CopyGuard;
+  readonly copies: StoredCopies;
+  readonly departures: Departures;
+  readonly #rest: Rest;
+
+  constructor(
+    private readonly parts: RunningParts,
+    { core, pinger, links, run, send, isBusy }: ExtendedNode,
+  ) {
+    const { platform, clusterId, config } = parts;
+    const { clock } = platform;
+    this.guard = new CopyGuard({ ...core, clock, run, onChange: () => links.review() });
+    this.copies = new StoredCopies(platform, clusterId, config.storage.kind);
+    this.departures = new Departures({
+      ...parts,
+      core,
+      pinger,
+      copies: this.copies,
+      history: this.guard.own,
+    });
+    this.#rest = new Rest({
+      ...core,
+      clock,
+      pinger,
+      send,
+      canRest: (member) => links.capabilitiesOf(member)?.rests === true,
+      isNeeded: () => isBusy() || this.departures.isFlaky,
+    });
+  }
+
+  get isAbandoned(): boolean {
+    return this.guard.isAbandoned;
+  }
+
+  get isOutdated(): boolean {
+    return this.guard.status?.isOutdated === true;
+  }
+
+  /** Adds the room's fields to the node's status. */
+  extend(status: NodeStatus): RoomStatus {
+    const { guard, departures } = this;
+    return {
+      ...status,
+      // A room removes members automatically, and users cannot.
+      removedWhileAway: status.removed,
+      voting: departures.status(),
+      ...(guard.status !== null && { copies: guard.status }),
+      ...departures.partedSiblings,
+      ...(guard.own.hasLostWrite && { hasLostWrite: true }),
+    };
+  }
+
+  markAt(revision: number): number | undefined {
+    return this.guard.own.runAt(revision);
+  }
+
+  takeNewWrite(): SeenWrite | null {
+    return this.guard.own.takeNewWrite();
+  }
+
+  intercept(message: Message): boolean {
+    return this.#rest.receive(message);
+  }
+
+  onNetworkChange(): void {
+    this.#rest.wake();
+  }
+
+  onLinks(linked: readonly MemberId[]): void {
+    this.departures.onLinks(linked);
+  }
+
+  onHint(hint: RoomHint): void {
+    if (hint.type !== 'seen') {
+      this.#rest.wake();
+      this.departures.onHint(hint);
+    } else if (hint.member === this.parts.memberId) {
+      this.guard.own.setSeen(hint);
+    } else {
+      this.copies.seen.set(hint.member as MemberId, hint);
+    }
+  }
+
+  onTurn(): void {
+    this.departures.onTurn();
+    this.#rest.onTurn();
+  }
+
+  close(): void {
+    this.#rest.close();
+    this.departures.close();
+  }
+}

@@ -1,0 +1,116 @@
+import { assert } from '../../core/common/assert.ts';
+import { ANCESTORS_KEY, GUEST_KEYS_KEY } from '../../core/kv/reserved.ts';
+import { PROFILES } from '../../core/raft/profiles.ts';
+import type { Rules } from '../../core/raft/rules.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import type { StorageError } from '../../node/storage/common/storage.ts';
+import type { CopyCalls, RoomApi, RoomConfig, RoomStatus } from '../contract/room-contract.ts';
+import { createCopyCalls } from './copies/copy-calls.ts';
+import { firstEntryOf } from './copies/marks.ts';
+import type { ExtendedNode, Instrumentation, NodeExtension } from '../../node/network/extensions.ts';
+import { NetworkedReplica } from '../../node/network/networked-replica.ts';
+import type { NodeOperations } from '../../node/operations/node-operations.ts';
+import type { Subscriptions } from '../../node/operations/subscriptions.ts';
+import type { RoomWorkerPlatform } from './platform/platform.ts';
+import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
+import type { Replica } from '../../node/replica/replica.ts';
+import type { QuotaState } from '../../node/space/space.ts';
+import type { HostedParts, HostedReplica } from '../../node/worker-main.ts';
+import { RoomHooks } from './room-hooks.ts';
+
+export type RoomParts = HostedParts<RoomConfig, RoomWorkerPlatform>;
+
+/** Makes a node a member of a room. */
+class RoomExtension implements NodeExtension {
+  readonly profile = PROFILES.room;
+  // Without its commit index, this replica would let a restored leader overwrite its last writes.
+  readonly flushesOnClose = true;
+  hooks: RoomHooks | null = null;
+
+  constructor(private readonly parts: RoomParts) {}
+
+  rules(raft: () => Raft, run: number): Partial<Rules> {
+    return {
+      firstEntry: () => firstEntryOf(raft(), run),
+      allowedAbsenceTicks: (usual) => this.hooks?.departures.keepers.allowedAbsenceTicks(usual) ?? usual,
+    };
+  }
+
+  attach(node: ExtendedNode): RoomHooks {
+    this.hooks = new RoomHooks(this.parts, node);
+    return this.hooks;
+  }
+}
+
+/** The node in an app's worker: a `NetworkedReplica` with the room's extension, status and calls. */
+export class RoomNode implements HostedReplica<RoomStatus> {
+  readonly core: Replica;
+  readonly operations: NodeOperations;
+  readonly subscriptions: Subscriptions;
+  readonly #copyCalls: CopyCalls | null;
+
+  /** Only the test kits pass `instruments`. */
+  static async start<S>(parts: RoomParts, instruments: Instrumentation<S> | null = null): Promise<RoomNode> {
+    const extension = parts.config.voting === undefined ? null : new RoomExtension(parts);
+    const node = await NetworkedReplica.start(parts, instruments, extension);
+    return new RoomNode(node, extension?.hooks ?? null, parts.platform);
+  }
+
+  private constructor(
+    private readonly node: NetworkedReplica<unknown>,
+    /** Null: there is no voting policy. Tests use that to simulate the tabs of release 0.1.0. */
+    private readonly hooks: RoomHooks | null,
+    platform: RoomWorkerPlatform,
+  ) {
+    this.core = node.core;
+    this.operations = node.operations;
+    this.subscriptions = node.subscriptions;
+    this.#copyCalls = hooks && createCopyCalls(node, hooks.guard, hooks.copies, platform);
+  }
+
+  get copyCalls(): CopyCalls {
+    assert(this.#copyCalls !== null, 'only a node with a voting policy compares replicas');
+    return this.#copyCalls;
+  }
+
+  get urgentStatusKey(): string {
+    return `${this.node.urgentStatusKey} ${this.hooks?.departures.version} ${this.#hasGuestKeys}`;
+  }
+
+  get stateBytes(): number {
+    return this.node.stateBytes;
+  }
+
+  get #hasGuestKeys(): boolean {
+    return this.core.values.item(GUEST_KEYS_KEY) !== null;
+  }
+
+  status(): RoomStatus {
+    const status = this.node.status();
+    const ancestors = this.core.values.get(ANCESTORS_KEY);
+    return {
+      ...(this.hooks?.extend(status) ?? status),
+      ...(ancestors !== null && { ancestors }),
+      ...(this.#hasGuestKeys && { hasGuestKeys: true }),
+    };
+  }
+
+  readonly handOver: RoomApi['handOver'] = async (...given) =>
+    this.hooks?.departures.handOver(...given) ?? null;
+
+  bootstrapState(): BootstrapState | null {
+    return this.node.bootstrapState();
+  }
+
+  setQuota(quota: QuotaState): void {
+    this.node.setQuota(quota);
+  }
+
+  fail(error: StorageError): void {
+    this.node.fail(error);
+  }
+
+  close(): Promise<void> {
+    return this.node.close();
+  }
+}

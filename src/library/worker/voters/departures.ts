@@ -1,0 +1,197 @@
+import type { MemberId } from '../../../core/common/ids.ts';
+import { allMembers, electorates, findMember, isVoter } from '../../../core/raft/configuration.ts';
+import type { DepartureIntent } from './placement.ts';
+import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../../../core/raft/state.ts';
+import type { VotingPolicy } from '../../../core/session/voting.ts';
+import { EndedLeases } from './ended-leases.ts';
+import { HandOver, type LeaveResult } from './hand-over.ts';
+import { Keepers } from './keepers.ts';
+import { Roster } from './roster.ts';
+import { VotePlacer } from './vote-placer.ts';
+import type { Pinger } from '../../../node/round-trips/pinger.ts';
+import { writeRoundTripMs } from '../../../node/round-trips/round-trips.ts';
+import type { Request } from '../../../node/session/session.ts';
+import type { NodeNotice } from '../../../node/contract/contract.ts';
+import type { DepartureHint, VotingStatus } from '../../contract/room-contract.ts';
+import type { OwnHistory } from '../copies/own-history.ts';
+import type { StoredCopies } from '../copies/stored-copies.ts';
+import type { WorkerPlatform } from '../../../node/platform/platform.ts';
+import type { Replica } from '../../../node/replica/replica.ts';
+import { Siblings } from './siblings.ts';
+
+/** The status rounds the round-trip time down to this step, so that it does not change with each measurement. */
+const ROUND_TRIP_STEP_MS = 250;
+
+interface DeparturesDeps {
+  readonly platform: WorkerPlatform;
+  readonly clusterId: string;
+  readonly copies: StoredCopies;
+  readonly history: OwnHistory;
+  readonly core: Replica;
+  readonly pinger: Pinger;
+  onChange(): void;
+  onNotice?(notice: NodeNotice): void;
+}
+
+/** The worker's side of keeping a cluster working while its tabs open and close (docs/decisions/voters.md). */
+export class Departures {
+  /** Incremented on each change of `status` that the page must act on at once. */
+  version = 0;
+  readonly keepers: Keepers;
+  readonly #roster: Roster;
+  readonly #placer: VotePlacer;
+  readonly #handOver: HandOver;
+  readonly #leases: EndedLeases;
+  readonly #siblings: Siblings;
+  #settledIndex = 0;
+  #roundTripMs = 0;
+
+  constructor(private readonly deps: DeparturesDeps) {
+    const { platform, core, pinger } = deps;
+    const { clock } = platform;
+    const request: Request = (...given) => core.driver.request(...given);
+    this.#roster = new Roster(core.raft.id, clock);
+    const common = { ...core, clock, pinger, request, roster: this.#roster };
+    this.keepers = new Keepers(common);
+    const parts = { ...common, keepers: this.keepers, policy: () => this.#policy };
+    this.#placer = new VotePlacer(parts);
+    this.#handOver = new HandOver(parts, this.#placer);
+    this.#leases = new EndedLeases(parts);
+    this.#siblings = new Siblings({ ...deps, ...core, onChange: () => this.#changed() });
+  }
+
+  get isFlaky(): boolean {
+    return this.#placer.isFlaky;
+  }
+
+  get partedSiblings(): Siblings['parted'] {
+    return this.#siblings.parted;
+  }
+
+  /** A new link to the leader has no ping at first. The last value then stays, because default timeouts follow it. */
+  #measureRoundTrip(): number {
+    const { core, pinger } = this.deps;
+    const { raft } = core;
+    const { leader, id } = raft;
+    const isUnmeasured = leader !== null && leader !== id && pinger.roundTripMs(leader) === null;
+    this.#roundTripMs = Math.max(writeRoundTripMs(raft, pinger), isUnmeasured ? this.#roundTripMs : 0);
+    return this.#roundTripMs;
+  }
+
+  get #policy(): VotingPolicy {
+    const { machine, raft } = this.deps.core;
+    return machine.voting ?? { quorum: 'fixed', voters: raft.options.targetVoters };
+  }
+
+  onHint(hint: DepartureHint): void {
+    const { raft, driver } = this.deps.core;
+    const member = hint.member as MemberId;
+    const isOfVoter = (id: MemberId): boolean => isVoter(configurationInForce(raft).configuration, id);
+    if (hint.type === 'presence') {
+      const isNew = this.#roster.onAnnouncement(member, hint.page, hint.presence);
+      if (isNew && member !== raft.id && raft.leader === null && isOfVoter(member)) driver.hurry(null);
+      // A tab that opened and closed unnoticed may have stored a member.
+      if (member !== raft.id && hint.presence.stored.includes(raft.id)) this.#siblings.refresh();
+    } else if (hint.type === 'disconnected') {
+      this.#roster.onDisconnected(member, hint.page);
+    } else {
+      if (this.#roster.onGoodbye(member, hint.page) && member === raft.leader) driver.hurry(member);
+      // Each node that knows of the lease writes an entry, so the learners of other browsers leave it to the voters.
+      if (hint.lease !== null && (hint.isLocal || isOfVoter(raft.id))) this.#leases.add(hint.lease);
+      if (hint.isLocal) this.#siblings.refresh();
+    }
+    this.#placer.review();
+    this.#changed();
+  }
+
+  onLinks(linked: readonly MemberId[]): void {
+    const { configuration } = configurationInForce(this.deps.core.raft);
+    this.#roster.onLinks(linked, (id) => findMember(configuration, id) !== null);
+    this.#siblings.refresh();
+  }
+
+  onTurn(): void {
+    const { raft } = this.deps.core;
+    const { index } = configurationInForce(raft);
+    if (index !== this.#settledIndex && index <= raft.commitIndex) {
+      this.#settledIndex = index;
+      this.version += 1;
+      if (this.#siblings.list?.closed.length !== 0) this.#siblings.refresh();
+    }
+    this.#siblings.onTurn();
+    this.#placer.onTurn();
+    this.keepers.claimVotes();
+    this.#leases.onTurn();
+  }
+
+  /** The page has announced the same intent to the other tabs. */
+  async handOver(intent: Exclude<DepartureIntent, 'stay'>, timeoutMs: number): Promise<LeaveResult | null> {
+    const { list } = this.#siblings;
+    const presence = { stored: [], closed: [], ...list, wish: intent, ageMs: 0 };
+    this.onHint({ type: 'presence', member: this.deps.core.raft.id, page: '', presence });
+    if (intent === 'leave') return this.#handOver.leave(timeoutMs);
+    await this.#handOver.yield(timeoutMs);
+    return null;
+  }
+
+  status(): VotingStatus {
+    const { raft, driver } = this.deps.core;
+    const { index, configuration } = configurationInForce(raft);
+    const isSettled = index <= raft.commitIndex && configuration.outgoing === null;
+    const committed = configurationUpTo(raft, raft.commitIndex).configuration;
+    const roundTripMs = this.#measureRoundTrip();
+    const keepers = this.keepers.list();
+    return {
+      policy: this.#policy,
+      ...(keepers.length > 0 && { keepers }),
+      electorates: electorates(configuration),
+      isSettled,
+      ...(!isSettled && { formerVoters: electorates(committed).at(-1) ?? [] }),
+      lastTerm: raft.log.lastTerm,
+      idleIndex: driver.idleIndex,
+      ballot: ballotOf(raft, keepers),
+      electionTimeoutMs: raft.election.timeoutRange[0] * raft.options.tickMs,
+      roundTripMs: roundTripMs - (roundTripMs % ROUND_TRIP_STEP_MS),
+      origin: originOf(raft),
+      siblings: this.#siblings.list,
+      left: allMembers(configuration).flatMap(({ id }) => (this.#roster.closedForMs(id) === null ? [] : id)),
+      ending: allMembers(configuration).flatMap(({ id }) =>
+        (this.#roster.intentOf(id) ?? 'stay') === 'stay' ? [] : id,
+      ),
+    };
+  }
+
+  close(): void {
+    this.#siblings.close();
+  }
+
+  #changed(): void {
+    this.version += 1;
+    this.deps.onChange();
+  }
+}
+
+/** Only the first snapshot of a successor ends with its creator's configuration. */
+function originOf({ snapshot }: Raft): VotingStatus['origin'] {
+  const { index, term = 0, configurationIndex, configuration } = snapshot?.metadata ?? {};
+  const isFirst = index !== undefined && index === configurationIndex && configuration?.namesAssigned === 1;
+  return isFirst ? { lastTerm: term, lastIndex: index } : null;
+}
+
+/**
+ * A voter campaigns with its newest configuration. A learner cannot, and the voters may have only the committed one.
+ */
+function ballotOf(raft: Raft, keepers: readonly MemberId[]): VotingStatus['ballot'] {
+  const known = new Set([configurationInForce(raft)]);
+  const committed = configurationUpTo(raft, raft.commitIndex);
+  if (ownKind(raft) !== 'voter' && committed.index > 0) known.add(committed);
+  return [...known].flatMap(({ configuration }) =>
+    electorates(configuration).map((ids) =>
+      ids.map((id) => ({
+        id,
+        name: findMember(configuration, id)?.name ?? '',
+        ...(keepers.includes(id) && { isKeeper: true }),
+      })),
+    ),
+  );
+}

@@ -1,0 +1,231 @@
+import { messageOf } from '../../../core/common/error-text.ts';
+import type { MemberId } from '../../../core/common/ids.ts';
+import { findMember } from '../../../core/raft/configuration.ts';
+import { configurationInForce } from '../../../core/raft/state.ts';
+import type { TabAnnouncement } from './roster.ts';
+import { writeRoundTripMs } from '../../../node/round-trips/round-trips.ts';
+import type { NodeNotice } from '../../../node/contract/contract.ts';
+import type { RoomStatus } from '../../contract/room-contract.ts';
+import { memberLock } from '../../../node/platform/claim.ts';
+import type { Pinger } from '../../../node/round-trips/pinger.ts';
+import { differenceOf, hasWrittenSince, haveParted } from '../copies/comparison.ts';
+import type { OwnHistory } from '../copies/own-history.ts';
+import type { StoredCopies } from '../copies/stored-copies.ts';
+import type { WorkerPlatform } from '../../../node/platform/platform.ts';
+import type { Replica } from '../../../node/replica/replica.ts';
+
+/** The polling interval doubles from `first` up to a limit that depends on whether there is a leader. */
+const POLL_MS = { first: 25, withoutLeader: 1000, withLeader: 10_000 };
+/** A tab that wants a member back waits longer than this for its lock. */
+const CONFIRM_MS = 2000;
+const READ_ROUND_TRIPS = 4;
+/** For this long, a closed tab may still count as reachable, and a new member may not have started yet. */
+const SETTLED_MS = 5000;
+/** A copy counts as unreadable after this many failed reads. */
+const READS = 3;
+
+export type SiblingList = Pick<TabAnnouncement, 'stored' | 'closed'>;
+
+interface SiblingsDeps extends Pick<Replica, 'raft' | 'driver'> {
+  readonly platform: WorkerPlatform;
+  readonly clusterId: string;
+  readonly copies: StoredCopies;
+  readonly history: OwnHistory;
+  readonly pinger: Pinger;
+  onChange(): void;
+  onNotice?(notice: NodeNotice): void;
+}
+
+/**
+ * Watches the members that this browser stores. It compares the closed ones with this node when that starts, and
+ * deletes the copies of those that are removed or run in another browser.
+ */
+export class Siblings {
+  /** Null: not known yet. */
+  list: SiblingList | null = null;
+  /** The closed copies that have writes of their own, and so must stay. `forked`: this node has such writes too. */
+  readonly #parted = new Map<string, 'newer' | 'forked'>();
+  /** The copies that have been closed since this node started, and that it has yet to compare with its own. */
+  #uncompared: readonly string[] = [];
+  #hadLeader = false;
+  readonly #failedReads = new Map<MemberId, number>();
+  /** Each function releases the lock of an unreadable copy. */
+  readonly #releases: (() => void)[] = [];
+  /** When this browser last got a new member. */
+  #grownAt = Number.NEGATIVE_INFINITY;
+  #pauseMs = POLL_MS.first;
+  #cancel: (() => void) | null = null;
+  #isChecking = false;
+  #isClosed = false;
+
+  constructor(private readonly deps: SiblingsDeps) {
+    void this.#check();
+  }
+
+  /**
+   * Call this when links or members have changed. A closed tab's worker may keep its lock a little longer, so one check
+   * is not enough.
+   */
+  refresh(): void {
+    this.#pauseMs = POLL_MS.first;
+    if (!this.#isChecking) this.#plan();
+  }
+
+  /** The comparison needs a leader, and must not wait for the next poll. */
+  onTurn(): void {
+    const hasLeader = this.deps.raft.leader !== null;
+    if (hasLeader && !this.#hadLeader && this.#uncompared.length > 0) this.refresh();
+    this.#hadLeader = hasLeader;
+  }
+
+  get parted(): Pick<RoomStatus, 'forkedSiblings' | 'newerSibling'> {
+    const members = [...this.#parted.keys()];
+    const forkedSiblings = members.filter((id) => this.#parted.get(id) === 'forked');
+    const newerSibling = members.find((id) => this.#parted.get(id) === 'newer');
+    return {
+      ...(forkedSiblings.length > 0 && { forkedSiblings }),
+      ...(newerSibling !== undefined && { newerSibling }),
+    };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const release of this.#releases) release();
+    this.#cancel?.();
+  }
+
+  #plan(): void {
+    const { platform, raft } = this.deps;
+    this.#cancel?.();
+    if (this.#isClosed) return;
+    this.#cancel = platform.clock.after(this.#pauseMs, () => void this.#check());
+    this.#pauseMs = Math.min(
+      2 * this.#pauseMs,
+      POLL_MS[raft.leader === null ? 'withoutLeader' : 'withLeader'],
+    );
+  }
+
+  async #check(): Promise<void> {
+    const { raft } = this.deps;
+    this.#isChecking = true;
+    const pauseMs = this.#pauseMs;
+    try {
+      const { closed } = await this.#read();
+      if (raft.leader !== null) await this.compareClosed();
+      const former = raft.leader === null ? undefined : closed.find((id) => this.#seemsSpare(id as MemberId));
+      if (former !== undefined) await this.#delete(former as MemberId);
+    } catch {
+      // A later check repeats a failed deletion. The node notices by itself if the storage has failed. Until then, its
+      // browser counts as having no other members.
+      if (this.list === null) this.#set({ stored: [raft.id], closed: [] });
+    }
+    this.#isChecking = false;
+    const areAllLinked = this.list?.stored.every(
+      (id) => id === raft.id || raft.membership.linked.includes(id as MemberId),
+    );
+    if (areAllLinked !== true || this.list?.closed.length !== 0 || this.#pauseMs < pauseMs) this.#plan();
+  }
+
+  async #read(): Promise<SiblingList> {
+    const { platform, clusterId, copies } = this.deps;
+    const stored = (await copies.list()).sort();
+    const { held } = await platform.queryLocks();
+    return this.#set({ stored, closed: stored.filter((id) => !held.includes(memberLock(clusterId, id))) });
+  }
+
+  #set(list: SiblingList): SiblingList {
+    if (JSON.stringify(list) === JSON.stringify(this.list)) return list;
+    if (list.stored.some((id) => this.list?.stored.includes(id) === false))
+      this.#grownAt = this.deps.platform.clock.now();
+    this.#uncompared = list.closed.filter((id) => this.list === null || this.#uncompared.includes(id));
+    this.list = list;
+    for (const id of this.#parted.keys()) if (!list.closed.includes(id)) this.#parted.delete(id);
+    this.deps.onChange();
+    return list;
+  }
+
+  #isMember(member: string): boolean {
+    return findMember(configurationInForce(this.deps.raft).configuration, member as MemberId) !== null;
+  }
+
+  #seemsSpare(member: MemberId): boolean {
+    if (this.#parted.has(member) || this.deps.platform.clock.now() - this.#grownAt < SETTLED_MS) return false;
+    return !this.#isMember(member) || (this.#pauseMs > SETTLED_MS && this.deps.pinger.isReachable(member));
+  }
+
+  async #delete(member: MemberId): Promise<void> {
+    const { copies, platform, clusterId } = this.deps;
+    const release = await platform.acquireLock(memberLock(clusterId, member), 0);
+    if (release === null) return;
+    try {
+      if (!(await this.#isSpare(member))) return;
+      const mustStay = await this.#compare(member).catch((error: unknown) =>
+        this.#onFailedRead(member, error),
+      );
+      if (mustStay === null) return;
+      if (!mustStay) await copies.delete(member);
+      this.#pauseMs = POLL_MS.first;
+    } finally {
+      // While this node holds the lock, no tab reads the copy again, and no new tab gets it as its member.
+      if (this.#failedReads.get(member) === READS && !this.#isClosed) this.#releases.push(release);
+      else release();
+    }
+  }
+
+  #onFailedRead(member: MemberId, error: unknown): null {
+    const count = (this.#failedReads.get(member) ?? 0) + 1;
+    this.#failedReads.set(member, count);
+    if (count === READS)
+      this.deps.onNotice?.({
+        level: 'warning',
+        text: `The copy of a closed tab cannot be read (${messageOf(error)}). It is kept, because it may have writes that the room lacks. A reload tries again. If another browser has the room, deleteCluster() removes this browser’s copies, and the link opens it again.`,
+      });
+    return null;
+  }
+
+  /**
+   * This node's configuration may be old, and the member a voter in a newer one. So a linearizable read confirms the
+   * removal, while the lock keeps the member from joining. The read also shows that this browser keeps a current copy.
+   * A member that answers a ping while its lock is held here runs in another browser.
+   */
+  async #isSpare(member: MemberId): Promise<boolean> {
+    const { pinger } = this.deps;
+    const [isCurrent, roundTripMs] = await Promise.all([
+      this.#catchUp(),
+      this.#isMember(member) ? pinger.ping(member, CONFIRM_MS) : null,
+    ]);
+    return isCurrent && (!this.#isMember(member) || roundTripMs !== null);
+  }
+
+  /** Resolves with true once this node has applied all that is committed. */
+  #catchUp(): Promise<boolean> {
+    const { driver, raft, pinger } = this.deps;
+    const timeoutMs = Math.max(CONFIRM_MS, READ_ROUND_TRIPS * writeRoundTripMs(raft, pinger));
+    return new Promise((resolve) =>
+      driver.request({ kind: 'read' }, timeoutMs, ({ outcome }) => resolve(outcome === 'ok')),
+    );
+  }
+
+  /** After the voters were reverted, a closed copy may be the only one that has an acknowledged write. */
+  async compareClosed(): Promise<void> {
+    if (this.#uncompared.length === 0 || !(await this.#catchUp())) return;
+    const members = this.#uncompared as readonly MemberId[];
+    this.#uncompared = [];
+    // An unreadable copy is read again before its deletion, and reported then.
+    for (const member of members)
+      await this.deps.copies.ifClosed(member, () => this.#compare(member)).catch(() => null);
+  }
+
+  /**
+   * Returns whether the closed copy has writes that this node lacks, and tells the page. Throws if it cannot be read.
+   */
+  async #compare(member: MemberId): Promise<boolean> {
+    const { copies, history } = this.deps;
+    const closed = (await copies.read(member)).history;
+    const difference = differenceOf(closed, history);
+    if (!haveParted(closed, history, difference) || !hasWrittenSince(closed, difference)) return false;
+    this.#parted.set(member, hasWrittenSince(history, difference) ? 'forked' : 'newer');
+    this.deps.onChange();
+    return true;
+  }
+}

@@ -1,0 +1,43 @@
+import { dueAt, type Deadline } from '../../shared/base/deadline.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import type { Clock } from '../../shared/base/clock.ts';
+import type { WriteResult } from '../../shared/base/results.ts';
+
+export interface HeldWrite {
+  readonly deadline: Deadline;
+  respond(result: WriteResult): void;
+}
+
+/** Holds the result of a write until this node has applied it, so that the tab's local reads and views show the write. */
+export class AppliedWrites {
+  /** The index of the last write that the tab was told has succeeded. A node that was cut off or stopped may lack it. */
+  acknowledgedIndex = 0;
+  readonly #held: (readonly [HeldWrite, WriteResult])[] = [];
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly raft: Pick<Raft, 'appliedIndex'>,
+  ) {}
+
+  /** The write has happened in any case. So a node that was cut off just now responds at the deadline. */
+  hold(write: HeldWrite, result: WriteResult): void {
+    const { index = 0 } = result;
+    if (this.raft.appliedIndex >= index || this.clock.now() >= dueAt(write.deadline))
+      this.#respond(write, result);
+    else this.#held.push([write, result]);
+  }
+
+  onTurn(): void {
+    if (this.#held.length > 0) for (const [write, result] of this.#held.splice(0)) this.hold(write, result);
+  }
+
+  /** The node has stopped. */
+  respondToAll(): void {
+    for (const [write, result] of this.#held.splice(0)) this.#respond(write, result);
+  }
+
+  #respond(write: HeldWrite, result: WriteResult): void {
+    if (result.outcome === 'ok') this.acknowledgedIndex = Math.max(this.acknowledgedIndex, result.index);
+    write.respond(result);
+  }
+}

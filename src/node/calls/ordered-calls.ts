@@ -1,0 +1,148 @@
+import { leftMsOf, timeoutUntil, type Deadline, type Timeout } from '../../shared/base/deadline.ts';
+import { decodeTransaction, encodeTransaction } from '../../core/kv/instruction.ts';
+import { type Raft, configurationInForce } from '../../core/raft/state.ts';
+import { CallQueue, type QueuedCall } from './call-queue.ts';
+import type { Clock } from '../../shared/base/clock.ts';
+import type { Lease } from '../session/lease.ts';
+import type { OnRead, OrderedReads } from './ordered-reads.ts';
+import type { Failure } from '../../shared/base/results.ts';
+import { isWorthTrying, NOT_HANDED_OVER, type NodeSession, type Request } from '../session/session.ts';
+import { isUpgradeDue, rejectTooNew } from './version-gate.ts';
+import type { KeyValueMachine } from '../../core/kv/machine.ts';
+import { COORDINATION_VERSION } from '../../core/common/cluster-version.ts';
+import { allMembers } from '../../core/raft/configuration.ts';
+
+export interface OrderedCallsDeps {
+  readonly clock: Clock;
+  readonly raft: Raft;
+  readonly values: Pick<KeyValueMachine, 'hasRevisions'>;
+  readonly request: Request;
+  readonly lease: Lease;
+  readonly session: Pick<NodeSession, 'prepare'>;
+  readonly reads: OrderedReads;
+}
+
+export interface WriteCall {
+  /** The encoded transaction. */
+  bytes: Uint8Array;
+  /** The transaction requests a lock or sets an ephemeral key. This node's lease becomes their owner. */
+  readonly needsOwner: boolean;
+  /** Infinity: the write waits until it starts or is cancelled. */
+  readonly deadline: Deadline;
+  /** Gives the finished transaction to a session. */
+  send(): void;
+  fail(failure: Failure): void;
+}
+
+const RETRY_MS = 500;
+/** A new leader upgrades the cluster version within this time, if all members allow it. */
+const UPGRADE_MS = 500;
+
+/**
+ * Starts the calls of this tab in their order (docs/decisions/reads.md). A write may have to wait for the lease, or until
+ * the node knows the cluster version.
+ */
+export class OrderedCalls {
+  readonly queue: CallQueue;
+  #clusterVersion: 'unknown' | 'requested' | 'known' = 'unknown';
+  /** The call for which the lease is being opened. */
+  #opener: QueuedCall | null = null;
+
+  constructor(readonly deps: OrderedCallsDeps) {
+    this.queue = new CallQueue(deps.clock, deps.raft.options.maxPendingRequests, NOT_HANDED_OVER);
+  }
+
+  read(timeout: Timeout, done: OnRead): void {
+    const start = (left: Timeout): boolean => {
+      if (this.#isFounding) return false;
+      this.deps.reads.read(left, done);
+      return true;
+    };
+    this.queue.add({ timeout, start, fail: done });
+  }
+
+  /** A linearizable read that waits for no other call of this tab. */
+  readUnordered(timeout: Timeout, done: OnRead): void {
+    this.deps.request({ kind: 'read' }, timeout, (result) => done(result.outcome === 'ok' ? null : result));
+  }
+
+  write(write: WriteCall): QueuedCall {
+    const call: QueuedCall = {
+      timeout: timeoutUntil(write.deadline, this.deps.clock.now()),
+      start: (left) => this.#start(write, call, left),
+      fail: (failure) => write.fail(failure),
+    };
+    this.queue.add(call);
+    return call;
+  }
+
+  #start(write: WriteCall, call: QueuedCall, left: Timeout): boolean {
+    if (this.#isFounding) return false;
+    const tooNew = rejectTooNew(this.deps.raft, write.bytes);
+    if (tooNew !== null) {
+      if (!this.#knowsClusterVersion()) return false;
+      write.fail(tooNew);
+    } else if (write.needsOwner) {
+      const owner = this.#owner(call, left);
+      if (owner === null) return false;
+      write.bytes = ownedBy(write.bytes, owner);
+      write.send();
+    } else {
+      write.send();
+    }
+    return true;
+  }
+
+  /** A new cluster enables revisions shortly after it starts, which would renumber any earlier writes. */
+  get #isFounding(): boolean {
+    const { raft, values } = this.deps;
+    if (values.hasRevisions || raft.options.level < COORDINATION_VERSION) return false;
+    const members = allMembers(configurationInForce(raft).configuration);
+    return members.length === 1 && members[0]?.id === raft.id;
+  }
+
+  /**
+   * A node that joins has the first cluster version in its log, whatever the tabs run. The log also lags for a moment after
+   * the last older tab has reloaded.
+   */
+  #knowsClusterVersion(): boolean {
+    const { clock, request, raft, lease } = this.deps;
+    if (this.#clusterVersion === 'known' && isUpgradeDue(raft)) this.#clusterVersion = 'unknown';
+    if (this.#clusterVersion !== 'unknown') return this.#clusterVersion === 'known';
+    this.#clusterVersion = 'requested';
+    request({ kind: 'read' }, lease.ttlMs, ({ outcome }) => {
+      clock.after(UPGRADE_MS, () => {
+        this.#clusterVersion = outcome === 'ok' ? 'known' : 'unknown';
+        this.queue.resume();
+      });
+    });
+    return false;
+  }
+
+  /** The id of the lease. Null: it is being opened. */
+  #owner(call: QueuedCall, left: Timeout): number | null {
+    const { clock, lease, session } = this.deps;
+    if (lease.id === null && this.#opener === call) return null;
+    this.#opener = call;
+    // The write needs a session too. Opened after the lease, it would cost two more round trips.
+    session.prepare(lease.ttlMs);
+    lease.open(left === Infinity ? lease.ttlMs : leftMsOf(left, clock.now()), (result) => {
+      if (result.outcome === 'ok') {
+        this.#opener = null;
+      } else if (isWorthTrying(result) || result.code === 'not-a-member') {
+        clock.after(RETRY_MS, () => {
+          this.#opener = null;
+          this.queue.resume();
+        });
+      } else {
+        clock.soon(() => this.queue.cancel(call, result));
+      }
+    });
+    return lease.id;
+  }
+}
+
+function ownedBy(command: Uint8Array, owner: number): Uint8Array {
+  const instructions = decodeTransaction(command);
+  return encodeTransaction(instructions.map((each) => ('owner' in each ? { ...each, owner } : each)));
+}

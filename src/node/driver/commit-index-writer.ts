@@ -1,0 +1,61 @@
+import type { Raft } from '../../core/raft/state.ts';
+import type { Clock } from '../../shared/base/clock.ts';
+import type { Disk } from './disk.ts';
+
+/** A node is idle after one such period without a write. It notices that within two periods. */
+const IDLE_MS = 250;
+
+/**
+ * Stores the commit index of an idle node, so that the node applies the same entries after a restart, even without a
+ * majority. A busy node needs no such write, because the index travels with its entries (docs/decisions/commits.md).
+ */
+export class CommitIndexWriter {
+  /** The newest index that this class has written. The core knows only its own writes. */
+  #writtenIndex = 0;
+  /** The newest index that this class has made durable. */
+  storedIndex = 0;
+  #cancelTimer: (() => void) | null = null;
+
+  constructor(
+    private readonly clock: Pick<Clock, 'after'>,
+    private readonly raft: Pick<Raft, 'options' | 'commitIndex' | 'disk'>,
+    private readonly disk: Pick<Disk, 'write'>,
+    private readonly onStored: () => void,
+  ) {}
+
+  onTurn(): void {
+    // An extra write in the lab's nodes would change each simulated run, and so break every shared link to a run.
+    if (this.raft.options.driverPlacesVotes !== true || this.#cancelTimer !== null || !this.#isBehind) return;
+    const { lastSequence } = this.raft.disk;
+    this.#cancelTimer = this.clock.after(IDLE_MS, () => {
+      this.#cancelTimer = null;
+      if (this.raft.disk.lastSequence === lastSequence) this.store();
+      else this.onTurn();
+    });
+  }
+
+  /** Call it between turns. The disk then has the committed entries, or writes them first. */
+  store(): void {
+    if (!this.#isBehind) return;
+    const { commitIndex } = this.raft;
+    const { writtenHardState } = this.raft.disk;
+    this.#writtenIndex = commitIndex;
+    const hardState = { ...writtenHardState, commitIndex };
+    this.disk.write({ hardState, snapshot: null, compactTo: null, truncateFrom: null, entries: [] }, () => {
+      this.storedIndex = commitIndex;
+      this.onStored();
+    });
+  }
+
+  /** Writes nothing until the next turn. */
+  cancel(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = null;
+  }
+
+  get #isBehind(): boolean {
+    const { commitIndex } = this.raft;
+    const { writtenHardState } = this.raft.disk;
+    return commitIndex > Math.max(this.#writtenIndex, writtenHardState.commitIndex);
+  }
+}

@@ -1,0 +1,530 @@
+import { deadlineOf, type Timeout } from '../../shared/base/deadline.ts';
+import { unreachable } from '../../core/common/assert.ts';
+import type { MemberId, RequestId } from '../../core/common/ids.ts';
+import type { CommandResponse, Effect, Input, RaftEvent } from '../../core/raft/interface.ts';
+import type { CommandOperation, Operation, OperationResult, RaftMessage } from '../../core/raft/message.ts';
+import { step } from '../../core/raft/raft.ts';
+import { uneventfulTicks } from '../../core/raft/idle.ts';
+import { isSpaceScarce } from '../../core/raft/size-limit.ts';
+import { isSameSnapshot, type Raft } from '../../core/raft/state.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import { StorageError, type Storage } from '../storage/common/storage.ts';
+import type { Clock, InShortTasks } from '../../shared/base/clock.ts';
+import { CommitIndexWriter } from './commit-index-writer.ts';
+import { Disk } from './disk.ts';
+import { Outbox } from './outbox.ts';
+import { PendingRequests, type OnLost } from './pending-requests.ts';
+import { SnapshotReceiver } from './snapshot-receiver.ts';
+import { SnapshotTaker } from './snapshot-taker.ts';
+import { applyEntry, type StateMachine } from './state-machine.ts';
+import { stopCodeOf, type StopCode } from './stop-code.ts';
+import { Ticker } from './ticker.ts';
+
+export interface DriverOptions {
+  readonly tickMs: number;
+  /** The first request's id. It is random, so that no late response to a request of an earlier run matches. */
+  readonly firstRequest: RequestId;
+  /** Messages kept while the node is paused. More are dropped, as a full socket buffer would drop them. */
+  readonly maxPausedMessages: number;
+  /** The state machine has applied the entries up to this one before the node started. */
+  readonly appliedIndex?: number;
+  /** Sends each chunk of a snapshot as soon as it is read, even before an earlier one. */
+  readonly reordersChunks?: boolean;
+}
+
+export interface DriverDeps {
+  readonly clock: Clock;
+  readonly storage: Storage;
+  readonly machine: StateMachine;
+  /** Absent: long work runs in one task. */
+  readonly inShortTasks?: InShortTasks | undefined;
+  /** Sends a message to a peer through the proxy. It may get lost. */
+  send(message: RaftMessage): void;
+  /**
+   * Decides when the core gets a write, and calls `admit` then. If the write has to wait, it returns a function that
+   * withdraws it. Absent: the core gets each write at once.
+   */
+  readonly offerWrite?:
+    ((origin: MemberId, operation: CommandOperation, admit: () => void) => (() => void) | null) | undefined;
+  onEvent(event: DriverEvent): void;
+  /** Called after each step of the core, before any of its effects is carried out. */
+  onStep?(inputs: readonly Input[], effects: readonly Effect[]): void;
+  /** Called after every turn, which may have changed the node's state. */
+  onTurn(): void;
+  /** The node has stopped for good. */
+  onStop(reason: string): void;
+}
+
+export type DriverEvent =
+  | RaftEvent
+  /** The tab slept: nothing ran for `gapMs`. */
+  | { readonly kind: 'gap'; readonly gapMs: number }
+  | { readonly kind: 'paused' | 'resumed' }
+  | { readonly kind: 'overflow'; readonly what: string }
+  /** The node has stopped, but its storage could not be closed. */
+  | { readonly kind: 'close-failed'; readonly reason: string };
+
+type OnResult = (result: OperationResult) => void;
+
+const NOT_ADMITTED = {
+  outcome: 'failed',
+  code: 'timed-out',
+  reason: 'The write could not be sent to the other tabs in time, so nothing was done.',
+} as const;
+
+/**
+ * Feeds the core, and carries out its effects under the conditions that `Effect` documents. Only the driver does so.
+ * Inputs that come together form one turn.
+ */
+export class Driver {
+  /** Also takes the writes of the registers, so that they are merged with Raft's. */
+  readonly disk: Disk;
+  /** The core has installed a snapshot in this turn, and the state machine does not have it yet. */
+  isRestoring = false;
+  readonly #commitIndexWriter: CommitIndexWriter;
+  readonly #ticker: Ticker;
+  #inputs: Input[] = [];
+  #lastChunkSent: Promise<void> = Promise.resolve();
+  #isScheduled = false;
+  #isPaused = false;
+  /** Ends quiescence. Null while the core receives ticks. */
+  #wake: (() => void) | null = null;
+  #stopped: string | null = null;
+  #canRestart = false;
+  #stopCode: StopCode | null = null;
+  /** The core learns of a change only in its next turn. */
+  #isDiskShort = false;
+  readonly #outbox: Outbox<RaftMessage>;
+  readonly #requests: PendingRequests<OperationResult>;
+  /** The requests that the core has not got yet, each with the function that withdraws it. */
+  readonly #unadmitted = new Map<RequestId, () => void>();
+  readonly #snapshots: SnapshotTaker;
+  readonly #receiver: SnapshotReceiver;
+
+  constructor(
+    readonly raft: Raft,
+    private readonly options: DriverOptions,
+    private readonly deps: DriverDeps,
+  ) {
+    this.#requests = new PendingRequests(options.firstRequest);
+    this.disk = new Disk(deps.storage, (error) => this.fail(error));
+    this.#commitIndexWriter = new CommitIndexWriter(deps.clock, raft, this.disk, () => deps.onTurn());
+    this.#outbox = new Outbox((message) => deps.send(message));
+    const snapshotDeps = {
+      machine: deps.machine,
+      staging: deps.storage.staging ?? null,
+      chunkBytes: raft.options.chunkBytes ?? Number.POSITIVE_INFINITY,
+      feed: (input: Input) => this.#feed(input),
+      fail: (error: unknown) => this.fail(error),
+    };
+    this.#snapshots = new SnapshotTaker({
+      ...snapshotDeps,
+      logBytes: () => raft.delivered.bytes,
+      settled: () => this.#receiver.settled(),
+    });
+    this.#receiver = new SnapshotReceiver({
+      ...snapshotDeps,
+      inShortTasks: deps.inShortTasks,
+      maxClusterVersion: raft.options.level,
+      isComing: (metadata) =>
+        this.#stopped === null &&
+        raft.snapshots.incoming !== null &&
+        isSameSnapshot(raft.snapshots.incoming.metadata, metadata),
+    });
+    this.#ticker = new Ticker(deps.clock, options.tickMs, {
+      uneventful: () => (this.#requests.size > 0 ? 0 : uneventfulTicks(raft)),
+      onTicks: (count) => this.#onTicks(count),
+      onGap: (gapMs) => this.#onGap(gapMs),
+    });
+    this.#ticker.start();
+    // Applies what was committed before the restart. That turn precedes the first call, which comes in a later task.
+    this.#schedule();
+  }
+
+  receive(message: RaftMessage): void {
+    if (this.#isPaused && this.#inputs.length >= this.options.maxPausedMessages) {
+      this.deps.onEvent({ kind: 'overflow', what: 'messages to a paused node' });
+      return;
+    }
+    if (message.type !== 'forwardRequest') this.#feed({ type: 'message', message });
+    else
+      this.#offer(message.from, message.operation, (operation) =>
+        this.#feed({
+          type: 'message',
+          message: operation === message.operation ? message : { ...message, operation },
+        }),
+      );
+  }
+
+  noteDelivering(member: MemberId): void {
+    this.#feed({ type: 'delivering', member });
+  }
+
+  setLinks(linked: readonly MemberId[]): void {
+    this.#feed({ type: 'links', linked });
+  }
+
+  /** `member` has announced its highest cluster version, whether it supplies observers, and whether it reads batches. */
+  setMemberVersion(member: MemberId, clusterVersion: number, observers: boolean, batches = false): void {
+    this.#feed({ type: 'level', member, level: clusterVersion, observers, ...(batches && { batches }) });
+  }
+
+  supply(member: MemberId): void {
+    this.#feed({ type: 'supply', member });
+  }
+
+  /** The longest typical round trip to a voter. */
+  setRoundTrip(ms: number): void {
+    this.#feed({ type: 'roundTrip', ms });
+  }
+
+  campaign(): void {
+    this.#feed({ type: 'campaign' });
+  }
+
+  /** The node acts as a removed one from now on. */
+  withdraw(): void {
+    this.#feed({ type: 'withdraw' });
+  }
+
+  /** An earlier run of this member has applied this entry. */
+  noteCommitted(index: number, term: number): void {
+    this.#feed({ type: 'committed', index, term });
+  }
+
+  /** Delivers `count` ticks at once, as if the clock had jumped. */
+  skipTicks(count: number): void {
+    this.#ticker.catchUp();
+    this.#onTicks(count);
+  }
+
+  /** `member` has left. Null: a voter has come back. */
+  hurry(member: MemberId | null): void {
+    this.#feed({ type: 'hurry', member });
+  }
+
+  /** Takes a snapshot now, if the state machine has changed since the last one. */
+  compact(): void {
+    this.#feed({ type: 'compact' });
+  }
+
+  /**
+   * Runs one client operation, and calls `onResult` exactly once. A read must take its value from the state machine
+   * within that call. With `onLost`, the core leaves it to the caller to retry a command.
+   */
+  request(operation: Operation, timeout: Timeout, onResult: OnResult, onLost?: OnLost): void {
+    const rejection = this.#stopped ?? (this.#isPaused ? 'This node is paused.' : null);
+    if (rejection !== null) {
+      onResult({ outcome: 'failed', code: 'not-running', reason: rejection });
+      return;
+    }
+    const request = this.#requests.add(deadlineOf(timeout, this.deps.clock.now()), onResult, onLost);
+    const withdraw = this.#offer(this.raft.id, operation, (measured) => {
+      this.#unadmitted.delete(request);
+      const input = { type: 'request', request, operation: measured } as const;
+      this.#feed(onLost === undefined ? input : { ...input, reportsLoss: true });
+    });
+    if (withdraw === null) return;
+    this.#unadmitted.set(request, withdraw);
+    // Only ticks end a request at its deadline.
+    this.wake();
+    this.#ticker.catchUp();
+    this.#schedule();
+  }
+
+  #offer<O extends Operation>(
+    origin: MemberId,
+    operation: O,
+    feed: (measured: O) => void,
+  ): (() => void) | null {
+    const admit = (): void => feed(this.#measured(operation));
+    if (operation.kind === 'command' && this.deps.offerWrite)
+      return this.deps.offerWrite(origin, operation, admit);
+    admit();
+    return null;
+  }
+
+  #expire(request: RequestId): void {
+    const withdraw = this.#unadmitted.get(request);
+    if (withdraw === undefined) {
+      this.#push({ type: 'expire', request });
+      return;
+    }
+    this.#unadmitted.delete(request);
+    withdraw();
+    this.#requests.answer(request, NOT_ADMITTED);
+  }
+
+  /** Tells whether this disk or another member's has hardly any space left. The node then rejects what needs more. */
+  setDiskShort(isShort: boolean): void {
+    if (isShort !== this.#isDiskShort) this.#feed({ type: 'disk', isShort });
+    this.#isDiskShort = isShort;
+  }
+
+  #measured<O extends Operation>(operation: O): O {
+    if (operation.kind !== 'command' || operation.more || !isSpaceScarce(this.raft)) return operation;
+    return { ...operation, growth: this.deps.machine.growthBy(operation.command) };
+  }
+
+  /** Sends a message that is not the core's. As for all others, its term must be durable first. */
+  send(message: RaftMessage): void {
+    const { termSequence, durableSequence } = this.raft.disk;
+    this.#outbox.send(message, termSequence > durableSequence ? termSequence : 0);
+  }
+
+  /** No input waits for its turn, so `raft` shows all that this node knows. */
+  get isBetweenTurns(): boolean {
+    return this.#inputs.length === 0 && !this.#isPaused && this.#stopped === null;
+  }
+
+  /** Stops the ticks. `wake` is called before the next input, and must call `noteRested`. */
+  rest(wake: () => void): void {
+    this.#wake = wake;
+    this.#ticker.stop();
+  }
+
+  wake(): void {
+    this.#wake?.();
+  }
+
+  /** Tells the core how long it went without ticks. Ticks resume unless the room stays quiescent. */
+  noteRested(ms: number, outcome: Extract<Input, { type: 'rested' }>['outcome']): void {
+    this.#push({ type: 'rested', ms, outcome });
+    if (outcome === 'complete') return;
+    this.#wake = null;
+    if (this.#stopped === null) this.#ticker.start();
+  }
+
+  /** Pauses the node as if it got no processor time: messages wait, and timers stand still. */
+  pause(): void {
+    if (this.#isPaused || this.#stopped !== null) return;
+    this.wake();
+    this.#isPaused = true;
+    this.#ticker.stop();
+    this.#commitIndexWriter.cancel();
+    this.#outbox.setPaused(true);
+    this.deps.onEvent({ kind: 'paused' });
+    this.deps.onTurn();
+  }
+
+  resume(): void {
+    if (!this.#isPaused) return;
+    this.#isPaused = false;
+    if (this.#stopped === null) this.#ticker.start();
+    this.deps.onEvent({ kind: 'resumed' });
+    this.#feed({ type: 'woke' });
+    this.#outbox.setPaused(false);
+    this.#schedule();
+  }
+
+  /** Ticks that have passed without the core being told. They change nothing but tick counters. */
+  get deferredTicks(): number {
+    return this.#ticker.deferred;
+  }
+
+  /** The commit index that this node stored when it was last idle. */
+  get idleIndex(): number {
+    return this.#commitIndexWriter.storedIndex;
+  }
+
+  get isResting(): boolean {
+    return this.#wake !== null;
+  }
+
+  get isPaused(): boolean {
+    return this.#isPaused;
+  }
+
+  get stoppedReason(): string | null {
+    return this.#stopped;
+  }
+
+  /** The node has stopped for a reason that may pass. Another node on the same storage may run. */
+  get canRestart(): boolean {
+    return this.#canRestart;
+  }
+
+  /** Null: the node runs, or its reason to stop has no code. */
+  get stopCode(): StopCode | null {
+    return this.#stopCode;
+  }
+
+  /** Stops because of an error of the storage or the core. */
+  fail(error: unknown): void {
+    if (this.#stopped !== null) return;
+    this.#canRestart = error instanceof StorageError && error.isTransient;
+    this.#stopCode = stopCodeOf(error);
+    this.stop(messageOf(error));
+  }
+
+  /** The requests in progress that no leader has got. */
+  unsentRequests(): RequestId[] {
+    const { requests, rules } = this.raft;
+    const queued = requests.where(({ stage, attempts }) =>
+      rules.isCertainlyUndone(stage.kind === 'queued', attempts),
+    );
+    return [...queued.map(([request]) => request), ...this.#unadmitted.keys()];
+  }
+
+  /** Stops for good, at once. The `unsent` requests fail. Others end as `unknown`, because a leader may have them. */
+  stop(reason: string, unsent: readonly RequestId[] = []): void {
+    if (this.#stopped !== null) return;
+    this.#stopped = reason;
+    this.wake();
+    this.#ticker.stop();
+    this.#commitIndexWriter.cancel();
+    this.#snapshots.cancel();
+    this.#inputs = [];
+    this.#outbox.clear();
+    void this.disk.close().catch((error: unknown) => {
+      this.deps.onEvent({ kind: 'close-failed', reason: messageOf(error) });
+    });
+    const failure = { code: 'not-running', reason: `This node stopped. ${reason}` } as const;
+    for (const request of unsent) this.#requests.answer(request, { outcome: 'failed', ...failure });
+    this.#requests.respondToAll({ outcome: 'unknown', ...failure });
+    this.deps.onStop(reason);
+  }
+
+  /** Resolves once the disk has the entries and the commit index of this moment. */
+  async flush(): Promise<void> {
+    if (this.#stopped !== null) return;
+    this.#commitIndexWriter.store();
+    await this.disk.drained();
+  }
+
+  /** Resolves once the storage is released. */
+  async close(reason: string): Promise<void> {
+    this.stop(reason);
+    await this.disk.close();
+  }
+
+  #onTicks(count: number): void {
+    for (let told = 0; told < count; told += 1) this.#push({ type: 'tick' });
+    for (const request of this.#requests.due(this.deps.clock.now())) this.#expire(request);
+  }
+
+  #onGap(gapMs: number): void {
+    this.deps.onEvent({ kind: 'gap', gapMs });
+    this.#push({ type: 'woke' });
+  }
+
+  #feed(input: Input): void {
+    this.wake();
+    this.#ticker.catchUp();
+    this.#push(input);
+  }
+
+  #push(input: Input): void {
+    if (this.#stopped !== null) return;
+    this.#inputs.push(input);
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.deps.clock.soon(() => this.#runTurns());
+  }
+
+  #runTurns(): void {
+    this.#isScheduled = false;
+    if (this.#isPaused || this.#stopped !== null) return;
+    try {
+      do {
+        const inputs = this.#inputs;
+        this.#inputs = [];
+        const effects = step(this.raft, inputs);
+        this.isRestoring = effects.some(({ type }) => type === 'restore');
+        this.deps.onStep?.(inputs, effects);
+        for (const effect of effects) {
+          if (this.stoppedReason !== null) break; // an earlier effect of this turn stopped the node
+          this.#carryOut(effect);
+        }
+        if (this.raft.snapshots.incoming === null) this.#receiver.forget();
+      } while (this.#inputs.length > 0 && this.stoppedReason === null);
+    } catch (error) {
+      this.fail(error);
+    }
+    this.#ticker.scheduleWake();
+    if (this.stoppedReason === null && !this.isPaused) this.#commitIndexWriter.onTurn();
+    this.deps.onTurn();
+  }
+
+  #carryOut(effect: Effect): void {
+    switch (effect.type) {
+      case 'persist':
+        this.disk.write(effect, () => this.#onDurable(effect.sequence));
+        return;
+      case 'send':
+        this.#outbox.send(effect.message, effect.awaits);
+        return;
+      case 'sendPart':
+        this.#lastChunkSent = this.#sendChunk(effect).catch((error: unknown) => this.fail(error));
+        return;
+      case 'apply':
+        this.#apply(effect);
+        return;
+      case 'snapshot':
+        this.#snapshots.take(effect.index);
+        return;
+      case 'restore':
+        this.#snapshots.cancel();
+        if (effect.snapshot.data === null) this.#receiver.install();
+        else this.deps.machine.restore(effect.snapshot.data);
+        this.isRestoring = false;
+        return;
+      case 'stagePart':
+        this.#receiver.stage(effect.metadata, effect.offset, effect.part);
+        return;
+      case 'loadState':
+        this.#receiver.load(effect.metadata);
+        return;
+      case 'reply':
+        this.#requests.answer(effect.request, effect.result);
+        return;
+      case 'lost':
+        this.#requests.onLost(effect.request, () => this.#feed({ type: 'expire', request: effect.request }));
+        return;
+      case 'trace':
+        this.deps.onEvent(effect.event);
+        return;
+      default:
+        unreachable(effect);
+    }
+  }
+
+  async #sendChunk({ message, bytes, awaits }: Extract<Effect, { type: 'sendPart' }>): Promise<void> {
+    const { index } = message.metadata;
+    // Reads may end in any order, but the receiver drops a chunk that comes before its turn.
+    const [chunk] = await Promise.all([
+      this.deps.storage.staging?.read(index, message.offset, bytes),
+      this.options.reordersChunks ? null : this.#lastChunkSent,
+    ]);
+    // The storage may have deleted a snapshot that no member needs. A paused node resends its chunks later.
+    if (chunk && this.#stopped === null && !this.#isPaused)
+      this.#outbox.send({ ...message, part: chunk }, awaits);
+  }
+
+  #apply({ entries, wanted }: Extract<Effect, { type: 'apply' }>): void {
+    const answers: CommandResponse[] = [];
+    const { appliedIndex = 0 } = this.options;
+    let nextWanted = 0;
+    for (const entry of entries) {
+      const { index, term } = entry;
+      if (index <= appliedIndex) continue;
+      const value = applyEntry(this.deps.machine, entry);
+      if (value === null || wanted[nextWanted] !== index) continue;
+      answers.push({ index, term, value });
+      nextWanted += 1;
+    }
+    const last = entries.at(-1);
+    if (last === undefined) return;
+    const { bytes: stateBytes } = this.deps.machine;
+    this.#feed({ type: 'applied', index: last.index, answers, stateBytes });
+  }
+
+  #onDurable(sequence: number): void {
+    this.#outbox.onDurable(sequence);
+    this.#feed({ type: 'persisted', sequence });
+  }
+}

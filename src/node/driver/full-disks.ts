@@ -1,0 +1,74 @@
+import type { MemberId } from '../../core/common/ids.ts';
+import type { PingMessage } from '../../core/message.ts';
+import type { Clock } from '../../shared/base/clock.ts';
+
+/** A node with a full disk repeats its report this often. */
+const REPORT_MS = 1000;
+/** A report counts for this long, so a tab that has gone blocks no writes. */
+const VALID_MS = 3 * REPORT_MS;
+
+export interface FullDisksDeps {
+  readonly clock: Clock;
+  /** Whether the member's release reads the report. */
+  readsReports(member: MemberId): boolean;
+  /** Pings all linked members now. */
+  pingAll(): void;
+  onChange(): void;
+}
+
+/**
+ * Knows which nodes have no space left. Every node must store every entry, so all of them reject writes that add data
+ * (docs/decisions/storage.md). The reports travel in pings and pongs.
+ */
+export class FullDisks {
+  /** The members that have reported a full disk, each with the function that cancels the report's expiry. */
+  readonly #others = new Map<MemberId, () => void>();
+  /** Cancels the next report. Null: this node has space. */
+  #reporting: (() => void) | null = null;
+
+  constructor(private readonly deps: FullDisksDeps) {}
+
+  get isAnyFull(): boolean {
+    return this.#reporting !== null || this.#others.size > 0;
+  }
+
+  get others(): MemberId[] {
+    return [...this.#others.keys()];
+  }
+
+  setOwn(isFull: boolean): void {
+    if (isFull === (this.#reporting !== null)) return;
+    this.#reporting?.();
+    this.#reporting = null;
+    if (isFull) this.#report();
+    else this.deps.pingAll();
+    this.deps.onChange();
+  }
+
+  /** Adds this node's report to a message that it sends. */
+  marked(message: PingMessage): PingMessage {
+    const isMarked = this.#reporting !== null && this.deps.readsReports(message.to);
+    return isMarked ? { ...message, isDiskFull: true } : message;
+  }
+
+  receive(report: Pick<PingMessage, 'from' | 'isDiskFull'>): void {
+    const { from } = report;
+    const isDiskFull = report.isDiskFull === true;
+    const wasFull = this.#others.has(from);
+    this.#others.get(from)?.();
+    const expire = (): void => this.receive({ from });
+    if (isDiskFull) this.#others.set(from, this.deps.clock.after(VALID_MS, expire));
+    else this.#others.delete(from);
+    if (isDiskFull !== wasFull) this.deps.onChange();
+  }
+
+  close(): void {
+    this.#reporting?.();
+    for (const cancel of this.#others.values()) cancel();
+  }
+
+  #report(): void {
+    this.#reporting = this.deps.clock.after(REPORT_MS, () => this.#report());
+    this.deps.pingAll();
+  }
+}

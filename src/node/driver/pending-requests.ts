@@ -1,0 +1,65 @@
+import { dueAt, type Deadline } from '../../shared/base/deadline.ts';
+import type { RequestId } from '../../core/common/ids.ts';
+import { IntegerMap } from '../../core/common/integer-map.ts';
+
+/** The request seems lost, and stays open. `cancel` ends it before its deadline. */
+export type OnLost = (cancel: () => void) => void;
+
+interface Pending<R> {
+  readonly onLost: OnLost | undefined;
+  readonly onResult: (result: R) => void;
+  readonly deadline: Deadline;
+}
+
+/** The requests that wait for a result, with their deadlines. Each gets exactly one. */
+export class PendingRequests<R> {
+  readonly #pending = new IntegerMap<Pending<R>>();
+  #next: RequestId;
+  /**
+   * No deadline is earlier than this, so `due` can return early. It runs with every tick, and requests come by the
+   * thousand.
+   */
+  #earliest = Number.POSITIVE_INFINITY;
+
+  /** Ids increase from `first`. If that is random, no late response to a request of an earlier run matches. */
+  constructor(first: RequestId) {
+    this.#next = first;
+  }
+
+  get size(): number {
+    return this.#pending.size;
+  }
+
+  add(deadline: Deadline, onResult: (result: R) => void, onLost?: OnLost): RequestId {
+    const request = this.#next;
+    this.#next += 1;
+    this.#pending.set(request, { onResult, onLost, deadline });
+    this.#earliest = Math.min(this.#earliest, dueAt(deadline));
+    return request;
+  }
+
+  /** The requests whose deadline has passed. They stay until they get a result. */
+  due(now: number): RequestId[] {
+    if (now < this.#earliest) return [];
+    this.#earliest = Number.POSITIVE_INFINITY;
+    const due = this.#pending.where(({ deadline }) => {
+      this.#earliest = Math.min(this.#earliest, dueAt(deadline));
+      return dueAt(deadline) <= now;
+    });
+    return due.map(([request]) => request);
+  }
+
+  answer(request: RequestId, result: R): void {
+    const pending = this.#pending.get(request);
+    this.#pending.delete(request);
+    pending?.onResult(result);
+  }
+
+  onLost(request: RequestId, cancel: () => void): void {
+    this.#pending.get(request)?.onLost?.(cancel);
+  }
+
+  respondToAll(result: R): void {
+    for (const [request] of this.#pending) this.answer(request, result);
+  }
+}

@@ -1,0 +1,132 @@
+import { concatenate } from '../../core/common/bytes.ts';
+import type { Input } from '../../core/raft/interface.ts';
+import type { SnapshotMetadata } from '../../core/raft/log-entry.ts';
+import type { StagingStorage } from '../storage/common/storage.ts';
+import type { InShortTasks } from '../../shared/base/clock.ts';
+import { SnapshotDecoder } from './snapshot-decoder.ts';
+import type { StateMachine } from './state-machine.ts';
+
+/** A database write costs more per record than per byte, but a large record blocks the node while it is handed over. */
+const MAX_JOINED_CHUNKS = 4;
+
+export interface SnapshotReceiverDeps {
+  readonly machine: Pick<StateMachine, 'restoring'>;
+  /** Null: the storage has no chunks, so all snapshots are received whole. */
+  readonly staging: StagingStorage | null;
+  /** The usual size of a stored chunk. */
+  readonly chunkBytes: number;
+  /** The highest cluster version that this node reads. */
+  readonly maxClusterVersion: number;
+  /** Whether the core still waits for this snapshot. */
+  readonly isComing: (metadata: SnapshotMetadata) => boolean;
+  /** Absent: long work runs in one task. */
+  readonly inShortTasks?: InShortTasks | undefined;
+  readonly feed: (input: Input) => void;
+  readonly fail: (error: unknown) => void;
+}
+
+/**
+ * One attempt to receive a snapshot. A late chunk of another snapshot ends it, and the same snapshot may then start
+ * again. Metadata therefore does not identify a transfer, and a transfer inherits nothing from the previous one.
+ */
+interface Transfer {
+  readonly metadata: SnapshotMetadata;
+  readonly decoder: SnapshotDecoder;
+  storedBytes: number;
+}
+
+/** Consecutive chunks of one transfer, which are stored as one. */
+interface Batch {
+  readonly transfer: Transfer;
+  readonly offset: number;
+  readonly chunks: Uint8Array[];
+  bytes: number;
+}
+
+/**
+ * Stores the chunks of a large snapshot in order, and decodes them into a state beside the current one. Chunks that
+ * arrive during a write go into the next one together (group commit).
+ */
+export class SnapshotReceiver {
+  #lastWrite: Promise<void> = Promise.resolve();
+  /** The newest batch, until its write starts. */
+  #open: Batch | null = null;
+  #transfer: Transfer | null = null;
+
+  constructor(private readonly deps: SnapshotReceiverDeps) {}
+
+  /** The core passes on a snapshot's chunks without a gap. Offset 0 starts a transfer. */
+  stage(metadata: SnapshotMetadata, offset: number, chunk: Uint8Array): void {
+    if (offset === 0)
+      this.#transfer = {
+        metadata,
+        decoder: new SnapshotDecoder(this.deps.machine.restoring()),
+        storedBytes: 0,
+      };
+    const transfer = this.#transfer;
+    if (transfer?.metadata.index !== metadata.index) return;
+    const batch = this.#batchFor(transfer, offset, chunk.length);
+    batch.chunks.push(chunk);
+    batch.bytes += chunk.length;
+    transfer.decoder.add(chunk);
+  }
+
+  /**
+   * Resolves once no chunk is being stored. A chunk can still be in flight when entries have replaced the rest of its
+   * snapshot, and this node takes a snapshot of its own at the same index.
+   */
+  async settled(): Promise<void> {
+    await this.#lastWrite;
+  }
+
+  /** All chunks have arrived, and match the snapshot's checksum. Throws `DecodeError`. */
+  load(metadata: SnapshotMetadata): void {
+    const { maxClusterVersion, isComing, feed } = this.deps;
+    const transfer = this.#transfer;
+    // The core may have acted on a report of the previous transfer. It asks again once this one is stored.
+    if (transfer?.storedBytes !== metadata.bytes || !isComing(metadata)) return;
+    feed({ type: 'stateLoaded', metadata, level: transfer.decoder.end(maxClusterVersion) });
+  }
+
+  /** Gives the state machine the state that was loaded. */
+  install(): void {
+    if (this.#transfer === null) throw new Error('The state of a snapshot is not loaded.');
+    this.#transfer.decoder.install();
+    this.forget();
+  }
+
+  /** Drops the decoded state, because no snapshot is incoming. */
+  forget(): void {
+    this.#transfer = null;
+  }
+
+  /** The open batch if the chunk continues it and fits. Otherwise a new one, which is written after all others. */
+  #batchFor(transfer: Transfer, offset: number, bytes: number): Batch {
+    const open = this.#open;
+    const isNext = open?.transfer === transfer && open.offset + open.bytes === offset;
+    if (isNext && open.bytes + bytes <= MAX_JOINED_CHUNKS * this.deps.chunkBytes) return open;
+    const batch = { transfer, offset, chunks: [], bytes: 0 };
+    this.#open = batch;
+    this.#lastWrite = this.#lastWrite
+      .then(() => this.#write(batch))
+      .catch((error: unknown) => this.deps.fail(error));
+    return batch;
+  }
+
+  async #write(batch: Batch): Promise<void> {
+    if (this.#open === batch) this.#open = null;
+    const { staging, isComing, feed, inShortTasks } = this.deps;
+    const { transfer, offset, chunks, bytes } = batch;
+    const { metadata } = transfer;
+    // The storage may have discarded a snapshot that the core no longer waits for.
+    if (staging === null || !isComing(metadata)) return;
+    if (transfer !== this.#transfer || transfer.storedBytes !== offset) return;
+    // The acknowledgement also waits for the decoder, so that the leader's window limits what it has left to do.
+    await Promise.all([
+      staging.stage(metadata.index, offset, concatenate(chunks, bytes), true),
+      transfer.decoder.decode(inShortTasks),
+    ]);
+    transfer.storedBytes += bytes;
+    if (transfer === this.#transfer) feed({ type: 'partStaged', metadata, bytes: transfer.storedBytes });
+  }
+}

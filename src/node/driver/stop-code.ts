@@ -1,0 +1,23 @@
+import { NewerVersionError } from '../../core/common/cluster-version.ts';
+import { StorageError } from '../storage/common/storage.ts';
+
+/**
+ * Identifies a stop reason, so that no caller depends on the wording of its message.
+ *
+ * - `newer-version`, `newer-storage`: the node's cluster, or its storage, is newer than its page.
+ * - `storage-failed`: an unexpected I/O error.
+ * - `no-space`: the disk is full.
+ */
+export type StopCode = 'newer-version' | 'newer-storage' | 'storage-failed' | 'no-space';
+
+const STORAGE_CODES: Partial<Record<StorageError['kind'], StopCode>> = {
+  'newer-version': 'newer-storage',
+  io: 'storage-failed',
+  quota: 'no-space',
+};
+
+/** Null: the error has no code. */
+export function stopCodeOf(error: unknown): StopCode | null {
+  if (error instanceof StorageError) return STORAGE_CODES[error.kind] ?? null;
+  return error instanceof NewerVersionError ? 'newer-version' : null;
+}

@@ -1,0 +1,290 @@
+import { encodeTransaction } from '../../core/kv/instruction.ts';
+import { ClientSession, openingRequest, requestInSession } from '../../core/session/client.ts';
+import { ReplyDecoder } from '../../core/session/envelope.ts';
+import type { OperationResult } from '../../core/raft/message.ts';
+import { dateLeadOf, PARTED_MS, type Clock, type DeviceClock } from '../../shared/base/clock.ts';
+import type { Failure, SessionResult } from '../../shared/base/results.ts';
+import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
+
+/** How long a silent tab keeps its keys and locks, unless its link is slow. */
+export const LEASE_TTL_MS = 10_000;
+/** How often a tab renews its session. */
+export const RENEW_MS = LEASE_TTL_MS / 4;
+const RETRY_MS = 500;
+/** After quiescence, a due renewal waits this long, so that the call that woke the room goes first. */
+const AFTER_REST_MS = 100;
+/**
+ * A lease lasts at least this many round trips. It must outlast two writes of two round trips each, and the pause
+ * between them.
+ */
+const TTL_ROUND_TRIPS = 10;
+/** A slower tab gets no lease, because it would keep its locks for too long after a crash. */
+const MAX_ROUND_TRIP_MS = 8000;
+/**
+ * Opening a session may take this many round trips, or else `RENEW_MS`. The rest of its lifetime must suffice for a
+ * renewal.
+ */
+const OPEN_ROUND_TRIPS = 5;
+/** The node gives up its lease after this share of its time, because no two clocks run equally fast. */
+const CERTAIN_SHARE = 19 / 20;
+
+const NOTHING = encodeTransaction([]);
+
+/** How long the lease is certain to last, by two clocks. The monotonic one may stop while the device sleeps. */
+export interface LeaseTerm {
+  readonly leftMs: number;
+  /** The end of the lease by the device's clock (`deviceNow`). */
+  readonly endsAt: number;
+}
+
+interface Held {
+  readonly session: ClientSession;
+  readonly ttlMs: number;
+  /** The session is certain to last until then. This counts from a request, and the cluster from a later moment. */
+  endsAt: number;
+  /** Cancels the next renewal. Null: a renewal is in flight. */
+  cancel: (() => void) | null;
+}
+
+type Done = (result: SessionResult) => void;
+
+/** Records that the lease lasts at least `lastsMs` from the moment at which `Lease.startTerm` was called. */
+export type ConfirmTerm = (lastsMs: number) => void;
+
+/**
+ * The session to which this tab's keys and locks belong. They are released when it ends. The node renews it for as long
+ * as it owns something.
+ */
+export class Lease {
+  /** Called when the lease opens, and after each renewal. */
+  onTerm: (term: LeaseTerm, session: number) => void = () => undefined;
+  readonly #replies = new ReplyDecoder();
+  #held: Held | null = null;
+  /** The lease stays open until this time, even if it owns nothing. */
+  #wantedUntil = 0;
+  #isOpening = false;
+  /** Called once, when the lease has next been renewed or has ended. */
+  #onRenewed: (() => void) | null = null;
+  /** The callers that wait for a session, each with the function that cancels its timeout. */
+  readonly #waiting = new Map<Done, () => void>();
+
+  constructor(
+    private readonly clock: Clock & Partial<DeviceClock>,
+    private readonly request: Request,
+    private readonly deps: {
+      /** Whether the session owns anything. */
+      isUsed(id: number): boolean;
+      /** The session has ended, or may end any moment. */
+      onEnd(id: number): void;
+      roundTripMs(): number;
+      /** Like `roundTripMs`, but a link counts only once several pings have measured it. */
+      provenRoundTripMs(): number;
+      /** As in `NodeParts`. */
+      readonly renewsFromResponse?: boolean;
+    },
+  ) {}
+
+  /** The session's id. Null: there is none. */
+  get id(): number | null {
+    return this.#held?.session.id ?? null;
+  }
+
+  /** How long the lease lasts without a renewal, or else how long a new one would. A write of this tab ends well within it. */
+  get ttlMs(): number {
+    return this.#held?.ttlMs ?? leaseTtlOf(this.deps.roundTripMs());
+  }
+
+  /** `done` gets the id of the session, which is opened if there is none. The caller has `timeoutMs` to use it. */
+  open(timeoutMs: number, done: Done): void {
+    const { id } = this;
+    this.#wantedUntil = Math.max(this.#wantedUntil, this.clock.now() + timeoutMs + this.ttlMs);
+    if (id !== null) {
+      done({ outcome: 'ok', session: id });
+      return;
+    }
+    const waiting: Done = (result) => done(result);
+    const cancel = this.clock.after(timeoutMs, () => {
+      this.#waiting.delete(waiting);
+      done(NOT_HANDED_OVER);
+    });
+    this.#waiting.set(waiting, cancel);
+    this.#open();
+  }
+
+  /** The log has ended the session. That happens before the local deadline only if this device has slept. */
+  onExpired(): void {
+    if (this.#held !== null) this.#end(this.#held);
+  }
+
+  /** Stops renewing the session. Its keys and locks are released when it expires. */
+  close(): void {
+    this.#held?.cancel?.();
+    this.#held = null;
+  }
+
+  /** Calls `done` once the log has a new renewal, or there is no lease. A later call replaces this one. */
+  renewNow(done: () => void): void {
+    const held = this.#held;
+    this.#onRenewed = done;
+    if (held === null) this.#reportRenewed();
+    else if (held.cancel !== null) this.#renew(held);
+  }
+
+  /**
+   * Writes no renewal until `wake`. No renewal may be in flight. The rounds of the quiescent room confirm the lease
+   * terms.
+   */
+  rest(): void {
+    this.#held?.cancel?.();
+  }
+
+  wake(): void {
+    const held = this.#held;
+    if (held !== null) this.#renewIn(held, Math.max(AFTER_REST_MS, this.#dueInMs(held)));
+  }
+
+  /** A term counts from its request, so the next renewal does too. Otherwise a slow response would be paid for twice. */
+  #dueInMs({ endsAt, ttlMs }: Held): number {
+    const requestedAt = endsAt - CERTAIN_SHARE * ttlMs;
+    return Math.max(0, requestedAt + RENEW_MS - this.clock.now());
+  }
+
+  #pauseMs(held: Held): number {
+    return this.deps.renewsFromResponse === true ? RENEW_MS : this.#dueInMs(held);
+  }
+
+  /** Opening two sessions does no harm: the unused one expires. */
+  #open(): void {
+    if (this.#isOpening) return;
+    const roundTripMs = this.deps.roundTripMs();
+    if (this.deps.provenRoundTripMs() > MAX_ROUND_TRIP_MS) {
+      this.#respond(tooSlow(roundTripMs));
+      return;
+    }
+    this.#isOpening = true;
+    if (roundTripMs > MAX_ROUND_TRIP_MS) {
+      // The next pings show whether the link is slow, or has only stalled.
+      this.clock.after(RETRY_MS, () => {
+        this.#isOpening = false;
+        if (this.#waiting.size > 0) this.#open();
+      });
+      return;
+    }
+    const { ttlMs } = this;
+    const confirm = this.startTerm();
+    this.request(openingRequest(ttlMs), Math.max(RENEW_MS, OPEN_ROUND_TRIPS * roundTripMs), (result) => {
+      this.#isOpening = false;
+      const failure = this.#opened(result, ttlMs, confirm);
+      const { id } = this;
+      if (id !== null) this.#respond({ outcome: 'ok', session: id });
+      else if (failure !== null && !isWorthTrying(result)) this.#respond(failure);
+      // A tab that was frozen meanwhile has a session that may end any moment, and needs another one.
+      else if (this.#waiting.size > 0) this.#open();
+    });
+  }
+
+  #opened(result: OperationResult, ttlMs: number, confirm: ConfirmTerm): Failure | null {
+    // Nothing is owned yet, so nothing has happened.
+    if (result.outcome !== 'ok') return { ...result, outcome: 'failed' };
+    const reply = this.#replies.decode(result.value);
+    if (reply.kind !== 'opened') {
+      const reason = reply.kind === 'malformed' ? reply.reason : 'no session was opened';
+      return { outcome: 'failed', code: 'overloaded', reason: `The cluster refused: ${reason}.` };
+    }
+    const session = new ClientSession(reply.session);
+    const held: Held = { session, ttlMs, endsAt: 0, cancel: null };
+    this.#held = held;
+    confirm(ttlMs);
+    this.#renewIn(held, this.#pauseMs(held));
+    return null;
+  }
+
+  #respond(result: SessionResult): void {
+    const waiting = [...this.#waiting];
+    this.#waiting.clear();
+    for (const [done, cancel] of waiting) {
+      cancel();
+      done(result);
+    }
+  }
+
+  /** The date by which `LeaseTerm.endsAt` counts. */
+  date(): number {
+    return this.clock.deviceNow?.() ?? this.clock.now();
+  }
+
+  /**
+   * Call this before a request, and call the returned function after the response. If the device may have slept in
+   * between, the lease term is not reported to the page.
+   */
+  startTerm(): ConfirmTerm {
+    const askedAt = this.clock.now();
+    const askedOn = this.date();
+    const leadMs = dateLeadOf(this.clock);
+    return (lastsMs) => {
+      const held = this.#held;
+      if (held === null) return;
+      held.endsAt = askedAt + CERTAIN_SHARE * lastsMs;
+      const leftMs = this.#leftMs(held);
+      if (leftMs <= 0 || Math.abs(dateLeadOf(this.clock) - leadMs) > PARTED_MS) return;
+      this.onTerm({ leftMs, endsAt: askedOn + CERTAIN_SHARE * lastsMs }, held.session.id);
+    };
+  }
+
+  #leftMs({ endsAt }: Held): number {
+    return endsAt - this.clock.now();
+  }
+
+  #renewIn(held: Held, delayMs: number): void {
+    const leftMs = this.#leftMs(held);
+    if (leftMs <= 0) this.#end(held);
+    else held.cancel = this.clock.after(Math.min(delayMs, leftMs), () => this.#renew(held));
+  }
+
+  #renew(held: Held): void {
+    const { session } = held;
+    held.cancel?.();
+    held.cancel = null;
+    const confirm = this.startTerm();
+    const leftMs = this.#leftMs(held);
+    if (leftMs <= 0 || (this.clock.now() > this.#wantedUntil && !this.deps.isUsed(session.id))) {
+      this.#end(held);
+      return;
+    }
+    const place = session.begin();
+    this.request(requestInSession(place, NOTHING), leftMs, (result) => {
+      session.end(place);
+      if (this.#held !== held) return;
+      const reply = result.outcome === 'ok' ? this.#replies.decode(result.value) : null;
+      if (reply !== null && reply.kind !== 'done') {
+        this.#end(held);
+        return;
+      }
+      if (reply !== null) confirm(held.ttlMs);
+      this.#renewIn(held, reply === null ? RETRY_MS : this.#pauseMs(held));
+      if (reply !== null) this.#reportRenewed();
+    });
+  }
+
+  #end(held: Held): void {
+    this.close();
+    this.deps.onEnd(held.session.id);
+    this.#reportRenewed();
+  }
+
+  #reportRenewed(): void {
+    const done = this.#onRenewed;
+    this.#onRenewed = null;
+    done?.();
+  }
+}
+
+export function leaseTtlOf(roundTripMs: number): number {
+  return Math.max(LEASE_TTL_MS, Math.ceil(TTL_ROUND_TRIPS * roundTripMs));
+}
+
+function tooSlow(roundTripMs: number): Failure {
+  const seconds = (roundTripMs / 1000).toFixed(1);
+  const reason = `This tab’s round trip to the cluster takes ${seconds} s. Locks, presences and ephemeral keys need one below ${MAX_ROUND_TRIP_MS / 1000} s.`;
+  return { outcome: 'failed', code: 'too-slow', reason };
+}

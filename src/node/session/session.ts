@@ -1,0 +1,429 @@
+import { afterTimeout, deadlineOf, dueAt, timeoutUntil, type Timeout } from '../../shared/base/deadline.ts';
+import { encodeTransaction } from '../../core/kv/instruction.ts';
+import { hasJsonConditions, withStringConditions } from '../../core/kv/json-fallback.ts';
+import { JSON_VERSION, ORDER_VERSION } from '../../core/common/cluster-version.ts';
+import { openingRequest, requestInSession } from '../../core/session/client.ts';
+import { encodeEnvelope, ReplyDecoder, type Reply } from '../../core/session/envelope.ts';
+import { MAX_BATCH_COMMANDS, splitReplies } from '../../core/raft/batch.ts';
+import type { CommandOperation, Operation, OperationResult } from '../../core/raft/message.ts';
+import { rejected } from '../../core/raft/requests.ts';
+import type { Clock, DeviceClock } from '../../shared/base/clock.ts';
+import type { OnLost } from '../driver/pending-requests.ts';
+import type { Failure } from '../../shared/base/results.ts';
+import {
+  CommandQueue,
+  type Batch,
+  type Command,
+  type CommandResult,
+  type OnResult,
+} from './command-queue.ts';
+import { MAX_COPIES, SendWindow } from './send-window.ts';
+
+export type { CommandResult, OnResult };
+
+/** What a session needs from the driver. */
+export type Request = (
+  operation: Operation,
+  timeout: Timeout,
+  onResult: (result: OperationResult) => void,
+  onLost?: OnLost,
+) => void;
+
+/**
+ * How much log time an unused session lives. While there is a leader, log time passes no faster than this node's
+ * clock.
+ */
+export const SESSION_TTL_MS = 3_600_000;
+/** A session that was idle for this share of its life may have expired, so the node probes it before the next command. */
+const IDLE_SHARE = 1 / 4;
+/** How long the node waits before it sends a command again that found the node or the leader overloaded. */
+const BACKOFF_MS = 50;
+const MAX_ENVELOPE_BYTES = 32;
+
+export const SESSION_LIMITS = {
+  sessionTtlMs: SESSION_TTL_MS,
+  /** With its envelopes, a batch fits into one frame. */
+  commandBatchBytes: 60 * 1024,
+};
+
+export type SessionLimits = Readonly<typeof SESSION_LIMITS>;
+
+export interface SessionDeps {
+  readonly clock: Clock & Partial<DeviceClock>;
+  readonly request: Request;
+  readonly limits: SessionLimits;
+  /** How many commands may be pending. Further ones fail as `overloaded`. */
+  readonly maxPending: number;
+  /** The cluster version at the last entry that this node has applied. No later leader has a lower one. */
+  clusterVersion(): number;
+  /** Whether the current leader takes several commands as one request. */
+  takesBatches(): boolean;
+  /** Reads this node's own copy of a key. */
+  readonly storedValue: (key: string) => string | null;
+}
+
+/**
+ * Runs this node's commands in a session, which the first command opens. Each takes effect at most once, and in the
+ * order of the calls (docs/decisions/writes.md). A command that ends as `unknown` takes effect in its place or never.
+ *
+ * Only this class sends such a command again. The core reports a lost request, and does not retry it.
+ */
+export class NodeSession {
+  /** It is replaced only after it has expired. Until then, a late copy of one of its commands can take effect. */
+  #id: number | null = null;
+  /** The sequence number of the empty command that probes an idle session. Null: no probe is needed. */
+  #probe: number | null = null;
+  #usedAt = 0;
+  /** The same moment by the device's date, which also advances while the device sleeps. */
+  #usedOn = 0;
+  #isOpening = false;
+  #isSending = false;
+  #isSendPlanned = false;
+  #isBackingOff = false;
+  #isReading = false;
+  readonly #queue = new CommandQueue();
+  /** Batches that may have nothing in flight. They get a timer if they cannot be sent. */
+  readonly #untimed: Batch[] = [];
+  readonly #window = new SendWindow();
+  readonly #replies = new ReplyDecoder();
+
+  /** The highest log index in the result of a command. */
+  respondedIndex = 0;
+  /** How many commands were reported as lost, and sent again. */
+  resent = 0;
+
+  constructor(private readonly deps: SessionDeps) {
+    deps.clock.watchCounters?.(() => ({ queuedCommands: this.#queue.size }));
+  }
+
+  /** Null: no session is open. */
+  get id(): number | null {
+    return this.#id;
+  }
+
+  /** The sequence number of the newest command. */
+  get lastSequence(): number {
+    return this.#queue.lastSequence;
+  }
+
+  /** The size of the commands that were sent and have not ended. */
+  get sentBytes(): number {
+    return this.#queue.sentBytes;
+  }
+
+  /** All commands below this sequence number have ended. */
+  get lowestPending(): number {
+    return this.#queue.first?.sequence ?? Infinity;
+  }
+
+  /**
+   * Like `Driver.request`, but the value of an `ok` is the state machine's own reply. Results may arrive in another
+   * order than the commands took effect.
+   */
+  command(bytes: Uint8Array, timeout: Timeout, onResult: OnResult): void {
+    this.add({ bytes, deadline: deadlineOf(timeout, this.deps.clock.now()), onResult });
+  }
+
+  /** Like `command`. The commands of one task with one deadline form a batch. */
+  add(command: Command): void {
+    const { clock, maxPending, limits } = this.deps;
+    const { size } = this.#queue;
+    if (size >= maxPending) {
+      const reason = `This node already has ${size} operations in progress.`;
+      clock.soon(() => command.onResult({ outcome: 'failed', code: 'overloaded', reason }));
+      return;
+    }
+    if (size === 0) {
+      this.#window.onIdle();
+      const mayHaveExpired = this.#id !== null && this.#idleMs() > IDLE_SHARE * limits.sessionTtlMs;
+      if (mayHaveExpired) this.#probe ??= this.#queue.takeSequence();
+    }
+    const mayBatch = this.deps.clusterVersion() >= ORDER_VERSION && this.deps.takesBatches();
+    const open = mayBatch ? this.#queue.openBatch() : null;
+    if (open !== null && fits(command, open, limits.commandBatchBytes)) {
+      this.#queue.extend(open, command);
+      return;
+    }
+    this.#untimed.push(this.#queue.add(command));
+    if (mayBatch) this.#sendSoon();
+    else this.#sendQueued();
+  }
+
+  /** Opens the session in advance, so that the first command need not wait for it. */
+  prepare(timeout: Timeout): void {
+    if (this.#id === null && !this.#isOpening) this.#open(timeout);
+  }
+
+  #noteUse(): void {
+    const { clock } = this.deps;
+    this.#usedAt = clock.now();
+    this.#usedOn = clock.deviceNow?.() ?? 0;
+  }
+
+  #idleMs(): number {
+    const { clock } = this.deps;
+    return Math.max(clock.now() - this.#usedAt, (clock.deviceNow?.() ?? 0) - this.#usedOn);
+  }
+
+  #sendSoon(): void {
+    if (this.#isSendPlanned) return;
+    this.#isSendPlanned = true;
+    this.deps.clock.soon(() => {
+      this.#isSendPlanned = false;
+      this.#sendQueued();
+    });
+  }
+
+  #sendQueued(): void {
+    // A driver that does not run responds within the call.
+    if (this.#isSending) return;
+    this.#isSending = true;
+    try {
+      let hasAdvanced = true;
+      while (hasAdvanced) hasAdvanced = this.#advance();
+    } finally {
+      this.#isSending = false;
+    }
+    for (const batch of this.#untimed.splice(0)) this.#watchDeadline(batch);
+  }
+
+  /** Takes the next step for the batch at the cursor. False: there is none, or it has to wait. */
+  #advance(): boolean {
+    const { first, cursor: batch } = this.#queue;
+    if (first === null || batch === null) return false;
+    if (this.#isOpening || this.#isBackingOff || this.#isReading) return false;
+    const clusterVersion = this.deps.clusterVersion();
+    const now = this.deps.clock.now();
+    const timeout = timeoutUntil(batch.deadline, now);
+    if (dueAt(batch.deadline) <= now) this.#timeOut(batch);
+    else if (this.#id === null || this.#probe !== null) this.#open(timeout);
+    else if (this.#window.awaitsReply(batch)) this.#queue.cursor = batch.next;
+    // An older state machine keeps no order, so it gets one command at a time.
+    else if (batch !== first && clusterVersion < ORDER_VERSION) return false;
+    else if (clusterVersion < JSON_VERSION && hasJsonConditions(batch.commands[0].bytes))
+      this.#replaceJsonConditions(batch, timeout);
+    else if (!this.#window.admits(batch, first.sequence, this.#queue.sentBytes)) return false;
+    else this.#send(batch, operationOf(batch, this.#id, first.sequence), timeout);
+    return true;
+  }
+
+  /**
+   * A linearizable read brings this node's copy up to date first. It may also show that the cluster version has risen.
+   * Below that version, a batch has one command.
+   */
+  #replaceJsonConditions(batch: Batch, timeout: Timeout): void {
+    const [command] = batch.commands;
+    this.#isReading = true;
+    this.deps.request({ kind: 'read' }, timeout, (result) => {
+      this.#isReading = false;
+      if (result.outcome !== 'ok') {
+        if (!batch.isEnded)
+          this.#end([batch], isWorthTrying(result) ? NOT_HANDED_OVER : { ...result, outcome: 'failed' });
+      } else if (this.deps.clusterVersion() < JSON_VERSION) {
+        command.bytes = withStringConditions(command.bytes, this.deps.storedValue);
+        batch.bytes = command.bytes.length;
+      }
+      this.#sendQueued();
+    });
+  }
+
+  #send(batch: Batch, operation: CommandOperation, timeout: Timeout): void {
+    const { round } = this.#window;
+    this.#queue.onSent(batch);
+    batch.round = round;
+    batch.cancelTimer?.();
+    batch.cancelTimer = null;
+    let isLost = false;
+    const onResult = (result: OperationResult): void => {
+      if (!isLost) batch.inFlight -= 1;
+      if (batch.isEnded) return;
+      this.#untimed.push(batch);
+      if (result.outcome === 'ok') this.#onReplies(batch, result, round);
+      else if (!isLost) this.#onFailure(batch, result);
+      this.#sendQueued();
+    };
+    this.deps.request(operation, timeout, onResult, (cancel) => {
+      isLost = true;
+      batch.inFlight -= 1;
+      if (batch.isEnded) cancel();
+      else this.#onLost(batch, cancel);
+    });
+  }
+
+  #onLost(batch: Batch, cancel: () => void): void {
+    if (batch.lost.push(cancel) > MAX_COPIES) batch.lost.shift()?.();
+    this.resent += batch.commands.length;
+    this.#untimed.push(batch);
+    this.#queue.rewindTo(batch);
+    this.#sendSoon();
+  }
+
+  #onReplies(batch: Batch, result: OperationResult & { outcome: 'ok' }, round: number): void {
+    const replies = splitReplies(result.value, batch.commands.length).map((each) =>
+      this.#replies.decode(each),
+    );
+    const reply = replies.find((each) => each.kind !== 'done');
+    if (reply === undefined) {
+      this.#onDone(batch, result, replies as Done[]);
+    } else if (reply.kind === 'early') {
+      const isStranded = batch.inFlight === 0 && !this.#queue.isToBeSent(batch);
+      if (round === this.#window.round || isStranded) this.#rewind(reply.lastApplied);
+    } else if (reply.kind === 'expired') {
+      // The next session would not recognise a command that this one has applied.
+      const sent = this.#queue.all().filter(({ attempts }) => attempts > 0);
+      this.#id = null;
+      this.#end(sent, rejection(reply, 'This node’s'));
+    } else {
+      this.#onRejected(batch, rejection(reply, 'This node’s'));
+    }
+  }
+
+  #onDone(
+    batch: Batch,
+    { index, term }: OperationResult & { outcome: 'ok' },
+    replies: readonly Done[],
+  ): void {
+    this.#noteUse();
+    this.respondedIndex = Math.max(this.respondedIndex, index);
+    this.#window.onApplied(batch);
+    this.#queue.remove(batch);
+    const firstIndex = index + 1 - replies.length;
+    replies.forEach((reply, at) =>
+      batch.commands[at]?.onResult(resultOf({ index: firstIndex + at, term }, reply)),
+    );
+  }
+
+  /** The failure of a second attempt is never definite: the network may still hold a copy of the first. */
+  #onFailure(batch: Batch, failure: Exclude<OperationResult, { outcome: 'ok' }>): void {
+    if (batch.attempts === 1) this.#onRejected(batch, failure);
+    // The earlier attempts of this session may be the load.
+    else if (failure.code === 'overloaded') this.#backOff();
+    else if (batch.inFlight === 0)
+      this.#onRejected(batch, failure.code === 'no-leader' ? TIMED_OUT : { ...failure, outcome: 'unknown' });
+  }
+
+  /** One command may be the reason why a batch was rejected. The others must not fail with it, so each is sent alone. */
+  #onRejected(batch: Batch, failure: OperationResult): void {
+    const isAboutContent = failure.outcome !== 'ok' && ['too-large', 'unreadable'].includes(failure.code);
+    if (batch.commands.length === 1 || !isAboutContent) this.#end([batch], failure);
+    else this.#untimed.push(...this.#queue.split(batch, failure.outcome === 'failed' ? 0 : 1));
+  }
+
+  /** Sends the pending batches again, from the oldest on. */
+  #rewind(lastApplied?: number): void {
+    this.#window.onGap(lastApplied);
+    this.#queue.cursor = this.#queue.first;
+  }
+
+  #backOff(): void {
+    if (this.#isBackingOff) return;
+    this.#isBackingOff = true;
+    this.#rewind();
+    this.deps.clock.after(BACKOFF_MS, () => {
+      this.#isBackingOff = false;
+      this.#sendQueued();
+    });
+  }
+
+  /** Only a batch that waits here needs a timer. The driver ends the others. */
+  #watchDeadline(batch: Batch): void {
+    if (batch.isEnded || batch.inFlight > 0) return;
+    const { clock } = this.deps;
+    batch.cancelTimer ??= afterTimeout(clock, timeoutUntil(batch.deadline, clock.now()), () => {
+      this.#timeOut(batch);
+      this.#sendQueued();
+    });
+  }
+
+  #timeOut(batch: Batch): void {
+    this.#end([batch], batch.attempts === 0 ? NOT_HANDED_OVER : TIMED_OUT);
+  }
+
+  /** Removes all batches before the first callback runs, because a callback may start the next command. */
+  #end(batches: readonly Batch[], result: CommandResult): void {
+    for (const batch of batches) this.#queue.remove(batch);
+    for (const { commands } of batches) for (const command of commands) command.onResult(result);
+  }
+
+  /** Opens a session, or probes the idle one. */
+  #open(timeout: Timeout): void {
+    this.#isOpening = true;
+    const id = this.#id;
+    const sequence = this.#probe;
+    const operation =
+      id === null || sequence === null
+        ? openingRequest(this.deps.limits.sessionTtlMs)
+        : requestInSession({ id, sequence, lowestPending: sequence }, encodeTransaction([]));
+    this.deps.request(operation, timeout, (result) => {
+      this.#isOpening = false;
+      if (result.outcome === 'ok') this.#onOpened(this.#replies.decode(result.value));
+      // Whatever happened to the session, the commands themselves were never handed to a leader.
+      else if (!isWorthTrying(result)) this.#end(this.#queue.all(), { ...result, outcome: 'failed' });
+      this.#sendQueued();
+    });
+  }
+
+  #onOpened(reply: Reply): void {
+    this.#probe = null;
+    this.#noteUse();
+    if (reply.kind === 'opened') this.#id = reply.session;
+    else if (reply.kind === 'expired') this.#id = null;
+    else if (reply.kind !== 'done') this.#end(this.#queue.all(), NOT_HANDED_OVER);
+  }
+}
+
+function fits({ bytes, deadline }: Command, batch: Batch, maxBytes: number): boolean {
+  const count = batch.commands.length + 1;
+  if (deadline !== batch.deadline || count > MAX_BATCH_COMMANDS) return false;
+  return batch.bytes + bytes.length + count * MAX_ENVELOPE_BYTES <= maxBytes;
+}
+
+/** The oldest pending command waits for no other. Its `lowestPending` keeps all earlier ones from following it. */
+function operationOf(batch: Batch, session: number, lowestPending: number): CommandOperation {
+  const envelopeOf = ({ bytes: command }: Command, sequence: number, after?: number): Uint8Array =>
+    encodeEnvelope(
+      after === undefined
+        ? { kind: 'session', session, sequence, lowestPending, command }
+        : { kind: 'ordered', session, sequence, lowestPending, after, command },
+    );
+  const { commands, sequence, previous } = batch;
+  const command = envelopeOf(commands[0], sequence, previous?.lastSequence);
+  if (commands.length === 1) return { kind: 'command', command, repeatable: true };
+  const more = commands.slice(1).map((each, at) => envelopeOf(each, sequence + at + 1, sequence + at));
+  return { kind: 'command', command, repeatable: true, more };
+}
+
+const TIMED_OUT = {
+  outcome: 'unknown',
+  code: 'timed-out',
+  reason: 'No answer came in the time given. The operation may have happened, or may still happen.',
+} as const;
+
+/**
+ * Whether to ask for a session again. No server rejected the request, and its command may have had less time than
+ * those that still wait.
+ */
+export function isWorthTrying(opened: OperationResult | Failure): boolean {
+  return opened.outcome !== 'ok' && ['timed-out', 'no-leader', 'lost-leadership'].includes(opened.code);
+}
+
+export const NOT_HANDED_OVER = {
+  outcome: 'failed',
+  code: 'no-leader',
+  reason: 'No leader answered in time, so nothing was done.',
+} as const;
+
+type Done = Extract<Reply, { kind: 'done' }>;
+
+/** The result of a command whose entry has this index and term. */
+export function resultOf({ index, term }: { index: number; term: number }, reply: Done): CommandResult {
+  const result = { outcome: 'ok', index, term, value: reply.value } as const;
+  return reply.index === undefined ? result : { ...result, revision: reply.index };
+}
+
+/** The result of a command that was not applied in its session. `whose` names the owner of the session. */
+export function rejection(reply: Exclude<Reply, { kind: 'done' }>, whose: string): OperationResult {
+  if (reply.kind === 'malformed') return rejected(reply.reason);
+  const reason = `${whose} session has expired. The command may have happened before that.`;
+  return { outcome: 'unknown', code: 'session-expired', reason };
+}

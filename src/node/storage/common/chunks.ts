@@ -1,0 +1,232 @@
+import { joinedChecksum } from '../../../core/raft/checksum.ts';
+import type { SnapshotMetadata } from '../../../core/raft/log-entry.ts';
+import { corrupt, noSpace } from './errors.ts';
+import { StorageError } from './storage.ts';
+import { nextTask } from './tasks.ts';
+
+/** The size of the chunks in which large snapshots are taken and stored. Each takes some milliseconds. */
+export const CHUNK_BYTES = 128 * 1024;
+
+/** A chunk of a snapshot, as the store describes it. */
+export interface StoredChunk {
+  /** The chunk's key in the store. No other chunk ever gets the same one, so a crash cannot mix two snapshots. */
+  readonly id: number;
+  readonly bytes: number;
+  /** A hash that identifies the chunk's content. */
+  readonly digest: string;
+  /** The CRC-32 of the chunk's content. */
+  readonly checksum: number;
+}
+
+/** A part of a chunk. */
+export interface ChunkRange {
+  readonly chunk: StoredChunk;
+  readonly from: number;
+  readonly to: number;
+}
+
+interface KnownSnapshot {
+  readonly chunks: StoredChunk[];
+  bytes: number;
+}
+
+/**
+ * Tracks the chunks in a store. The stored snapshot names its chunks, so a new snapshot can be written alongside it. A
+ * chunk that both have is stored once. Chunks that no snapshot names are removed together with the previous snapshot.
+ */
+export class StoredChunks {
+  readonly #byDigest = new Map<string, StoredChunk>();
+  readonly #ids = new Set<number>();
+  #newestId = 0;
+  /** The index of the last snapshot that has replaced another one since the store was opened. */
+  #replacedIndex = 0;
+  #storedIndex = 0;
+  /** The stored snapshot and those that no write has named yet, by their index. */
+  readonly #snapshots = new Map<number, KnownSnapshot>();
+  /** The unfinished snapshots whose chunks were deleted to free space. */
+  readonly #discarded = new Set<number>();
+
+  /** `named`: the chunks of the stored snapshot, which is at `index`. `ids`: all chunks in the store. */
+  load(index: number, named: readonly StoredChunk[], ids: readonly number[]): void {
+    if (named.length > 0) this.#snapshots.set(index, { chunks: [...named], bytes: sizeOf(named) });
+    this.#storedIndex = index;
+    this.#keepOnly(named);
+    for (const id of ids) this.#ids.add(id);
+    this.#newestId = Math.max(this.#newestId, ...named.map(({ id }) => id), ids.at(-1) ?? 0);
+  }
+
+  /**
+   * Call this before a snapshot of another history is written, whose index may be lower than the stored one's, or
+   * equal. The stored snapshot moves to index 0, so that its chunks stay until it is replaced, and no longer.
+   */
+  beginHistory(): void {
+    const stored = this.#snapshots.get(this.#storedIndex);
+    this.#snapshots.clear();
+    if (stored !== undefined) this.#snapshots.set(0, stored);
+    this.#storedIndex = 0;
+    this.#replacedIndex = 0;
+  }
+
+  /** Call this before a chunk is stored. False: the earlier chunks of its snapshot were discarded. */
+  mayStage(index: number, offset: number): boolean {
+    if (offset === 0) this.#discarded.delete(index);
+    return !this.#discarded.has(index);
+  }
+
+  /** Forgets the chosen unfinished snapshots. Returns the chunks that the store must delete. */
+  discard(isChosen: (index: number) => boolean): number[] {
+    for (const index of this.#snapshots.keys()) {
+      if (index <= this.#storedIndex || !isChosen(index)) continue;
+      this.#snapshots.delete(index);
+      this.#discarded.add(index);
+    }
+    const ids = [...this.#ids];
+    this.#keepOnly([...this.#snapshots.values()].flatMap(({ chunks }) => chunks));
+    return ids.filter((id) => !this.#ids.has(id));
+  }
+
+  withDigest(digest: string): StoredChunk | null {
+    return this.#byDigest.get(digest) ?? null;
+  }
+
+  /** The key for a chunk that is not in the store yet. */
+  newId(): number {
+    this.#newestId += 1;
+    this.#ids.add(this.#newestId);
+    return this.#newestId;
+  }
+
+  /**
+   * Records a durable chunk at `offset` of the snapshot at `index`. A snapshot that covers more may have replaced that
+   * one while the chunk was written. Then the chunk is deleted at the next replacement.
+   */
+  add(index: number, offset: number, chunk: StoredChunk): void {
+    if (index <= this.#replacedIndex) {
+      this.#ids.add(chunk.id);
+      return;
+    }
+    if (offset === 0) this.#snapshots.set(index, { chunks: [], bytes: 0 });
+    const staged = this.#snapshotAt(index);
+    if (staged.bytes !== offset) throw contractError(`a piece at ${offset} follows ${staged.bytes} bytes`);
+    staged.chunks.push(chunk);
+    staged.bytes += chunk.bytes;
+    this.#byDigest.set(chunk.digest, chunk);
+  }
+
+  /** The chunks of the snapshot at `index`, which is `bytes` long. */
+  staged(index: number, bytes: number): readonly StoredChunk[] {
+    const staged = this.#snapshotAt(index);
+    if (staged.bytes !== bytes) throw contractError(`${staged.bytes} of ${bytes} bytes are stored`);
+    return staged.chunks;
+  }
+
+  /** Where `length` bytes from `offset` on are, as far as the snapshot at `index` has them. Null: it is not known. */
+  find(index: number, offset: number, length: number): readonly ChunkRange[] | null {
+    const known = this.#snapshots.get(index);
+    if (known === undefined) return null;
+    const ranges: ChunkRange[] = [];
+    let begin = 0;
+    for (const chunk of known.chunks) {
+      const from = Math.max(0, offset - begin);
+      const to = Math.min(chunk.bytes, offset + length - begin);
+      if (from < to) ranges.push({ chunk, from, to });
+      begin += chunk.bytes;
+    }
+    return ranges;
+  }
+
+  /** The chunks to remove when the snapshot at `index`, which has the chunks `named`, replaces the former one. */
+  obsolete(index: number, named: readonly StoredChunk[], inTransfer: readonly number[] = []): number[] {
+    const kept = new Set([...named, ...this.#kept(index, inTransfer)].map(({ id }) => id));
+    return [...this.#ids].filter((id) => !kept.has(id));
+  }
+
+  /** The snapshot at `index` has replaced the former one. */
+  replaced(index: number, named: readonly StoredChunk[], inTransfer: readonly number[] = []): void {
+    this.#replacedIndex = index;
+    this.#storedIndex = index;
+    for (const discarded of this.#discarded) if (discarded <= index) this.#discarded.delete(discarded);
+    this.#keepOnly([...named, ...this.#kept(index, inTransfer)]);
+    for (const known of this.#snapshots.keys())
+      if (known < index && !inTransfer.includes(known)) this.#snapshots.delete(known);
+  }
+
+  /** The chunks of snapshots that are being staged, or that members are getting. */
+  #kept(index: number, inTransfer: readonly number[]): StoredChunk[] {
+    return [...this.#snapshots].flatMap(([known, { chunks }]) =>
+      known > index || inTransfer.includes(known) ? chunks : [],
+    );
+  }
+
+  #keepOnly(named: readonly StoredChunk[]): void {
+    this.#byDigest.clear();
+    this.#ids.clear();
+    for (const chunk of named) {
+      this.#byDigest.set(chunk.digest, chunk);
+      this.#ids.add(chunk.id);
+    }
+  }
+
+  #snapshotAt(index: number): KnownSnapshot {
+    if (this.#discarded.has(index)) throw noSpace();
+    const known = this.#snapshots.get(index);
+    if (known === undefined) throw contractError(`no piece of the snapshot at ${index} is stored`);
+    return known;
+  }
+}
+
+function sizeOf(chunks: readonly StoredChunk[]): number {
+  return chunks.reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+/**
+ * Identifies the content of a chunk. Other tasks run before it resolves: Chromium digests at once, so a snapshot whose
+ * chunks are all stored already would otherwise keep the worker busy from its first chunk to its last.
+ */
+export async function digestOf(chunk: Uint8Array<ArrayBuffer>): Promise<string> {
+  const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', chunk));
+  await nextTask();
+  return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
+/** Stages each chunk at its offset, and returns their checksums. Null: `stage` has found no space for one. */
+export async function stageInTurn(
+  offset: number,
+  chunks: readonly Uint8Array<ArrayBuffer>[],
+  stage: (
+    offset: number,
+    chunk: Uint8Array<ArrayBuffer>,
+    digest: string,
+  ) => Promise<number | null> | number | null,
+): Promise<number[] | null> {
+  const checksums: number[] = [];
+  let at = offset;
+  for (const chunk of chunks) {
+    const checksum = await stage(at, chunk, await digestOf(chunk));
+    if (checksum === null) return null;
+    checksums.push(checksum);
+    at += chunk.length;
+  }
+  return checksums;
+}
+
+/** Throws a `StorageError` if the stored snapshot consists of other chunks. */
+export function checkChunks({ bytes, checksum }: SnapshotMetadata, chunks: readonly StoredChunk[]): void {
+  const joined = chunks.reduce((before, chunk) => joinedChecksum(before, chunk.checksum, chunk.bytes), 0);
+  if (sizeOf(chunks) !== bytes || joined !== checksum) throw corrupt('the pieces of its snapshot do not fit');
+}
+
+export function missingChunk(): StorageError {
+  return corrupt('a piece of its snapshot is missing');
+}
+
+export function corruptChunk(): StorageError {
+  return corrupt('a piece of its snapshot is damaged');
+}
+
+function contractError(what: string): StorageError {
+  return new StorageError(
+    'contract',
+    `A snapshot does not fit its pieces: ${what}. This is a bug; please report it.`,
+  );
+}

@@ -1,0 +1,71 @@
+import { messageOf } from '../../../core/common/error-text.ts';
+import { StorageError } from './storage.ts';
+
+/** The errors that every kind of store reports. */
+
+export function corrupt(what: string): StorageError {
+  return new StorageError(
+    'corrupt',
+    `This tab’s stored log is damaged (${what}). If most other tabs of the cluster have its data, wipe the storage to rejoin as a new member.`,
+  );
+}
+
+export function anotherMembers(): StorageError {
+  return new StorageError('corrupt', 'This tab’s storage belongs to another member. Wipe it to start anew.');
+}
+
+export function deleted(): StorageError {
+  const text = 'This tab’s storage has been deleted. Reload the page to join as a new member.';
+  return new StorageError('deleted', text);
+}
+
+export function ranElsewhere(): StorageError {
+  const text = 'Another tab runs this tab’s member now. Reload the page to join as another one.';
+  return new StorageError('blocked', text);
+}
+
+/** The text gives no advice, because the node starts again by itself. */
+export function takenAway(options?: ErrorOptions): StorageError {
+  return new StorageError('lost', 'The browser has closed this tab’s storage.', options);
+}
+
+export function olderVersion(): StorageError {
+  const text = 'This tab’s storage was written by an earlier version of tabraft, which this one cannot read.';
+  return new StorageError('older-version', `${text} Wipe the storage to rejoin as a new member.`);
+}
+
+export function newerVersion(options?: ErrorOptions): StorageError {
+  const text =
+    'This tab’s storage was written by a newer version of tabraft. Reload the page, or update the server.';
+  return new StorageError('newer-version', text, options);
+}
+
+export function noSpace(options?: ErrorOptions): StorageError {
+  const text =
+    'There is no space left for this tab’s storage. What it has stored is safe. Free some space on this device.';
+  return new StorageError('quota', text, options);
+}
+
+/**
+ * The errors that a database throws once the browser has closed its connection. Safari does so to tabs in the
+ * background, and often gives no other sign. (Chromium: `InvalidStateError`, `AbortError`; Safari: `UnknownError`,
+ * too.)
+ */
+const CONNECTION_LOST = ['InvalidStateError', 'AbortError', 'UnknownError'];
+
+/** Like `storageError`, for a database. */
+export function databaseError(error: unknown): StorageError {
+  const isLost = error instanceof DOMException && CONNECTION_LOST.includes(error.name);
+  return isLost ? takenAway({ cause: error }) : storageError(error);
+}
+
+/** Turns any error into one with a message for the user. */
+export function storageError(error: unknown): StorageError {
+  if (error instanceof StorageError) return error;
+  const options = { cause: error };
+  const name = error instanceof DOMException ? error.name : '';
+  if (name === 'VersionError') return newerVersion(options);
+  if (name === 'QuotaExceededError') return noSpace(options);
+  const text = `This tab’s storage has failed: ${messageOf(error)}. Reload the page.`;
+  return new StorageError('io', text, options);
+}

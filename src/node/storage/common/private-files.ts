@@ -1,0 +1,155 @@
+import { messageOf } from '../../../core/common/error-text.ts';
+import { noSpace } from './errors.ts';
+
+/**
+ * Files of the origin's private file system, which hold the logs and the traces. Only one worker at a time can open a
+ * file.
+ */
+
+/** How long to wait for a file: a worker that was just killed may still hold it. */
+const PATIENCE_MS = 3000;
+const RETRY_MS = 50;
+
+/**
+ * Why this browser has no private files for workers. Null: they are available. The functions that only list or remove
+ * files check this themselves. A caller that creates files must check it first.
+ */
+export async function whyNoPrivateFiles(): Promise<string | null> {
+  if (
+    !('FileSystemFileHandle' in globalThis) ||
+    !('createSyncAccessHandle' in FileSystemFileHandle.prototype)
+  )
+    return 'its workers cannot write to private files synchronously';
+  try {
+    await navigator.storage.getDirectory();
+    return null;
+  } catch (error) {
+    // Some browsers throw here in private windows.
+    return messageOf(error);
+  }
+}
+
+/** The directory at the end of `path`, which is created if it does not exist. */
+export async function privateDirectory(...path: readonly string[]): Promise<FileSystemDirectoryHandle> {
+  let directory = await navigator.storage.getDirectory();
+  for (const name of path) directory = await directory.getDirectoryHandle(name, { create: true });
+  return directory;
+}
+
+/** The names in the directory at the end of `path`. None if the directory does not exist. */
+export async function privateEntries(...path: readonly string[]): Promise<string[]> {
+  if ((await whyNoPrivateFiles()) !== null) return [];
+  const directory = await existingDirectory(path);
+  if (directory === null) return [];
+  const names: string[] = [];
+  for await (const name of directory.keys()) names.push(name);
+  return names;
+}
+
+/** Whether the directory at the end of `path` exists and is not empty. Works in pages, too. */
+export async function hasPrivateEntry(...path: readonly string[]): Promise<boolean> {
+  const directory = await existingDirectory(path);
+  return directory !== null && (await directory.keys().next()).done !== true;
+}
+
+/** Null: there is no such directory, or the browser has no private files. Works in pages, too. */
+async function existingDirectory(path: readonly string[]): Promise<FileSystemDirectoryHandle | null> {
+  let directory: FileSystemDirectoryHandle;
+  try {
+    directory = await navigator.storage.getDirectory();
+  } catch {
+    return null;
+  }
+  try {
+    for (const name of path) directory = await directory.getDirectoryHandle(name);
+    return directory;
+  } catch (error) {
+    if (isNamed(error, 'NotFoundError')) return null;
+    throw error;
+  }
+}
+
+/** Opens a file for this worker alone, or creates it. Throws if another worker holds it (`isHeld`). */
+async function openPrivateFile(
+  directory: FileSystemDirectoryHandle,
+  name: string,
+): Promise<FileSystemSyncAccessHandle> {
+  const file = await directory.getFileHandle(name, { create: true });
+  return untilReleased(() => file.createSyncAccessHandle());
+}
+
+/** Opens all of the files, or none. */
+export async function openPrivateFiles<Names extends readonly string[]>(
+  directory: FileSystemDirectoryHandle,
+  names: Names,
+): Promise<{ readonly [At in keyof Names]: FileSystemSyncAccessHandle }> {
+  const opened: FileSystemSyncAccessHandle[] = [];
+  try {
+    for (const name of names) opened.push(await openPrivateFile(directory, name));
+  } catch (error) {
+    for (const file of opened) file.close();
+    throw error;
+  }
+  return opened as { [At in keyof Names]: FileSystemSyncAccessHandle };
+}
+
+/** Throws a `StorageError` if it cannot write all bytes. */
+export function writeAll(file: FileSystemSyncAccessHandle, bytes: Uint8Array<ArrayBuffer>, at: number): void {
+  let written = 0;
+  try {
+    written = file.write(bytes, { at });
+  } catch (error) {
+    if (!isNamed(error, 'QuotaExceededError')) throw error;
+  }
+  // On a full disk, `write` writes fewer bytes than it is given.
+  if (written < bytes.length) throw noSpace();
+}
+
+/**
+ * Removes the entry `name` of the directory at the end of `path`, and everything in it, if it exists. Throws if another
+ * worker holds a part of it (`isHeld`).
+ */
+export async function removePrivateEntry(path: readonly string[], name: string): Promise<void> {
+  const directory = await existingDirectory(path);
+  if (directory === null) return;
+  try {
+    await untilReleased(() => directory.removeEntry(name, { recursive: true }));
+  } catch (error) {
+    if (!isNamed(error, 'NotFoundError')) throw error;
+  }
+}
+
+/** False if the user or the browser has removed the file. */
+export async function isPrivateFileThere(
+  directory: FileSystemDirectoryHandle,
+  name: string,
+): Promise<boolean> {
+  try {
+    await directory.getFileHandle(name);
+    return true;
+  } catch (error) {
+    if (isNamed(error, 'NotFoundError')) return false;
+    throw error;
+  }
+}
+
+/** Whether a call failed because another worker has the file open. */
+export function isHeld(error: unknown): boolean {
+  return isNamed(error, 'NoModificationAllowedError');
+}
+
+async function untilReleased<T>(call: () => Promise<T>): Promise<T> {
+  const deadline = performance.now() + PATIENCE_MS;
+  for (;;) {
+    try {
+      return await call();
+    } catch (error) {
+      if (!isHeld(error) || performance.now() > deadline) throw error;
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+  }
+}
+
+function isNamed(error: unknown, name: string): boolean {
+  return error instanceof DOMException && error.name === name;
+}

@@ -1,0 +1,440 @@
+import { deleteDB, unwrap, wrap, type IDBPObjectStore } from 'idb';
+import { encodeRegister } from '../../../core/abd/codec.ts';
+import { NO_REGISTERS, type StoredRegisters } from '../../../core/abd/register.ts';
+import { encodeEntries, encodeSnapshotMetadata } from '../../../core/raft/entry-codec.ts';
+import { FIRST_CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
+import { storedVersion } from '../../../core/raft/cluster-versions.ts';
+import type { LogEntry, HardState, HeldSnapshot } from '../../../core/raft/log-entry.ts';
+import { corrupt, databaseError } from '../common/errors.ts';
+import { checkBatch, type LogExtent } from '../common/extent.ts';
+import { stageWithSpace, writeWithSpace, type SpaceSources } from '../common/full-disk.ts';
+import { DatabaseChunks, type ChunkDatabase } from './chunks.ts';
+import { reclaimSpace } from './reclaim.ts';
+import {
+  databaseName,
+  UPGRADED_FORMAT_VERSION,
+  NAME_PREFIX,
+  openDatabase,
+  CHUNKED_FORMAT_VERSION,
+  type NodeDatabase,
+  type NodeSchema,
+  type OpenVersion,
+} from './member-database.ts';
+import { digestOf, CHUNK_BYTES, stageInTurn, type StoredChunk } from '../common/chunks.ts';
+import {
+  NO_CHANGES,
+  StorageError,
+  type Storage,
+  type StagingStorage,
+  type StoredState,
+  type FreeSpace,
+  type StoreIdentity,
+  type WriteBatch,
+} from '../common/storage.ts';
+import { decodeRun, decodeSnapshot, decodeStoredRegister, extentOf, hardStateOf } from '../common/stored.ts';
+import { inShortTasks } from '../common/tasks.ts';
+
+type LogStore = IDBPObjectStore<NodeSchema, StoreName[], 'log', 'readwrite'>;
+type StoreName = 'state' | 'snapshot' | 'pieces' | 'log' | 'replica' | 'registers';
+
+const DELETIONS_AT_ONCE = 64;
+
+/** The members of a cluster whose databases this browser holds. */
+export async function listStoredMembers(clusterId: string): Promise<string[]> {
+  const prefix = `${NAME_PREFIX}/${clusterId}/`;
+  const databases = await indexedDB.databases().catch((error: unknown) => {
+    throw databaseError(error);
+  });
+  return databases.flatMap(({ name }) =>
+    name?.startsWith(prefix) === true ? [name.slice(prefix.length)] : [],
+  );
+}
+
+export async function deleteStoredMember(identity: StoreIdentity): Promise<void> {
+  await deleteDB(databaseName(identity));
+}
+
+/**
+ * Opens a member's database, or creates it. A member that is known to exist (`mustExist`) is never recreated, because
+ * it would have forgotten its vote. `onLost` reports at once that the browser has closed or deleted the database. Every
+ * later call fails then.
+ */
+export async function openIndexedDbStorage(
+  identity: StoreIdentity,
+  onLost: (error: StorageError) => void,
+  mustExist = false,
+  freeSpace: FreeSpace = () => Promise.resolve(),
+): Promise<Storage> {
+  let storage: IndexedDbStorage | null = null;
+  const [db, openVersion] = await openDatabase(identity, mustExist, (error) => storage?.lose(error));
+  storage = new IndexedDbStorage(db, onLost, freeSpace, openVersion);
+  return storage;
+}
+
+class IndexedDbStorage implements Storage {
+  /** The stored runs in order, without their bytes. `load` reads them, and `write` keeps them up to date. */
+  #runs: { readonly first: number; readonly last: number }[] = [];
+  #extent: LogExtent = { snapshotIndex: 0, firstIndex: 1, lastIndex: 0 };
+  #hardState: HardState | null = null;
+  #failure: StorageError | null = null;
+  #isLoaded = false;
+  #lastCall: Promise<unknown> = Promise.resolve();
+  readonly #chunks = new DatabaseChunks();
+  readonly #space: SpaceSources = {
+    freeSpace: () => this.freeSpace(),
+    discard: (isChosen) => this.#chunks.discard(this.#chunkDatabase, isChosen),
+    reclaim: () => this.#reclaimDeleted(),
+  };
+
+  constructor(
+    private db: NodeDatabase,
+    private readonly onLost: (error: StorageError) => void,
+    private readonly freeSpace: FreeSpace,
+    private readonly openVersion: OpenVersion,
+  ) {}
+
+  readonly staging: StagingStorage = {
+    stage: async (index, offset, chunk, isNeeded = false) => {
+      const digest = await digestOf(chunk);
+      return this.#inOrder(() =>
+        stageWithSpace(index, isNeeded, this.#space, () =>
+          this.#stage(index, offset, chunk, digest).catch(nullIfFull),
+        ),
+      );
+    },
+    stageAll: (index, offset, chunks) =>
+      this.#inOrder(() =>
+        stageWithSpace(index, false, this.#space, () =>
+          stageInTurn(offset, chunks, (...chunk) => this.#stage(index, ...chunk).catch(nullIfFull)),
+        ),
+      ),
+    read: (index, offset, length) =>
+      this.#inOrder(() => this.#chunks.readRange(this.#chunkDatabase, index, offset, length)),
+    readChunks: (...range) => this.#inOrder(() => this.#chunks.readChunks(this.#chunkDatabase, ...range)),
+  };
+
+  async load(): Promise<StoredState> {
+    return this.#inOrder(() => this.#load());
+  }
+
+  async loadRegisters(): Promise<StoredRegisters> {
+    return this.#inOrder(() => this.#loadRegisters());
+  }
+
+  async write(batch: WriteBatch): Promise<void> {
+    return this.#inOrder(() => writeWithSpace(batch, this.#space, (fitting) => this.#hasWritten(fitting)));
+  }
+
+  async reclaim(): Promise<void> {
+    if (this.#failure === null) await this.#inOrder(() => this.#deleteCoveredRuns());
+    await this.#reclaimDeleted();
+  }
+
+  async close(): Promise<void> {
+    await this.#lastCall;
+    this.#failure ??= new StorageError('lost', 'The storage was closed.');
+    this.db.close();
+  }
+
+  lose(error: StorageError): void {
+    // Close it even after an earlier failure: another tab that wants to delete the database waits for this.
+    this.db.close();
+    if (this.#failure !== null) return;
+    this.#failure = error;
+    this.onLost(error);
+  }
+
+  async #load(): Promise<StoredState> {
+    const transaction = this.db.transaction(['state', 'log'], 'readonly');
+    const [state, runs] = await Promise.all([
+      transaction.objectStore('state').get('hardState'),
+      transaction.objectStore('log').getAll(),
+      transaction.done,
+    ]);
+    const snapshot = await this.#loadSnapshot();
+    const entries: LogEntry[] = [];
+    await inShortTasks(runs, (run) => {
+      for (const entry of decodeRun(run)) entries.push(entry);
+    });
+    this.#extent = extentOf(snapshot, entries);
+    this.#runs = runs.map(({ first, last }) => ({ first, last }));
+    this.#hardState = hardStateOf(state, runs);
+    this.#isLoaded = true;
+    return { hardState: this.#hardState, snapshot, entries };
+  }
+
+  /** Leaves the data of a large snapshot in its chunks. */
+  async #loadSnapshot(): Promise<HeldSnapshot | null> {
+    const hasChunks = this.db.version >= CHUNKED_FORMAT_VERSION;
+    const stores: StoreName[] = hasChunks ? ['snapshot', 'pieces'] : ['snapshot'];
+    const transaction = this.db.transaction(stores, 'readonly');
+    const [stored, ids] = await Promise.all([
+      transaction.objectStore('snapshot').get('snapshot'),
+      hasChunks ? transaction.objectStore('pieces').getAllKeys() : [],
+      transaction.done,
+    ]);
+    if (stored !== undefined && 'pieces' in stored) return this.#chunks.load(stored, ids);
+    this.#chunks.known.load(0, [], ids);
+    return stored === undefined ? null : decodeSnapshot(stored);
+  }
+
+  async #loadRegisters(): Promise<StoredRegisters> {
+    const transaction = this.db.transaction(['replica', 'registers'], 'readonly');
+    const [state, keys, stored] = await Promise.all([
+      transaction.objectStore('replica').get('replica'),
+      transaction.objectStore('registers').getAllKeys(),
+      transaction.objectStore('registers').getAll(),
+      transaction.done,
+    ]);
+    const registers = stored.map((bytes, at) => decodeStoredRegister(keys[at] ?? '', bytes));
+    return { state: state ?? NO_REGISTERS.state, registers };
+  }
+
+  /** The log retains entries behind its snapshot for slow followers. The next snapshot may need their space. */
+  async #deleteCoveredRuns(): Promise<void> {
+    const { snapshotIndex } = this.#extent;
+    const [oldest] = this.#runs;
+    if (oldest !== undefined && oldest.last <= snapshotIndex)
+      await this.#hasWritten({ ...NO_CHANGES, compactTo: snapshotIndex });
+  }
+
+  async #reclaimDeleted(): Promise<void> {
+    await reclaimSpace(this.db, this.#extent.lastIndex).catch(nullIfFull);
+  }
+
+  /** False: there was no space, and nothing has changed. */
+  async #hasWritten(batch: WriteBatch): Promise<boolean> {
+    const hardState = this.#hardState;
+    // Most batches only add a run, so the list needs no copy.
+    const runs = batch.compactTo === null ? this.#runs : [...this.#runs];
+    const { length } = runs;
+    try {
+      await this.#write(batch);
+      return true;
+    } catch (error) {
+      if (databaseError(error).kind !== 'quota') throw error;
+      this.#hardState = hardState;
+      this.#runs = runs.slice(0, length);
+      return false;
+    }
+  }
+
+  async #write(given: WriteBatch): Promise<void> {
+    if (!this.#isLoaded)
+      throw new StorageError('contract', 'The store must be loaded before the first write.');
+    if (given.replacesHistory === true) this.#chunks.known.beginHistory();
+    const extent = checkBatch(given, this.#extent);
+    const batch = await this.#inChunks(given);
+    const state = this.#stateToPut(batch);
+    const stores = storesOf(batch, state, this.db.version);
+    if (stores.length === 0) return;
+    if (storedVersion(batch) > FIRST_CLUSTER_VERSION) await this.#upgradeTo(UPGRADED_FORMAT_VERSION);
+    // Uses the browser's own interface. The promises that `idb` adds to each request cost more than a small write
+    // itself.
+    const transaction = unwrap(this.db).transaction(stores, 'readwrite', { durability: 'strict' });
+    const done = ended(transaction);
+    done.catch(() => undefined); // if something else fails first, that error is reported
+    try {
+      if (batch.truncateFrom !== null) await this.#truncate(transaction, batch.truncateFrom);
+      if (batch.snapshot !== null) await this.#removeChunks(transaction, batch.snapshot, batch.inTransfer);
+      this.#put(transaction, batch, state);
+      if (batch.compactTo !== null) this.#compact(transaction, batch.compactTo);
+      // Without this, the browser first returns here to ask for more requests.
+      transaction.commit();
+      await done;
+      this.#extent = { ...extent, firstIndex: this.#runs[0]?.first ?? extent.snapshotIndex + 1 };
+      if (batch.snapshot !== null)
+        this.#chunks.known.replaced(
+          batch.snapshot.metadata.index,
+          this.#chunksOf(batch.snapshot),
+          batch.inTransfer,
+        );
+    } catch (error) {
+      // After an abort, only the transaction knows the reason, not its failed requests.
+      const cause = transaction.error ?? error;
+      abort(transaction);
+      throw cause;
+    }
+  }
+
+  /** Writes a large snapshot chunk by chunk, before the batch that names it. */
+  async #inChunks(batch: WriteBatch): Promise<WriteBatch> {
+    if (batch.snapshot === null) return batch;
+    const { metadata, data } = batch.snapshot;
+    if (data === null || data.length <= CHUNK_BYTES) return batch;
+    for (let offset = 0; offset < data.length; offset += CHUNK_BYTES) {
+      const chunk = data.slice(offset, offset + CHUNK_BYTES);
+      await this.#stage(metadata.index, offset, chunk, await digestOf(chunk));
+    }
+    return { ...batch, snapshot: { metadata, data: null } };
+  }
+
+  async #stage(
+    index: number,
+    offset: number,
+    chunk: Uint8Array<ArrayBuffer>,
+    digest: string,
+  ): Promise<number> {
+    await this.#upgradeTo(CHUNKED_FORMAT_VERSION);
+    return this.#chunks.stage(this.#chunkDatabase, index, offset, chunk, digest);
+  }
+
+  get #chunkDatabase(): ChunkDatabase {
+    return this.db as unknown as ChunkDatabase;
+  }
+
+  async #upgradeTo(version: number): Promise<void> {
+    if (this.db.version >= version) return;
+    this.db.close();
+    this.db = await this.openVersion(version);
+  }
+
+  #chunksOf({ metadata, data }: HeldSnapshot): readonly StoredChunk[] {
+    return data === null ? this.#chunks.known.staged(metadata.index, metadata.bytes) : [];
+  }
+
+  /**
+   * The hard state to store. Null: the stored one stays. For most runs only the commit index is new, and it is stored
+   * in the run, which saves a request. A batch that removes runs stores the whole hard state, because the removed
+   * runs may hold the commit index.
+   */
+  #stateToPut({ hardState, entries, truncateFrom, compactTo }: WriteBatch): HardState | null {
+    const stored = this.#hardState;
+    this.#hardState = hardState ?? stored;
+    if (truncateFrom !== null || compactTo !== null) return this.#hardState;
+    if (hardState === null || stored === null || entries.length === 0) return hardState;
+    const isSameVote = hardState.term === stored.term && hardState.votedFor === stored.votedFor;
+    return isSameVote && hardState.commitIndex >= stored.commitIndex ? null : hardState;
+  }
+
+  /** A failed request aborts the transaction, which reports the error. */
+  #put(
+    transaction: IDBTransaction,
+    { hardState, snapshot, entries, registers, replica }: WriteBatch,
+    state: HardState | null,
+  ): void {
+    const put = <S extends StoreName>(
+      store: S,
+      value: NodeSchema[S]['value'],
+      key: NodeSchema[S]['key'],
+    ): void => {
+      transaction.objectStore(store).put(value, key);
+    };
+    const [first] = entries;
+    const last = entries.at(-1);
+    if (first !== undefined && last !== undefined) {
+      const run = { first: first.index, last: last.index };
+      const isCommitInRun = hardState !== null && state === null;
+      const stored = {
+        ...run,
+        bytes: encodeEntries(entries),
+        ...(isCommitInRun ? { commitIndex: hardState.commitIndex } : {}),
+      };
+      put('log', stored, run.first);
+      this.#runs.push(run);
+    }
+    if (snapshot !== null) {
+      const metadata = encodeSnapshotMetadata(snapshot.metadata);
+      const { data } = snapshot;
+      const chunks = this.#chunksOf(snapshot);
+      put('snapshot', data === null ? { metadata, pieces: chunks } : { metadata, data }, 'snapshot');
+    }
+    for (const register of registers ?? []) put('registers', encodeRegister(register), register.key);
+    if (replica !== undefined && replica !== null) put('replica', replica, 'replica');
+    if (state !== null) put('state', state, 'hardState');
+  }
+
+  /** Removes the chunks that the snapshot makes obsolete. They may be thousands, so other tasks run in between. */
+  async #removeChunks(
+    transaction: IDBTransaction,
+    snapshot: HeldSnapshot,
+    inTransfer: WriteBatch['inTransfer'],
+  ): Promise<void> {
+    const obsolete = this.#chunks.known.obsolete(
+      snapshot.metadata.index,
+      this.#chunksOf(snapshot),
+      inTransfer,
+    );
+    for (const [at, id] of obsolete.entries()) {
+      const request = transaction.objectStore('pieces').delete(id);
+      if ((at + 1) % DELETIONS_AT_ONCE === 0) await wrap(request);
+    }
+  }
+
+  /** Removes the runs whose entries are all covered. A run that is covered in part stays unchanged. */
+  #compact(transaction: IDBTransaction, upTo: number): void {
+    const kept = this.#runs.findIndex((run) => run.last > upTo);
+    const [first] = this.#runs.splice(0, kept < 0 ? this.#runs.length : kept).slice(-1);
+    if (first === undefined) return;
+    transaction.objectStore('log').delete(IDBKeyRange.upperBound(first.first));
+  }
+
+  /** Removes whole runs after `from`. Rewrites the run that contains it, if there is one. */
+  async #truncate(transaction: IDBTransaction, from: number): Promise<void> {
+    const log = wrap(transaction.objectStore('log')) as unknown as LogStore;
+    const cut = this.#runs.find((run) => run.first < from && run.last >= from);
+    this.#runs = this.#runs.filter((run) => run.last < from);
+    await log.delete(IDBKeyRange.lowerBound(from));
+    if (cut === undefined) return;
+    const stored = await log.get(cut.first);
+    if (stored === undefined) throw corrupt(`the run from entry ${cut.first} is missing`);
+    const kept = decodeRun(stored).filter((entry) => entry.index < from);
+    await log.put({ first: cut.first, last: from - 1, bytes: encodeEntries(kept) }, cut.first);
+    this.#runs.push({ first: cut.first, last: from - 1 });
+  }
+
+  /** Runs the calls one after another: a load sets `#runs`, and a truncation reads before it writes. */
+  async #inOrder<T>(call: () => Promise<T>): Promise<T> {
+    const result = this.#lastCall.then(() => this.#guard(call));
+    this.#lastCall = result.catch(() => undefined); // the caller gets the error through `result`
+    return result;
+  }
+
+  /** After any failure, all later calls fail too: the log may not be what the node believes. */
+  async #guard<T>(action: () => Promise<T>): Promise<T> {
+    if (this.#failure !== null) throw this.#failure;
+    try {
+      return await action();
+    } catch (error) {
+      this.#failure ??= databaseError(error);
+      throw this.#failure;
+    }
+  }
+}
+
+function nullIfFull(error: unknown): null {
+  if (databaseError(error).kind !== 'quota') throw error;
+  return null;
+}
+
+/** The stores that the batch changes. The transaction locks no others. */
+function storesOf(batch: WriteBatch, state: HardState | null, version: number): StoreName[] {
+  const { snapshot, replica, registers = [] } = batch;
+  const changesLog = batch.entries.length > 0 || batch.truncateFrom !== null || batch.compactTo !== null;
+  const stores: StoreName[] = [];
+  if (changesLog) stores.push('log');
+  if (state !== null) stores.push('state');
+  if (snapshot !== null) stores.push('snapshot');
+  if (snapshot !== null && version >= CHUNKED_FORMAT_VERSION) stores.push('pieces');
+  if (replica !== undefined && replica !== null) stores.push('replica');
+  if (registers.length > 0) stores.push('registers');
+  return stores;
+}
+
+/** Resolves once the whole transaction is durable. Rejects with the reason if it is aborted. */
+async function ended(transaction: IDBTransaction): Promise<void> {
+  return new Promise((resolve, reject) => {
+    transaction.oncomplete = () => resolve();
+    transaction.onabort = () =>
+      reject(transaction.error ?? new DOMException('The transaction was aborted.', 'AbortError'));
+  });
+}
+
+/** Aborts the transaction. Otherwise the requests so far would become durable without the rest. */
+function abort(transaction: IDBTransaction): void {
+  try {
+    transaction.abort();
+  } catch {
+    // The browser has already aborted the transaction, which is the error that led here.
+  }
+}

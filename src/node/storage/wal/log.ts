@@ -1,0 +1,294 @@
+import { concatenate } from '../../../core/common/bytes.ts';
+import type { StoredRegisters } from '../../../core/abd/register.ts';
+import { FIRST_CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
+import { crc32 } from '../../../core/raft/checksum.ts';
+import { storedVersion } from '../../../core/raft/cluster-versions.ts';
+import type { HeldSnapshot } from '../../../core/raft/log-entry.ts';
+import { anotherMembers, corrupt, deleted, newerVersion, noSpace, olderVersion } from '../common/errors.ts';
+import { checkBatch } from '../common/extent.ts';
+import { checkChunks, corruptChunk, missingChunk, StoredChunks, type StoredChunk } from '../common/chunks.ts';
+import { StorageError, type StoredState, type StoreIdentity, type WriteBatch } from '../common/storage.ts';
+import { decodeMetadata, decodeSnapshot, decodeStoredRegister, extentOf } from '../common/stored.ts';
+import { writeAll } from '../common/private-files.ts';
+import { FileReader, readExactly, type LogFile } from './file.ts';
+import {
+  encodeHead,
+  UPGRADED_FORMAT_VERSION,
+  LOG_VERSION,
+  CHUNKED_FORMAT_VERSION,
+  readHead,
+  readRecords,
+  type Head,
+} from './format.ts';
+import { Live, type LiveSnapshot } from './live.ts';
+import { contentOf, NO_CONTENT, type RecordContent } from './record.ts';
+import { applyTo, entriesOf, Rewriting, writeRecord } from './rewriting.ts';
+
+export interface LogOptions {
+  readonly identity: StoreIdentity;
+  /** Whether the member is known to exist. Then it is never recreated, because it would have forgotten its vote. */
+  readonly mustExist: boolean;
+  /** The log is rewritten once it has more outdated bytes than this, and more than valid ones. */
+  readonly maxDeadBytes: number;
+  /** How many bytes of large snapshots each call copies during a rewrite, in addition to as many as it writes. */
+  readonly copiedBytes?: number;
+}
+
+export type LogFiles = readonly [LogFile, LogFile];
+
+/** Copying this much takes a few milliseconds. */
+const COPIED_BYTES = 262_144;
+
+/**
+ * A log in one of two files. The other file is empty, except while the log is rewritten into it. The new log is
+ * complete and durable before its head is written. Then the old file is emptied before any other write is
+ * acknowledged. So after a crash at any time, the file whose head has the higher generation holds the whole log.
+ *
+ * Every call is synchronous and throws if it fails. The log must not be used after a failure.
+ */
+export class WriteAheadLog {
+  #live = new Live();
+  #version: number;
+  #generation: number;
+  /** The position of the next record. */
+  #end: number;
+  readonly #chunks = new StoredChunks();
+  /** The log is moving to the other file. */
+  #rewriting: Rewriting | null = null;
+  /** The log is not rewritten until it reaches this position, because the last rewrite found no space. */
+  #rewriteFrom = 0;
+  /** The chunks at the end of the file, with the positions of their records. */
+  #lastChunks: { readonly id: number; readonly at: number }[] = [];
+
+  /** Opens the log, or creates it. */
+  static open(files: LogFiles, options: LogOptions): WriteAheadLog {
+    const heads = files.map((file) => readHead(new FileReader(file)));
+    const found = heads.flatMap((head, at) => (typeof head === 'object' ? [{ ...head, at }] : []));
+    for (const { head } of found) checkHead(head, options.identity);
+    const [newest, older] = found.sort((a, b) => b.head.generation - a.head.generation);
+    if (newest === undefined) {
+      if (heads.includes('damaged')) throw corrupt('its head cannot be decoded');
+      if (options.mustExist) throw deleted();
+      return WriteAheadLog.#create(files, options);
+    }
+    if (newest.head.generation === older?.head.generation)
+      throw corrupt('both of its files have the same generation');
+    const [current, spare] = newest.at === 0 ? files : [files[1], files[0]];
+    return new WriteAheadLog(options, current, spare, newest.head, newest.end);
+  }
+
+  static #create(files: LogFiles, options: LogOptions): WriteAheadLog {
+    const [current, spare] = files;
+    const head = { version: LOG_VERSION, generation: 1, identity: options.identity };
+    const bytes = encodeHead(head);
+    empty(current);
+    writeAll(current, bytes, 0);
+    current.flush();
+    return new WriteAheadLog(options, current, spare, head, bytes.length);
+  }
+
+  private constructor(
+    private readonly options: LogOptions,
+    private current: LogFile,
+    private spare: LogFile,
+    { version, generation }: Head,
+    private headBytes: number,
+  ) {
+    this.#version = version;
+    this.#generation = generation;
+    const source = new FileReader(current);
+    this.#end = readRecords(source, headBytes, generation, (payload, at) => {
+      applyTo(this.#live, payload, at);
+    });
+    if (this.#end < source.size) current.truncate(this.#end);
+    // The worker that wrote the last record may have ended before it was flushed. The node relies on what it reads.
+    current.flush();
+    // The spare file holds an incomplete rewrite, or the log that a rewrite has replaced.
+    if (spare.getSize() > 0) empty(spare);
+    const { snapshot, chunks } = this.#live;
+    const named = snapshot?.chunks ?? [];
+    const ids = [...chunks.keys()];
+    this.#chunks.load(snapshot?.index ?? 0, named, ids);
+    // The rest belongs to snapshots that were never complete.
+    const kept = new Set(named.map(({ id }) => id));
+    this.#live.removeChunks(ids.filter((id) => !kept.has(id)));
+  }
+
+  load(): StoredState {
+    const { snapshot: stored, runs, hardState } = this.#live;
+    const source = new FileReader(this.current);
+    const snapshot = stored && snapshotOf(stored, source);
+    const entries = runs.flatMap((run) => entriesOf(run, source));
+    extentOf(snapshot, entries);
+    return { hardState, snapshot, entries };
+  }
+
+  loadRegisters(): StoredRegisters {
+    const { replica, registers } = this.#live;
+    const source = new FileReader(this.current);
+    const inOrder = [...registers].sort(([, a], [, b]) => a.at - b.at);
+    const stored = inOrder.map(([key, place]) => decodeStoredRegister(key, source.readPlace(place)));
+    return { state: replica, registers: stored };
+  }
+
+  /** The batch is durable when this returns. */
+  append(batch: WriteBatch): void {
+    checkBatch(batch, this.#live.extent);
+    if (storedVersion(batch) > FIRST_CLUSTER_VERSION) this.#upgradeTo(UPGRADED_FORMAT_VERSION);
+    if (batch.replacesHistory === true) this.#chunks.beginHistory();
+    const { snapshot, inTransfer } = batch;
+    const { index, bytes } = snapshot?.metadata ?? { index: 0, bytes: 0 };
+    const chunks = snapshot?.data === null ? this.#chunks.staged(index, bytes) : [];
+    const written = this.#write(contentOf(batch, chunks));
+    if (snapshot !== null) {
+      this.#live.removeChunks(this.#chunks.obsolete(index, chunks, inTransfer));
+      this.#chunks.replaced(index, chunks, inTransfer);
+      this.#rewriteFrom = 0; // less may have to be copied now
+    }
+    this.#tidy(written);
+  }
+
+  /** See `StagingStorage.stage`. The chunk is durable when this returns. */
+  stage(index: number, offset: number, data: Uint8Array, digest: string): number {
+    if (!this.#chunks.mayStage(index, offset)) throw noSpace();
+    this.#upgradeTo(CHUNKED_FORMAT_VERSION);
+    const known = this.#chunks.withDigest(digest);
+    const chunk = known ?? { id: this.#chunks.newId(), bytes: data.length, digest, checksum: crc32(data) };
+    const written = known === null ? this.#write({ ...NO_CONTENT, chunk: { ...chunk, data } }) : 0;
+    this.#chunks.add(index, offset, chunk);
+    this.#tidy(written);
+    return chunk.checksum;
+  }
+
+  /**
+   * See `SpaceSources.discard`. Chunks at the end of the file free their space now, and others with the next rewrite.
+   */
+  discard(isChosen: (index: number) => boolean): void {
+    this.#live.removeChunks(this.#chunks.discard(isChosen));
+    const kept = this.#lastChunks.findLastIndex(({ id }) => this.#live.chunks.has(id));
+    const [first] = this.#lastChunks.splice(kept + 1);
+    if (first === undefined) return;
+    this.#end = first.at;
+    this.current.truncate(first.at);
+    this.current.flush();
+  }
+
+  /** See `StagingStorage.read`. */
+  read(index: number, offset: number, length: number): Uint8Array | null {
+    const ranges = this.#chunks.find(index, offset, length);
+    return (
+      ranges && concatenate(ranges.map(({ chunk, from, to }) => this.#readChunk(chunk).subarray(from, to)))
+    );
+  }
+
+  #readChunk({ id, checksum }: StoredChunk): Uint8Array {
+    const place = this.#live.chunks.get(id)?.place;
+    if (place === undefined) throw missingChunk();
+    const data = readExactly(this.current, place.at, place.length);
+    if (crc32(data) !== checksum) throw corruptChunk();
+    return data;
+  }
+
+  /** Writes to the log. Null: there was no space, and nothing has changed. */
+  withSpace<T>(write: () => T): T | null {
+    const end = this.#end;
+    try {
+      return write();
+    } catch (error) {
+      // A record that was complete may be in the file, so it cannot be written again.
+      if (!isFull(error) || this.#end !== end) throw error;
+      this.current.truncate(end);
+      return null;
+    }
+  }
+
+  /** Returns how much was written. */
+  #write(content: RecordContent): number {
+    const length = writeRecord(content, this.current, this.#end, this.#generation, this.#live);
+    if (content.chunk === null) this.#lastChunks.length = 0;
+    else this.#lastChunks.push({ id: content.chunk.id, at: this.#end });
+    this.#end += length;
+    this.current.flush();
+    return length;
+  }
+
+  #upgradeTo(version: number): void {
+    if (this.#version >= version) return;
+    this.#finish(this.#begin(), version);
+  }
+
+  /**
+   * Moves the log to the other file once too much of it is outdated. Large snapshots are copied over several calls,
+   * each of which copies more than it was given to write. On a full disk the log stays in its file, and is moved later.
+   */
+  #tidy(written: number): void {
+    const deadBytes = this.#end - this.headBytes - this.#live.bytes;
+    const isDue = deadBytes > Math.max(this.options.maxDeadBytes, this.#live.bytes);
+    if (this.#rewriting === null && (!isDue || this.#end < this.#rewriteFrom)) return;
+    const { spare, options } = this;
+    const { copiedBytes = COPIED_BYTES } = options;
+    try {
+      const rewriting = this.#begin();
+      if (rewriting.copyChunks(this.#live, this.current, written + copiedBytes))
+        this.#finish(rewriting, this.#version);
+    } catch (error) {
+      if (!isFull(error) || this.spare !== spare) throw error;
+      if (this.#rewriting !== null) empty(spare);
+      this.#rewriting = null;
+      this.#rewriteFrom = this.#end + this.options.maxDeadBytes;
+    }
+  }
+
+  #begin(): Rewriting {
+    this.#rewriting ??= new Rewriting(this.spare, this.#generation + 1, this.options.identity);
+    return this.#rewriting;
+  }
+
+  #finish(rewriting: Rewriting, version: number): void {
+    const { current: old } = this;
+    try {
+      rewriting.finish(this.#live, old, version);
+    } catch (error) {
+      this.#rewriting = null;
+      if (isFull(error)) empty(rewriting.target);
+      throw error;
+    }
+    empty(old);
+    this.current = rewriting.target;
+    this.spare = old;
+    this.#generation = rewriting.generation;
+    this.#live = rewriting.live;
+    this.#end = rewriting.end;
+    this.headBytes = rewriting.headBytes;
+    this.#version = version;
+    this.#rewriting = null;
+    this.#rewriteFrom = 0;
+    this.#lastChunks = [];
+  }
+}
+
+/** The data of a large snapshot stays in its chunks. */
+function snapshotOf({ metadata: place, data, chunks }: LiveSnapshot, source: FileReader): HeldSnapshot {
+  const bytes = source.readPlace(place);
+  if (data !== null) return decodeSnapshot({ metadata: bytes, data: source.readPlace(data) });
+  const metadata = decodeMetadata(bytes);
+  checkChunks(metadata, chunks);
+  return { metadata, data: null };
+}
+
+function checkHead({ version, identity }: Head, expected: StoreIdentity): void {
+  if (version > CHUNKED_FORMAT_VERSION) throw newerVersion();
+  if (version < LOG_VERSION) throw olderVersion();
+  const { clusterId, memberId } = identity;
+  if (clusterId !== expected.clusterId || memberId !== expected.memberId) throw anotherMembers();
+}
+
+function isFull(error: unknown): boolean {
+  return error instanceof StorageError && error.kind === 'quota';
+}
+
+/** Empties a file durably. Otherwise an old log could reappear after a crash, alongside the newer one. */
+function empty(file: LogFile): void {
+  file.truncate(0);
+  file.flush();
+}

@@ -1,0 +1,148 @@
+import type { Clock } from '../../shared/base/clock.ts';
+
+export const MAX_WINDOW_BYTES = 512 * 1024;
+/** What a sender may have in flight before it has measured the line's rate. That takes 0.35 s at 0.75 Mbit/s. */
+export const INITIAL_BURST_BYTES = 32 * 1024;
+/**
+ * How long data may wait in a queue. The target falls with the square root of the window, from `maxMs` at `windowBytes`.
+ * Where paths share a line, the one with the larger window therefore yields first, and none starves. A long path may
+ * queue for one round trip, up to `maxMs`, because a burst of one window takes that long.
+ */
+const TARGET = { maxMs: 200, minMs: 80, windowBytes: 20 * 1024 };
+/** A sender that needs acks this often is using its window, even if they return at once. */
+const BUSY_ACK_MS = 50;
+/** Measurements become stale after this time, because routes and line rates change. */
+const MEMORY_MS = 5000;
+const ACKS_PER_WINDOW = 4;
+/** A smaller part would consist largely of headers. */
+const MIN_PART_BYTES = 1024;
+/** The window doubles in each round trip until data has queued for `fromQueueMs`. It then grows by `share`. */
+const CAREFUL_GROWTH = { fromQueueMs: 40, share: 1 / 4 };
+/** Above the target, the window loses this share in each round trip. That must drain the queue, or the base delay would creep up. */
+const SHRINK_SHARE = 1 / 3;
+
+export interface WindowLimits {
+  readonly minBytes: number;
+  readonly maxBytes?: number;
+  /** The window for a path whose rate is not known. It also caps `minBytes`, for many paths on one line. Absent: `minBytes`. */
+  readonly initialBytes?: () => number;
+}
+
+interface DueAck {
+  readonly bytes: number;
+  readonly requestedAt: number;
+  /** The sender was using the window. An unused window must not grow, because nothing shows that the path can carry it. */
+  readonly isBusy: boolean;
+}
+
+/**
+ * A delay-based limit on the bytes in flight over a reliable path. All connections of a device share the modem's queue, so
+ * bulk data in that queue delays every heartbeat. The window grows while delays stay short, and shrinks when they rise.
+ */
+export class CreditWindow {
+  #limit: number;
+  #hasQueued = false;
+  #unacknowledgedBytes = 0;
+  #unrequestedBytes = 0;
+  readonly #dueAcks: DueAck[] = [];
+  #requestedAt = -Infinity;
+  /** The last time at which acks were frequent enough to confirm the window. */
+  #confirmedAt = -Infinity;
+  /** The shortest delays of the current period and the previous one. */
+  #base = { since: -Infinity, currentMs: Infinity, previousMs: Infinity };
+
+  constructor(
+    private readonly clock: Pick<Clock, 'now'>,
+    private readonly limits: WindowLimits,
+  ) {
+    this.#limit = limits.minBytes;
+  }
+
+  get limit(): number {
+    if (this.#dueAcks.length === 0 && this.clock.now() - this.#confirmedAt > MEMORY_MS) {
+      this.#setLimit(this.limits.initialBytes?.() ?? 0);
+      this.#hasQueued = false;
+      // Bytes from before the pause have long arrived, and must not count as use of the new window.
+      this.#unrequestedBytes = Math.min(
+        this.#unrequestedBytes,
+        Math.max(MIN_PART_BYTES, this.#limit / ACKS_PER_WINDOW),
+      );
+    }
+    return this.#limit;
+  }
+
+  /** The sender splits larger messages into parts of this size. */
+  get partBytes(): number {
+    return Math.max(MIN_PART_BYTES, Math.floor(this.limit / ACKS_PER_WINDOW));
+  }
+
+  get unacknowledgedBytes(): number {
+    return this.#unacknowledgedBytes;
+  }
+
+  get hasCredit(): boolean {
+    return this.#dueAcks.length === 0 || this.#unacknowledgedBytes + this.#unrequestedBytes < this.#limit;
+  }
+
+  /** An ack for a small message now would measure the base delay, before a transfer of another path inflates it. */
+  get needsSample(): boolean {
+    return this.clock.now() - this.#requestedAt > MEMORY_MS;
+  }
+
+  /** Whether the sender must request an ack if it sends this many bytes next. */
+  needsAck(bytes: number): boolean {
+    return this.#unrequestedBytes + bytes >= this.partBytes;
+  }
+
+  /** Counts bytes that were sent. An ack covers all bytes up to its request. */
+  onSent(bytes: number, requestsAck: boolean): void {
+    this.#unrequestedBytes += bytes;
+    if (!requestsAck) return;
+    const now = this.clock.now();
+    this.#unacknowledgedBytes += this.#unrequestedBytes;
+    const isBusy = this.#unacknowledgedBytes >= this.#limit / 2 || now - this.#requestedAt < BUSY_ACK_MS;
+    this.#dueAcks.push({ bytes: this.#unrequestedBytes, requestedAt: now, isBusy });
+    if (now - this.#requestedAt < MEMORY_MS / ACKS_PER_WINDOW) this.#confirmedAt = now;
+    this.#unrequestedBytes = 0;
+    this.#requestedAt = now;
+  }
+
+  /**
+   * `receivedAt`: when the receiver got the request, by its own clock. With it, a queue on the way back does not shrink the
+   * window. The offset between the clocks cancels out against the base delay.
+   */
+  onAck(receivedAt = this.clock.now()): void {
+    const due = this.#dueAcks.shift();
+    if (due === undefined) return;
+    const now = this.clock.now();
+    const isBusy = due.isBusy || this.#dueAcks[0]?.isBusy === true;
+    this.#unacknowledgedBytes -= due.bytes;
+    if (isBusy) this.#confirmedAt = now;
+    const queueMs = this.#measureQueueMs(receivedAt - due.requestedAt);
+    this.#hasQueued ||= queueMs > CAREFUL_GROWTH.fromQueueMs;
+    if (queueMs > this.#targetMs(now - due.requestedAt - queueMs)) {
+      this.#setLimit(this.#limit - due.bytes * SHRINK_SHARE);
+    } else if (isBusy) {
+      this.#setLimit(this.#limit + due.bytes * (this.#hasQueued ? CAREFUL_GROWTH.share : 1));
+    }
+  }
+
+  #targetMs(roundTripMs: number): number {
+    const { maxMs, minMs, windowBytes } = TARGET;
+    return Math.min(maxMs, Math.max(minMs, roundTripMs, maxMs * Math.sqrt(windowBytes / this.#limit)));
+  }
+
+  #measureQueueMs(delayMs: number): number {
+    const now = this.clock.now();
+    if (now - this.#base.since > MEMORY_MS)
+      this.#base = { since: now, currentMs: Infinity, previousMs: this.#base.currentMs };
+    this.#base.currentMs = Math.min(this.#base.currentMs, delayMs);
+    return delayMs - Math.min(this.#base.currentMs, this.#base.previousMs);
+  }
+
+  #setLimit(bytes: number): void {
+    const { minBytes, maxBytes = MAX_WINDOW_BYTES, initialBytes } = this.limits;
+    const floorBytes = Math.max(MIN_PART_BYTES, Math.min(minBytes, initialBytes?.() ?? minBytes));
+    this.#limit = Math.max(floorBytes, Math.min(maxBytes, bytes));
+  }
+}

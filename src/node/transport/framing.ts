@@ -1,0 +1,159 @@
+import { concatenate, DecodeError, type Writer } from '../../core/common/bytes.ts';
+import { MAX_FRAME_BYTES } from './link.ts';
+
+/**
+ * The frame versions that this release reads. A frame's first byte is its version, which covers both its layout and its
+ * messages. Two tabs use the highest version that both support. Release 0.0.1 reads only version 2.
+ */
+export const FRAME_VERSIONS = { oldest: 2, newest: 4 };
+/** From this version on, a message omits its sender and receiver. They make up most of a heartbeat. */
+export const COMPACT_VERSION = 3;
+/** From this version on, a link has flow control: acks, and preloaded commands. */
+export const FLOW_CONTROL_VERSION = 4;
+const HEADER_BYTES = 2;
+/** The header of a part: the number of its message (4 bytes) and its position in the message (2 bytes). */
+const PART_HEADER_BYTES = 6;
+const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
+
+/**
+ * The second byte of every frame. A message is one `whole` frame, or several `part` frames and a `last` one. Whole
+ * messages may be interleaved with those parts. Each part carries its message number and position, so that a lost frame
+ * never splices two messages together. A `summary` describes the sender's replica, and goes only to nodes that compare
+ * replicas. The kinds after it are for flow control. An `ack` holds its sender's time in milliseconds, and
+ * `preloads.ts` describes the rest.
+ */
+export const FrameKind = {
+  hello: 0,
+  whole: 1,
+  part: 2,
+  last: 3,
+  summary: 4,
+  ack: 5,
+  preload: 6,
+  discard: 7,
+  lastWithReferences: 8,
+} as const;
+export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
+
+/** The version for a tab that reads frames up to `theirs`. */
+export function commonVersion({ oldest, newest }: typeof FRAME_VERSIONS, theirs: number): number {
+  return Math.max(oldest, Math.min(newest, theirs));
+}
+
+/** Starts a frame. The caller writes the body after it, and checks that the frame is not too large. */
+export function beginFrame(writer: Writer, kind: FrameKind, version: number): void {
+  writer.byte(version);
+  writer.byte(kind);
+}
+
+/** This bit of the second byte requests an `ack` frame. A frame of any version may have it, if it was queued early. */
+const WANTS_ACK = 0x80;
+
+export function requestAck(frame: Uint8Array): void {
+  frame[1] = (frame[1] ?? 0) | WANTS_ACK;
+}
+
+export function wantsAck(frame: Uint8Array): boolean {
+  return (frame[1] ?? 0) >= WANTS_ACK;
+}
+
+/** Follows `beginFrame` in each part of a message. `number` is the message's number on this link. */
+export function writePartHeader(writer: Writer, number: number, position: number): void {
+  writer.word(number);
+  writer.byte(position >> 8);
+  writer.byte(position);
+}
+
+interface Received {
+  readonly kind: 'hello' | 'message' | 'summary' | 'ack' | 'preload' | 'discard' | 'message-with-references';
+  readonly version: number;
+  readonly body: Uint8Array;
+}
+
+/** Joins the frames of one link into messages. The frames arrive in order. */
+export class Assembler {
+  #number = 0;
+  #parts: Uint8Array[] = [];
+  #bytes = 0;
+
+  constructor(private readonly versions = FRAME_VERSIONS) {}
+
+  /** Only some parts of a message have arrived. */
+  get isIncomplete(): boolean {
+    return this.#parts.length > 0;
+  }
+
+  /**
+   * Returns the hello or message that this frame completes. Null: more frames must come. Throws `DecodeError` for an
+   * invalid frame, and is ready for the next message then. An incomplete message is dropped when another one starts.
+   */
+  receive(bytes: Uint8Array): Received | null {
+    if (bytes.length > MAX_FRAME_BYTES) this.#fail(`a frame has more than ${MAX_FRAME_BYTES} bytes`);
+    const [version = 0] = bytes;
+    const { oldest, newest } = this.versions;
+    if (version < oldest || version > newest)
+      this.#fail(
+        `a frame has version ${version}, and this tab reads ${oldest === newest ? newest : `${oldest} to ${newest}`}`,
+      );
+    const kind = wantsAck(bytes) ? (bytes[1] ?? 0) - WANTS_ACK : bytes[1];
+    const body = bytes.subarray(HEADER_BYTES);
+    switch (kind) {
+      case FrameKind.hello:
+        return { kind: 'hello', version, body };
+      case FrameKind.summary:
+        return { kind: 'summary', version, body };
+      case FrameKind.whole:
+        return { kind: 'message', version, body };
+      case FrameKind.part:
+        this.#add(body);
+        return null;
+      case FrameKind.last:
+        this.#add(body);
+        return { kind: 'message', version, body: this.#join() };
+      case FrameKind.lastWithReferences:
+        this.#add(body);
+        return { kind: 'message-with-references', version, body: this.#join() };
+      case FrameKind.ack:
+        return { kind: 'ack', version, body };
+      case FrameKind.preload:
+        return { kind: 'preload', version, body };
+      case FrameKind.discard:
+        return { kind: 'discard', version, body };
+      default:
+        this.#fail(`${kind ?? 'nothing'} is not a kind of frame`);
+    }
+  }
+
+  #add(body: Uint8Array): void {
+    if (body.length <= PART_HEADER_BYTES) this.#fail('a part is empty');
+    const header = new DataView(body.buffer, body.byteOffset, PART_HEADER_BYTES);
+    const number = header.getUint32(0);
+    const position = header.getUint16(4);
+    if (position === 0) {
+      this.#reset();
+      this.#number = number;
+    } else if (number !== this.#number || position !== this.#parts.length) {
+      this.#fail('a part of a message is missing');
+    }
+    const chunk = body.subarray(PART_HEADER_BYTES);
+    this.#bytes += chunk.length;
+    if (this.#bytes > MAX_MESSAGE_BYTES) this.#fail(`a message has more than ${MAX_MESSAGE_BYTES} bytes`);
+    this.#parts.push(chunk);
+  }
+
+  #join(): Uint8Array {
+    const whole = concatenate(this.#parts, this.#bytes);
+    this.#reset();
+    return whole;
+  }
+
+  #reset(): void {
+    this.#parts = [];
+    this.#bytes = 0;
+  }
+
+  #fail(reason: string): never {
+    this.#reset();
+    throw new DecodeError(reason);
+  }
+}

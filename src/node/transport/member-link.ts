@@ -1,0 +1,355 @@
+import type { Clock } from '../../shared/base/clock.ts';
+import { DecodeError, encoded, lendEncoded, Reader } from '../../core/common/bytes.ts';
+import type { MemberId } from '../../core/common/ids.ts';
+import type { Message } from '../../core/message.ts';
+import { readMemberId, writeMemberId } from '../../core/raft/entry-codec.ts';
+import { isUrgent } from '../../core/session/proposal.ts';
+import { BulkData, BulkQueue, SMALL_FRAME_BYTES } from './bulk-queue.ts';
+import { CreditWindow, INITIAL_BURST_BYTES } from './credit-window.ts';
+import {
+  Assembler,
+  beginFrame,
+  commonVersion,
+  COMPACT_VERSION,
+  FLOW_CONTROL_VERSION,
+  FRAME_VERSIONS,
+  FrameKind,
+  wantsAck,
+  writePartHeader,
+} from './framing.ts';
+import type { Carrier } from './link.ts';
+import { readMessage, writeMessage } from '../../core/message-codec.ts';
+import { ReceivedPreloads, REFERENCES, SentPreloads, type Reference } from './preloads.ts';
+import type { LinkStamps } from './stamps.ts';
+
+/**
+ * The hello is repeated until the other side has acknowledged it. Frames can be lost while the channel moves to the
+ * worker and has no handlers there yet.
+ */
+const HELLO_PERIOD_MS = 250;
+/** Bulk messages are refused while this much waits. */
+const MAX_BACKLOG_BYTES = 8 * 1024 * 1024;
+const WINDOW = { minBytes: 4096, maxBytes: 2 * 1024 * 1024 };
+
+export interface MemberLinkOptions<S> {
+  readonly clusterId: string;
+  readonly self: MemberId;
+  /** The stamps of this link. No other link shares them. */
+  readonly stamps: LinkStamps<S>;
+  /** The frames that this side reads. Absent: those of this release. */
+  readonly versions?: typeof FRAME_VERSIONS;
+  readonly clock: Pick<Clock, 'now' | 'after' | 'watchCounters'>;
+  /** How many links share this node's uplink. Absent: one. */
+  linkCount?(): number;
+}
+
+export interface MemberLinkHandlers<S> {
+  /** Called once, when the other side has identified itself. */
+  onOpen(member: MemberId): void;
+  /** `stamp`: null if the sender attached none. */
+  onMessage(message: Message, stamp: S | null): void;
+  /** May throw `DecodeError`. Absent: this node compares no replicas, so it accepts no link to a copy of itself. */
+  onSummary?(summary: Uint8Array): void;
+  /** Bulk data has been queued, received in part, or acknowledged. */
+  onTransfer?(): void;
+  /** A frame of this size has arrived. */
+  onFrame?(bytes: number): void;
+  /** A frame was dropped, but the link stays open. */
+  onRejected(reason: string): void;
+  /** Called once, also after `close()`. */
+  onClose(): void;
+}
+
+interface Hello {
+  readonly clusterId: string;
+  readonly member: MemberId;
+  /** The sender has received the receiver's hello. */
+  readonly acknowledges: boolean;
+  /** The sender knows that its own hello was received. Until then it wants a response. */
+  readonly isAcknowledged: boolean;
+}
+
+/** Exchanges messages with one member over a carrier. Each side first introduces itself by a hello. */
+export class MemberLink<S = never> {
+  readonly preloads: SentPreloads;
+  readonly #receivedPreloads = new ReceivedPreloads();
+  readonly #assembler: Assembler;
+  /** The version of the frames that this side sends: the oldest, until the other side has announced its version. */
+  #version: number;
+  #member: MemberId | null = null;
+  #isAcknowledged = false;
+  #nextMessage = 0;
+  readonly #bulk: BulkQueue;
+  #cancelHello: () => void = () => undefined;
+  #isClosed = false;
+
+  constructor(
+    private readonly carrier: Carrier,
+    private readonly options: MemberLinkOptions<S>,
+    private readonly handlers: MemberLinkHandlers<S>,
+  ) {
+    this.#assembler = new Assembler(options.versions);
+    this.#version = this.#versions.oldest;
+    this.#bulk = new BulkQueue(carrier, options.clock);
+    this.preloads = new SentPreloads(this.#bulk, options.clock);
+    options.clock.watchCounters?.(() =>
+      this.#isClosed
+        ? null
+        : {
+            backlogBytes: this.#bulk.backlogBytes,
+            linkWindowBytes: this.#bulk.window?.unacknowledgedBytes ?? 0,
+            carrierBytes: carrier.bufferedBytes,
+            sentPreloadBytes: this.preloads.heldBytes,
+            receivedPreloadBytes: this.#receivedPreloads.heldBytes,
+            partialMessages: Number(this.#assembler.isIncomplete),
+          },
+    );
+    carrier.onOpen = () => this.#sendHello();
+    carrier.onFrame = (frame) => this.#onFrame(frame);
+    carrier.onClose = () => this.#onClose();
+    this.#repeatHello();
+  }
+
+  get #versions(): typeof FRAME_VERSIONS {
+    return this.options.versions ?? FRAME_VERSIONS;
+  }
+
+  /** Records the newest frame version that the other side reads. */
+  setNewestVersion(theirs: number): void {
+    this.#version = commonVersion(this.#versions, theirs);
+    const initialBytes = (): number => INITIAL_BURST_BYTES / (this.options.linkCount?.() ?? 1);
+    if (this.#version >= FLOW_CONTROL_VERSION)
+      this.#bulk.window ??= new CreditWindow(this.options.clock, { ...WINDOW, initialBytes });
+    this.#bulk.resume();
+  }
+
+  /** Holds bulk data until `setNewestVersion`, or for this long. It would otherwise leave without flow control. */
+  awaitVersion(maxMs: number): void {
+    this.#bulk.pause(maxMs);
+  }
+
+  /** Bulk data waits for `setNewestVersion`. */
+  get isPaused(): boolean {
+    return this.#bulk.isPaused;
+  }
+
+  get hasFlowControl(): boolean {
+    return this.#bulk.window !== null;
+  }
+
+  /** What the link carries in about one round trip. Without flow control, it is unlimited unless the link is paused. */
+  get windowBytes(): number {
+    return this.#bulk.window?.limit ?? (this.#bulk.isPaused ? SMALL_FRAME_BYTES : Infinity);
+  }
+
+  /** The size of the messages that wait to be sent. */
+  get backlogBytes(): number {
+    return this.#bulk.backlogBytes;
+  }
+
+  /** Messages of this node still wait here, or the other node is distributing their commands. They must not be resent. */
+  get isDelivering(): boolean {
+    return this.backlogBytes > 0 || this.#receivedPreloads.hasOwn;
+  }
+
+  /** Bulk data is on its way in either direction. */
+  get isTransferring(): boolean {
+    return !this.#bulk.isEmpty || this.#assembler.isIncomplete || !this.#receivedPreloads.isEmpty;
+  }
+
+  /** Null until the link is open. */
+  get member(): MemberId | null {
+    return this.#member;
+  }
+
+  /**
+   * Sends a message. False: it was not sent. Entries, snapshots, forwarded writes and large messages keep their order.
+   * While they wait, all others overtake them: heartbeats, votes, responses and lease renewals.
+   */
+  send(message: Message, stamp: S | null = null): boolean {
+    if (this.#member === null || this.#isClosed) return false;
+    const isOrdered = isBulk(message);
+    if (isOrdered && this.backlogBytes >= MAX_BACKLOG_BYTES) return false;
+    if (
+      this.preloads.sendWithReferences(message, (append, references) =>
+        this.#enqueue(append, stamp, references),
+      )
+    )
+      return true;
+    if (isOrdered && this.#bulk.freeBytes === 0) return this.#enqueue(message, stamp);
+    return lendEncoded(
+      (writer) => {
+        beginFrame(writer, FrameKind.whole, this.#version);
+        this.options.stamps.write(writer, stamp);
+        writeMessage(writer, message, this.#version >= COMPACT_VERSION);
+      },
+      (frame) => {
+        const overtakes = !isOrdered && frame.length <= SMALL_FRAME_BYTES;
+        if (!overtakes && frame.length > this.#bulk.freeBytes)
+          return this.backlogBytes < MAX_BACKLOG_BYTES && this.#enqueue(message, stamp);
+        if (!(overtakes ? this.carrier.send(frame) : this.#bulk.sendNow(frame))) return false;
+        this.options.stamps.onSent();
+        return true;
+      },
+    );
+  }
+
+  /** No later message overtakes a summary. False: it was not sent. */
+  sendSummary(summary: Uint8Array): boolean {
+    const frame = encoded((writer) => {
+      beginFrame(writer, FrameKind.summary, this.#version);
+      writer.raw(summary);
+    });
+    return this.carrier.send(frame);
+  }
+
+  close(): void {
+    this.carrier.close();
+  }
+
+  /** Sends a message that others may overtake, so its stamp depends on no other. */
+  #enqueue(message: Message, stamp: S | null, references?: readonly Reference[]): true {
+    const version = this.#version;
+    const number = (this.#nextMessage += 1);
+    const lastKind = references === undefined ? FrameKind.last : FrameKind.lastWithReferences;
+    lendEncoded(
+      (writer) => {
+        if (references !== undefined) REFERENCES.write(writer, references);
+        this.options.stamps.writeWhole(writer, stamp);
+        writeMessage(writer, message, version >= COMPACT_VERSION);
+      },
+      (bytes) => {
+        const data = new BulkData(bytes, (writer, position, isLast) => {
+          beginFrame(writer, isLast ? lastKind : FrameKind.part, version);
+          writePartHeader(writer, number, position);
+        });
+        this.#bulk.addInOrder(data);
+        // The bytes are only lent, so a message that has to wait needs a copy.
+        if (data.leftBytes > 0) data.bytes = bytes.slice();
+      },
+    );
+    this.handlers.onTransfer?.();
+    return true;
+  }
+
+  #repeatHello(): void {
+    this.#sendHello();
+    this.#cancelHello = this.options.clock.after(HELLO_PERIOD_MS, () => this.#repeatHello());
+  }
+
+  #sendHello(): void {
+    const hello = encoded((writer) => {
+      beginFrame(writer, FrameKind.hello, this.#versions.oldest);
+      writer.text(this.options.clusterId);
+      writeMemberId(writer, this.options.self);
+      writer.bool(this.#member !== null);
+      writer.bool(this.#isAcknowledged);
+    });
+    this.carrier.send(hello);
+  }
+
+  #onFrame(frame: Uint8Array): void {
+    if (this.#isClosed) return;
+    this.handlers.onFrame?.(frame.length);
+    // A missing ack would block the sender's window for good.
+    if (wantsAck(frame) && !this.#sendAck()) {
+      this.close();
+      return;
+    }
+    try {
+      this.#receive(frame);
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error;
+      this.handlers.onRejected(error.message);
+    }
+  }
+
+  #sendAck(): boolean {
+    const ack = encoded((writer) => {
+      beginFrame(writer, FrameKind.ack, FLOW_CONTROL_VERSION);
+      writer.integer(Math.round(this.options.clock.now()));
+    });
+    return this.carrier.send(ack);
+  }
+
+  #receive(frame: Uint8Array): void {
+    const received = this.#assembler.receive(frame);
+    switch (received?.kind) {
+      case 'hello':
+        this.#onHello(readHello(received.body));
+        return;
+      case 'summary':
+        this.handlers.onSummary?.(received.body);
+        return;
+      case 'message':
+      case 'message-with-references':
+        this.#onMessage(new Reader(received.body), received.version, received.kind !== 'message');
+        return;
+      case 'discard':
+        this.#receivedPreloads.discard(received.body);
+        return;
+      case 'preload':
+        this.#receivedPreloads.addPart(received.body);
+        break;
+      case 'ack':
+        this.#bulk.onAck(new Reader(received.body).integer());
+        break;
+      case undefined:
+    }
+    this.handlers.onTransfer?.();
+  }
+
+  #onHello({ clusterId, member, acknowledges, isAcknowledged }: Hello): void {
+    if (clusterId !== this.options.clusterId)
+      throw new DecodeError('the other tab belongs to another cluster');
+    if (member === this.options.self && this.handlers.onSummary === undefined)
+      throw new DecodeError('the other tab claims to be this member');
+    if (this.#member !== null && this.#member !== member)
+      throw new DecodeError('a link never changes its member');
+    const isNew = this.#member === null;
+    this.#member = member;
+    if (acknowledges) {
+      this.#isAcknowledged = true;
+      this.#cancelHello();
+    }
+    if (!isAcknowledged) this.#sendHello();
+    if (isNew) this.handlers.onOpen(member);
+  }
+
+  #onMessage(reader: Reader, version: number, hasReferences: boolean): void {
+    const references = hasReferences ? REFERENCES.read(reader) : null;
+    const stamp = this.options.stamps.read(reader);
+    if (this.#member === null) throw new DecodeError('a message comes before the hello');
+    const ends = { from: this.#member, to: this.options.self };
+    const message = readMessage(reader, version >= COMPACT_VERSION ? ends : null);
+    if (message.from !== this.#member)
+      throw new DecodeError('a message names another sender than the link’s member');
+    if (message.to !== this.options.self) throw new DecodeError('a message is meant for another member');
+    this.handlers.onMessage(
+      references === null ? message : this.#receivedPreloads.restore(message, references),
+      stamp,
+    );
+  }
+
+  #onClose(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#cancelHello();
+    this.#bulk.close();
+    this.preloads.close();
+    this.handlers.onClose();
+  }
+}
+
+function isBulk(message: Message): boolean {
+  if (message.type === 'forwardRequest') return !isUrgent(message.operation);
+  return message.type === 'appendRequest' || message.type === 'snapshotRequest';
+}
+
+function readHello(body: Uint8Array): Hello {
+  const reader = new Reader(body);
+  const names = { clusterId: reader.text(64), member: readMemberId(reader) };
+  const hello = { ...names, acknowledges: reader.bool(), isAcknowledged: reader.bool() };
+  reader.end();
+  return hello;
+}

@@ -1,0 +1,223 @@
+import type { Clock } from '../../shared/base/clock.ts';
+import { concatenate, DecodeError, encoded, Reader } from '../../core/common/bytes.ts';
+import { integer, list, record } from '../../core/common/fields.ts';
+import type { Message } from '../../core/message.ts';
+import { MAX_COMMAND_BYTES, type LogEntry } from '../../core/raft/log-entry.ts';
+import { BulkData, type BulkQueue } from './bulk-queue.ts';
+import { beginFrame, FLOW_CONTROL_VERSION, FrameKind } from './framing.ts';
+
+/**
+ * A leader can send commands over a link before it appends them to its log. The later append then refers to them, and the
+ * receiver restores it. Raft sees the same messages as without preloads. The frames are:
+ *
+ * - `preload`: the preload's id, its size, whether the receiver has forwarded its commands, an offset, and the bytes there.
+ * - `lastWithReferences`: ends a message that starts with a list of references. The commands that they replace are empty.
+ * - `discard`: the id of a preload that no later message refers to.
+ */
+
+/** The most that the receiver holds for one link. */
+const MAX_PRELOADED_BYTES = 64 * 1024 * 1024;
+/** A command that no append has used this long after its admission was rejected, or reaches this member in a snapshot. */
+const UNUSED_MS = 10_000;
+
+/** The command of the entry at `position` in an append is a range of the preload `id`. */
+export interface Reference {
+  readonly position: number;
+  readonly id: number;
+  readonly offset: number;
+  readonly length: number;
+}
+
+export const REFERENCES = list(
+  record<Reference>({ position: integer, id: integer, offset: integer, length: integer }),
+  2 ** 20,
+);
+
+/** The commands of one operation. All links share the object, and so the joined bytes. */
+export class Preload {
+  readonly bytes: Uint8Array;
+
+  constructor(readonly commands: readonly Uint8Array[]) {
+    this.bytes = concatenate(commands);
+  }
+}
+
+interface Sent {
+  readonly id: number;
+  readonly preload: Preload;
+  readonly data: BulkData;
+  cancelExpiry?: () => void;
+}
+
+/** The sender's side of one link. It recognizes a preloaded command by the identity of its byte array. */
+export class SentPreloads {
+  readonly #sent = new Map<Preload, Sent>();
+  readonly #places = new Map<Uint8Array, { readonly sent: Sent; readonly offset: number }>();
+  /** Includes preloads whose `discard` still waits in the queue. */
+  #bytes = 0;
+  readonly #discards: { readonly frame: BulkData; readonly bytes: number }[] = [];
+  #lastId = 0;
+
+  constructor(
+    private readonly queue: BulkQueue,
+    private readonly clock: Pick<Clock, 'after'>,
+  ) {}
+
+  /** How much the receiver may still hold. */
+  get heldBytes(): number {
+    while (this.#discards[0]?.frame.leftBytes === 0) this.#bytes -= this.#discards.shift()?.bytes ?? 0;
+    return this.#bytes;
+  }
+
+  /** Null: the preload has not started on this link. */
+  leftBytesOf(preload: Preload): number | null {
+    return this.#sent.get(preload)?.data.leftBytes ?? null;
+  }
+
+  /** Does nothing while the receiver has no room. `isOrigin`: the receiver has forwarded these commands. */
+  start(preload: Preload, isOrigin: boolean): void {
+    const { bytes, commands } = preload;
+    if (this.heldBytes + bytes.length > MAX_PRELOADED_BYTES) return;
+    const id = (this.#lastId += 1);
+    const data: BulkData = new BulkData(bytes, (writer) => {
+      beginFrame(writer, FrameKind.preload, FLOW_CONTROL_VERSION);
+      writer.integer(id);
+      writer.integer(bytes.length);
+      writer.bool(isOrigin);
+      writer.integer(data.sentBytes);
+    });
+    const sent = { id, preload, data };
+    this.#sent.set(preload, sent);
+    this.#bytes += bytes.length;
+    let offset = 0;
+    for (const command of commands) {
+      this.#places.set(command, { sent, offset });
+      offset += command.length;
+    }
+    this.queue.addPreload(data);
+  }
+
+  /** The leader is about to append the commands. */
+  onAdmitted(preload: Preload): void {
+    const sent = this.#sent.get(preload);
+    if (sent !== undefined) sent.cancelExpiry = this.clock.after(UNUSED_MS, () => this.discard(preload));
+  }
+
+  discard(preload: Preload): void {
+    const sent = this.#sent.get(preload);
+    if (sent === undefined) return;
+    sent.cancelExpiry?.();
+    this.#sent.delete(preload);
+    for (const command of preload.commands) this.#places.delete(command);
+    this.queue.removePreload(sent.data);
+    const frame = new BulkData(
+      encoded((writer) => writer.integer(sent.id)),
+      (writer) => beginFrame(writer, FrameKind.discard, FLOW_CONTROL_VERSION),
+    );
+    this.#discards.push({ frame, bytes: preload.bytes.length });
+    this.queue.addInOrder(frame);
+  }
+
+  /** If the message has preloaded commands, calls `enqueue` with references in their place, and returns true. */
+  sendWithReferences(
+    message: Message,
+    enqueue: (shortened: Message, references: readonly Reference[]) => void,
+  ): boolean {
+    if (this.#places.size === 0 || message.type !== 'appendRequest') return false;
+    const references: Reference[] = [];
+    const usedUp: Preload[] = [];
+    const entries = message.entries.map((entry, position) => {
+      if (entry.payload.kind !== 'command') return entry;
+      const { command } = entry.payload;
+      const place = this.#places.get(command);
+      if (place === undefined) return entry;
+      const { id, data, preload } = place.sent;
+      // The rest of an unfinished preload must arrive before the message.
+      if (this.queue.removePreload(data)) this.queue.addInOrder(data);
+      if (command === preload.commands.at(-1)) usedUp.push(preload);
+      references.push({ position, id, offset: place.offset, length: command.length });
+      return withCommand(entry, new Uint8Array());
+    });
+    if (references.length === 0) return false;
+    enqueue({ ...message, entries }, references);
+    for (const preload of usedUp) this.discard(preload);
+    return true;
+  }
+
+  close(): void {
+    for (const { cancelExpiry } of this.#sent.values()) cancelExpiry?.();
+    this.#sent.clear();
+  }
+}
+
+interface Received {
+  readonly bytes: Uint8Array;
+  readonly isOwn: boolean;
+  receivedBytes: number;
+}
+
+/** The receiver's side of one link. Its methods throw `DecodeError`. */
+export class ReceivedPreloads {
+  readonly #received = new Map<number, Received>();
+  #bytes = 0;
+
+  /** The leader is distributing commands that this node has forwarded, so they are not lost. */
+  get hasOwn(): boolean {
+    return [...this.#received.values()].some(({ isOwn }) => isOwn);
+  }
+
+  get heldBytes(): number {
+    return this.#bytes;
+  }
+
+  get isEmpty(): boolean {
+    return this.#received.size === 0;
+  }
+
+  addPart(body: Uint8Array): void {
+    const reader = new Reader(body);
+    const id = reader.integer();
+    const length = reader.integer();
+    const isOwn = reader.bool();
+    const offset = reader.integer();
+    const part = body.subarray(reader.position);
+    const received = this.#received.get(id) ?? this.#begin(id, length, isOwn);
+    if (offset !== received.receivedBytes || offset + part.length > received.bytes.length)
+      throw new DecodeError('a part does not continue its preload');
+    received.bytes.set(part, offset);
+    received.receivedBytes += part.length;
+  }
+
+  discard(body: Uint8Array): void {
+    const id = new Reader(body).integer();
+    this.#bytes -= this.#received.get(id)?.bytes.length ?? 0;
+    this.#received.delete(id);
+  }
+
+  /** Puts the preloaded commands back into an append. */
+  restore(message: Message, references: readonly Reference[]): Message {
+    if (message.type !== 'appendRequest') throw new DecodeError('only an append can refer to a preload');
+    const entries = [...message.entries];
+    for (const { position, id, offset, length } of references) {
+      const received = this.#received.get(id);
+      if (received === undefined || offset + length > received.receivedBytes || length > MAX_COMMAND_BYTES)
+        throw new DecodeError('an append refers to a command that was not preloaded');
+      entries[position] = withCommand(entries[position], received.bytes.subarray(offset, offset + length));
+    }
+    return { ...message, entries };
+  }
+
+  #begin(id: number, length: number, isOwn: boolean): Received {
+    if (length === 0 || this.#bytes + length > MAX_PRELOADED_BYTES)
+      throw new DecodeError('a preload is empty, or exceeds the limit of its link');
+    const received = { bytes: new Uint8Array(length), isOwn, receivedBytes: 0 };
+    this.#received.set(id, received);
+    this.#bytes += length;
+    return received;
+  }
+}
+
+function withCommand(entry: LogEntry | undefined, command: Uint8Array): LogEntry {
+  if (entry?.payload.kind !== 'command') throw new DecodeError('a reference names no command');
+  return { ...entry, payload: { ...entry.payload, command } };
+}

@@ -1,0 +1,30 @@
+import { fromBase64Url, toBase64Url } from '../../shared/base/base64url.ts';
+import { toJson } from './to-json.ts';
+
+/** Turns an app's values into the strings that a cluster stores, and back. */
+export interface Codec<V> {
+  encode(value: V): string;
+  decode(text: string): V;
+}
+
+export type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
+
+export const TEXT: Codec<string> = { encode: (value) => value, decode: (text) => text };
+
+export const JSON_CODEC: Codec<unknown> = {
+  encode: toJson,
+  decode: (text) => JSON.parse(text) as unknown,
+};
+
+export const BYTES: Codec<Uint8Array> = {
+  encode(value) {
+    // `instanceof` would reject an array created in an iframe.
+    if (Object.prototype.toString.call(value) === '[object Uint8Array]') return toBase64Url(value);
+    throw new TypeError('expected a Uint8Array');
+  },
+  decode(text) {
+    const bytes = fromBase64Url(text);
+    if (bytes === null) throw new TypeError('it is not base64url');
+    return bytes;
+  },
+};

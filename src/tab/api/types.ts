@@ -1,0 +1,320 @@
+import type { Consistency } from '../../shared/base/results.ts';
+import type { LockMode } from '../../core/kv/lock-mode.ts';
+import type { ClusterError } from './cluster-error.ts';
+import type { EntryKey, NoSchemas, Schemas, ValueAt, ValueUnder, Writable } from './schemas.ts';
+
+/** A key with its value. */
+export interface Entry<V, K extends string = string> {
+  readonly key: K;
+  readonly value: V;
+  /** The revision of the newest change. */
+  readonly revision: number;
+  /** The revision at which the key was created. */
+  readonly createdRevision: number;
+  /** How many times the key has been set since its creation. Writes that share a commit count once. */
+  readonly version: number;
+}
+
+export type Condition<V> =
+  /** Holds if the key has this value. Null: if the key does not exist. */
+  | { readonly key: string; readonly value: V | null }
+  /** Holds if this was the key's newest change. 0: if the key does not exist. */
+  | { readonly key: string; readonly revision: number }
+  /** Holds if the key was set exactly this many times. 0: if it does not exist. */
+  | { readonly key: string; readonly version: number }
+  /** Holds as long as the lock is held with this token. */
+  | { readonly lock: string; readonly token: number };
+
+export type Change<V> =
+  | { readonly put: string; readonly value: V; readonly ephemeral?: boolean; readonly delete?: never }
+  | { readonly delete: string; readonly put?: never }
+  /** Deletes all keys that start with this. */
+  | { readonly deletePrefix: string; readonly put?: never; readonly delete?: never };
+
+export interface Transaction<V> {
+  /** The conditions, which must all hold. */
+  readonly if?: readonly Condition<V>[];
+  /** The changes to apply if all conditions hold. */
+  readonly then?: readonly Change<V>[];
+  /** The changes that are made instead if a condition does not hold. */
+  readonly else?: readonly Change<V>[];
+}
+
+/** `revision` is a position in the cluster's log: of two changes, the later one has the higher revision. */
+export interface Written {
+  readonly revision: number;
+}
+
+export interface TransactionResult extends Written {
+  /** False: a condition did not hold. Then only the changes in `else` were made. */
+  readonly applied: boolean;
+}
+
+/** A change of a key. A null value means that the key does not exist. */
+export interface KeyChange<V, K extends string = string> {
+  readonly key: K;
+  readonly value: V | null;
+  readonly revision: number;
+  /** The previous value, if the watch has the option `previous`. */
+  readonly previous?: V | null;
+}
+
+/** A range of keys, in the order in which `sort` puts them. */
+export interface Range<P extends string = string> {
+  /** All keys that start with this. */
+  readonly prefix?: P;
+  /** The first key, inclusive. */
+  readonly from?: string;
+  /** The end, exclusive. */
+  readonly to?: string;
+  /** The maximum number of entries to return. */
+  readonly limit?: number;
+  /** Begins with the last key. */
+  readonly reverse?: boolean;
+}
+
+export interface CallOptions {
+  /** How long the call may take. Default: 5000, or 20 round trips if that is longer. A write that times out may still happen: see the error's `outcome`. */
+  readonly timeoutMs?: number;
+}
+
+export interface ReadOptions extends CallOptions {
+  /**
+   * `linearizable`, the default: a majority confirms that the value is the newest. `local`: this tab's own copy, at
+   * once and even without a majority. It may be stale.
+   */
+  readonly consistency?: Consistency;
+}
+
+export interface ExportOptions extends ReadOptions {
+  /** True: the guests' links work in the restored cluster too. The backup is then a password. Default: false. */
+  readonly invitations?: boolean | undefined;
+}
+
+export interface PutOptions extends CallOptions {
+  /** The key is deleted when this tab closes or reloads, or ten seconds after it is killed or cut off. */
+  readonly ephemeral?: boolean;
+}
+
+/** The keys to watch. With `from`, the watch skips the initial state and reports changes from that revision on. */
+export type Watched<P extends string = string> = LiveScope<P> & { readonly from?: number };
+
+/** One key, or all keys that start with `prefix`. */
+export type LiveScope<P extends string = string> = { readonly key: P } | { readonly prefix: P };
+
+/** The keys of a view. With `predict`, it also shows this tab's pending calls of `put`, `delete` and `update`. */
+export type LiveOptions<P extends string = string> = LiveScope<P> & {
+  readonly predict?: boolean | undefined;
+};
+
+export interface WatchOptions {
+  /** Ends the watch when it aborts. */
+  readonly signal?: AbortSignal;
+  /** Also reports the value before each change. */
+  readonly previous?: boolean;
+  /**
+   * Called if the reader was too slow, or asked for changes that the cluster no longer has. The next changes lead to
+   * the state at `revision`. `keys` are the watched keys that exist at that revision. All others are gone.
+   */
+  readonly onMissed?: (revision: number, keys: readonly string[]) => void;
+}
+
+/** What a watch with `batch: true` yields. After each batch, a mirror has the state at `revision`. */
+export interface WatchBatch<V, K extends string = string> {
+  /**
+   * `state`: `changes` has all watched keys that exist, and replaces what the reader knew. `changes`: it has the
+   * changes of one transaction.
+   */
+  readonly type: 'state' | 'changes';
+  readonly revision: number;
+  readonly changes: readonly KeyChange<V, K>[];
+}
+
+/** A lock that this tab holds. */
+export interface Lock {
+  readonly name: string;
+  readonly mode: LockMode;
+  /**
+   * A fencing token: each later holder of the lock gets a higher one. A resource that remembers the highest token it
+   * has seen can reject a former holder, and so can a transaction with the condition `{ lock, token }`.
+   */
+  readonly token: number;
+  /** Aborts when the lock is lost. Except after a `steal`, that happens before another tab gets it. */
+  readonly signal: AbortSignal;
+}
+
+export interface LockOptions {
+  /** `exclusive`, the default: the lock has no other holder. `shared`: others may share it. */
+  readonly mode?: LockMode;
+  /** The callback gets null if the lock is not free. */
+  readonly ifAvailable?: boolean;
+  /** Takes the lock from its holder. */
+  readonly steal?: boolean;
+  /** Ends the wait for the lock when it aborts. */
+  readonly signal?: AbortSignal;
+}
+
+export interface LockInfo {
+  readonly name: string;
+  readonly mode: LockMode;
+  /** An id that all locks of one tab share. */
+  readonly clientId: string;
+}
+
+/** Locks across browsers and devices, with the signature and meaning of `navigator.locks`. */
+export interface LockManager {
+  /** Runs the callback while this tab holds the lock. It has no timeout. It rejects with an `AbortError` if the lock is lost. */
+  request<T>(name: string, callback: (lock: Lock) => T): Promise<Awaited<T>>;
+  request<T>(
+    name: string,
+    options: LockOptions & { readonly ifAvailable?: false },
+    callback: (lock: Lock) => T,
+  ): Promise<Awaited<T>>;
+  /** With `ifAvailable`, it does not wait for the lock: the callback gets null if the lock is not free. */
+  request<T>(name: string, options: LockOptions, callback: (lock: Lock | null) => T): Promise<Awaited<T>>;
+  /** Lists the held and the requested locks of all tabs. */
+  query(): Promise<{ readonly held: readonly LockInfo[]; readonly pending: readonly LockInfo[] }>;
+}
+
+export interface RetryOptions {
+  /** How long all attempts together may take. Default: 30,000, or 40 round trips if that is longer. */
+  readonly timeoutMs?: number;
+  /** Ends the call with the signal's reason, unless its commit is already in flight. */
+  readonly signal?: AbortSignal;
+}
+
+export interface Updated<V> extends Written {
+  /** What the callback returned. Null: the key was deleted. */
+  readonly value: V | null;
+}
+
+/** The reads and writes of one attempt of `runTransaction`. Reads see the attempt's own writes, with revision 0. */
+export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
+  /** Reads a key. Null: there is no such key. */
+  get<K extends string>(key: K): Promise<Entry<ValueAt<V, S, K>> | null>;
+  /** Reads a range. The transaction also conflicts with a key that appears in the range meanwhile. */
+  entries<P extends string = ''>(range?: Range<P>): Promise<Entry<ValueUnder<V, S, P>, EntryKey<S, P>>[]>;
+  /** Writes a key when the transaction commits. */
+  put<K extends string>(
+    key: K,
+    value: Writable<ValueAt<V, S, K>>,
+    options?: { readonly ephemeral?: boolean },
+  ): void;
+  /** Deletes a key when the transaction commits. */
+  delete(key: string): void;
+}
+
+/** A view's entries at one revision. The snapshot and its plain values are frozen. */
+export interface Snapshot<V, K extends string = string> {
+  /** False: the first state has not arrived yet, so there may be keys that `entries` lacks. */
+  readonly loaded: boolean;
+  /**
+   * The entries come from a copy that no majority has confirmed since the view opened. A view shows this tab's own copy even
+   * before it is `loaded`.
+   */
+  readonly stale: boolean;
+  readonly revision: number;
+  /** In the order of their keys. An entry that has not changed is the same object as in the previous snapshot. */
+  readonly entries: readonly Entry<V, K>[];
+  /** Set if an entry was omitted as `undecodable`, or if the view has ended because the node stopped. */
+  readonly error: ClusterError | null;
+}
+
+/** A store for React's `useSyncExternalStore`, Svelte and others. Its functions need no `this`. */
+export interface LiveView<V, K extends string = string> {
+  /** Returns the same object until a key, `loaded`, `stale` or `error` changes. */
+  readonly getSnapshot: () => Snapshot<V, K>;
+  /** Calls the listener now and after each change. Returns a function that unsubscribes. */
+  readonly subscribe: (listener: (snapshot: Snapshot<V, K>) => void) => () => void;
+  /** Stops the updates. They also stop when the cluster closes. */
+  readonly close: () => void;
+}
+
+export interface PredictedEntry<V, K extends string = string> extends Entry<V, K> {
+  /** The entry is predicted. Its revisions and its version are 0. */
+  readonly pending?: true;
+}
+
+export interface PredictedSnapshot<V, K extends string = string> extends Snapshot<V, K> {
+  readonly entries: readonly PredictedEntry<V, K>[];
+  /** A pending call of this tab sets or deletes a key of this view. */
+  readonly pending: boolean;
+}
+
+/** A live view that also shows this tab's pending calls. Its functions need no `this`. */
+export interface PredictingView<V, K extends string = string> {
+  /** Returns the same object until a key or a flag changes. */
+  readonly getSnapshot: () => PredictedSnapshot<V, K>;
+  /** Calls the listener now and after each change. Returns a function that unsubscribes. */
+  readonly subscribe: (listener: (snapshot: PredictedSnapshot<V, K>) => void) => () => void;
+  /** Stops the updates. */
+  readonly close: () => void;
+}
+
+/** A view with one entry for each open tab that has set a value. */
+export interface Presence<V> extends LiveView<V> {
+  /** The key of this tab's entry. A member's key survives reloads. A guest's starts with `name/` and its `self.id`. */
+  readonly key: string;
+  /**
+   * Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is
+   * lost. Resolves once this value or a later one is stored, or when the cluster closes or stops.
+   */
+  readonly set: (value: Writable<V> | null) => Promise<void>;
+  /** Call it once for each call of `presence`. The last one removes this tab's entry, and stops the updates. */
+  readonly close: () => void;
+}
+
+export interface ChannelMessage<T> {
+  /** The `self.id` of the sender's browser. */
+  readonly from: string;
+  /** Differs between the tabs of one browser. A reload changes it. */
+  readonly tab: string;
+  readonly value: T;
+}
+
+/** Carries small JSON values to the other tabs that are present. Nothing is stored. Its functions need no `this`. */
+export interface Channel<T> {
+  /** False: the value was dropped, because this tab exceeds its rate, or its node does not run. True does not mean that it arrives. */
+  readonly send: (value: Writable<T>) => boolean;
+  /** Returns a function that unsubscribes. */
+  readonly subscribe: (listener: (message: ChannelMessage<T>) => void) => () => void;
+  /** Ends the subscriptions of this object. */
+  readonly close: () => void;
+}
+
+/** The keys and locks that all tabs of a cluster share. Calls throw a `ClusterError` if they do not succeed. */
+export interface Shared<V = string, S extends Schemas = NoSchemas> {
+  /** Reads a key, and sees every write that has succeeded before. Null: there is no such key. */
+  get<K extends string>(key: K, options?: ReadOptions): Promise<Entry<ValueAt<V, S, K>> | null>;
+  /** Reads a range of keys, in key order and at one revision. */
+  entries<P extends string = ''>(
+    range?: Range<P>,
+    options?: ReadOptions,
+  ): Promise<Entry<ValueUnder<V, S, P>, EntryKey<S, P>>[]>;
+  /** Writes a key, whatever its value was. Resolves once a majority has stored it. */
+  put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>, options?: PutOptions): Promise<Written>;
+  /** Deletes one key, or atomically all keys with a prefix. Succeeds even if there is none. */
+  delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written>;
+  /** Atomically makes the changes in `then` if all conditions in `if` hold, and otherwise those in `else`. At most 128 in all. */
+  transact(
+    transaction: Transaction<Writable<ValueAt<V, S, string>>>,
+    options?: CallOptions,
+  ): Promise<TransactionResult>;
+  /** Yields whole states and whole transactions, in place of single changes. */
+  watch<P extends string>(
+    scope: Watched<P>,
+    options: WatchOptions & { readonly batch: true },
+  ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, P>, EntryKey<S, P>>>;
+  /**
+   * Watches one key, or all keys that start with `prefix`. It yields their current state first, and then each change in
+   * the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
+   */
+  watch<P extends string>(
+    scope: Watched<P>,
+    options?: WatchOptions,
+  ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, P>, EntryKey<S, P>>>;
+  /** Locks across browsers and devices, like `navigator.locks`. */
+  readonly locks: LockManager;
+}
+
+export type MaybePromise<T> = T | Promise<T>;

@@ -1,0 +1,178 @@
+import { leftMsOf, timeoutUntil, type Timeout } from '../../../shared/base/deadline.ts';
+import type { NodeConfig } from '../../../shared/config/node-config.ts';
+import { encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
+import { isEphemeral, OPS } from '../../../core/kv/ops.ts';
+import type { SessionPlace } from '../../../core/session/client.ts';
+import type {
+  CallOf,
+  OperationCall,
+  OperationName,
+  PageRequest,
+  OperationResultOf,
+} from '../../../node/contract/contract.ts';
+import { CallQueue } from '../../../node/calls/call-queue.ts';
+import type { Clock } from '../../../shared/base/clock.ts';
+import type { Failure, WriteResult } from '../../../shared/base/results.ts';
+import type { LongWaits } from './long-waits.ts';
+import type { OpenCall, OperationCalls } from '../../supervisor/operation-calls.ts';
+import type { Topics } from '../../supervisor/topics.ts';
+import { Claims } from './claims.ts';
+
+const STARTING: Failure = {
+  outcome: 'failed',
+  code: 'not-running',
+  reason: 'This tab’s node did not start in time, so nothing was done.',
+};
+
+const OTHER_HISTORY: Failure = {
+  outcome: 'failed',
+  code: 'not-running',
+  reason:
+    'This tab has switched to another copy of the data, so the revisions and tokens in this write are no longer valid.',
+};
+const HELD: Failure = {
+  outcome: 'failed',
+  code: 'timed-out',
+  reason: 'An earlier write of this tab waited for a transaction, so nothing was done.',
+};
+
+/**
+ * `first`: the call need not wait for earlier calls that a claim holds back. `apart`: it is a read that waits for no earlier
+ * call at all, such as a guest's.
+ */
+export type QueuePlace = 'last' | 'first' | 'apart';
+
+/**
+ * The one path from a page to its node. Calls wait here in their order while the node restarts, and behind a write that
+ * waits for a claim.
+ */
+export class DataCalls {
+  /** The failure with which calls are rejected immediately. Null if a node is running or will start. */
+  stop: Failure | null = null;
+  readonly claims: Claims;
+  /** How often this tab has moved to another history, where the same revision may name another write. */
+  historyChanges = 0;
+  #node: OperationCalls | null = null;
+  /** How many writes have timed out waiting for a claim. */
+  #overdueWrites = 0;
+  readonly #queue: CallQueue;
+  /** The calls that a replaced member has handed back. They are older than all in `#queue`. */
+  readonly #handedBack: CallQueue;
+
+  constructor(
+    private readonly clock: Clock,
+    { limits }: NodeConfig,
+    private readonly waits: LongWaits,
+    topics?: Topics,
+    roundTripMs?: () => number,
+  ) {
+    this.#queue = new CallQueue(clock, limits.pendingRequests, STARTING);
+    this.#handedBack = new CallQueue(clock, Infinity, STARTING);
+    this.claims = new Claims(clock, topics, roundTripMs);
+    this.claims.listeners.add(() => this.#queue.resume());
+  }
+
+  get node(): OperationCalls | null {
+    return this.#node;
+  }
+
+  /** Calls wait behind a write that a claim holds back. */
+  get isHolding(): boolean {
+    return this.#node !== null && !this.#queue.isEmpty;
+  }
+
+  setNode(node: OperationCalls | null, stop: Failure | null): void {
+    this.#node = node;
+    this.stop = stop;
+    if (node !== null) node.onHandedBack = (open) => this.#repeat(open);
+    for (const queue of [this.#handedBack, this.#queue]) {
+      if (stop === null) queue.resume();
+      else queue.expire(stop);
+    }
+  }
+
+  #repeat({ call, deadline, onEnd, resolve }: OpenCall): void {
+    onEnd?.();
+    resolve(
+      this.#enqueue(call, timeoutUntil(deadline, this.clock.now()), () => true, this.#handedBack) as never,
+    );
+  }
+
+  write(
+    instructions: readonly Instruction[],
+    timeout: Timeout,
+    session: SessionPlace | null = null,
+    place: QueuePlace = 'last',
+    maxHoldMs = Infinity,
+  ): Promise<WriteResult> {
+    const needsOwner = instructions.some(isEphemeral);
+    const call = {
+      method: 'transact',
+      command: encodeTransaction(instructions),
+      session,
+      needsOwner,
+      comparesRevisions: instructions.some(({ op }) => OPS[op].effect === 'check-revision'),
+    } as const;
+    const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
+    if (isHeld === null) return this.call(call, timeout, place);
+    // Wait for at most half of the timeout, then release all delayed writes together, so that another pause follows. If
+    // each were released at its own deadline, a steady writer would never pause again.
+    const overdueBefore = this.#overdueWrites;
+    const cancel = this.clock.after(Math.min(leftMsOf(timeout, this.clock.now()) / 2, maxHoldMs), () => {
+      if (mayStart()) return;
+      this.#overdueWrites += 1;
+      this.#queue.resume();
+    });
+    const mayStart = (): boolean => this.#overdueWrites > overdueBefore || !isHeld();
+    return this.#enqueue(call, timeout, mayStart).finally(cancel);
+  }
+
+  call<M extends OperationName>(
+    call: CallOf<M>,
+    timeout: Timeout,
+    place: QueuePlace = 'last',
+  ): Promise<OperationResultOf<M> | Failure> {
+    if (this.#node !== null && (place !== 'last' || this.#queue.isEmpty))
+      return this.#node.call(call, timeout, this.waits.begin('cluster'));
+    return this.#enqueue(call, timeout, () => true);
+  }
+
+  #enqueue<M extends OperationName>(
+    call: CallOf<M>,
+    timeout: Timeout,
+    mayStart: () => boolean,
+    queue = this.#queue,
+  ): Promise<OperationResultOf<M> | Failure> {
+    const endWait = this.waits.begin('cluster');
+    const { historyChanges } = this;
+    return new Promise((resolve) => {
+      const start = (left: Timeout): boolean => {
+        if (this.#node === null || !mayStart()) return false;
+        if (historyChanges !== this.historyChanges && comparesRevisions(call)) fail(OTHER_HISTORY);
+        else resolve(this.#node.call(call, left, endWait));
+        return true;
+      };
+      const fail = (failure: Failure): void => {
+        endWait();
+        resolve(failure === STARTING && this.#node !== null ? HELD : failure);
+      };
+      if (this.stop === null) queue.add({ timeout, start, fail });
+      else fail(this.stop);
+    });
+  }
+
+  /** Sends a request once a node runs. Returns a function that withdraws it, and says whether it was still unsent. */
+  post(request: PageRequest): () => boolean {
+    const start = (): boolean => {
+      this.#node?.post(request);
+      return this.#node !== null;
+    };
+    const call = { timeout: Infinity, start };
+    this.#queue.add(call);
+    return () => this.#queue.cancel(call);
+  }
+}
+
+function comparesRevisions(call: OperationCall): boolean {
+  return call.method === 'transact' && call.comparesRevisions === true;
+}

@@ -1,0 +1,81 @@
+import type { Clock } from '../../../shared/base/clock.ts';
+
+/** A call counts as slow after this long. The status reports it within one period (docs/guarantees.md). */
+const LONG_MS = 1500;
+const PERIOD_MS = 250;
+
+/** What a call waits for: the other tabs, the executor of actions, or the hand-over of this tab's vote. */
+export type WaitCause = 'cluster' | 'executor' | 'hand-over';
+
+export const WAIT_MESSAGES = {
+  cluster: 'The other tabs are slow to respond. The network may be slow.',
+  executor: 'An action is waiting for the tab that executes it. That tab may be busy, or the network slow.',
+  'hand-over': 'This tab is waiting for the others to take over.',
+} as const satisfies Record<WaitCause, string>;
+
+/** Calls that began waiting for the same cause in one period. They are grouped because thousands may be in flight. */
+interface Group {
+  readonly awaited: WaitCause;
+  readonly end: () => void;
+  calls: number;
+  waitedMs: number;
+}
+
+/** Detects slow calls, so that the status can give the reason. Its timer runs only while a call is waiting. */
+export class LongWaits {
+  /** What the oldest slow call is waiting for. Null: no call is slow. */
+  awaited: WaitCause | null = null;
+  onChange: () => void = () => undefined;
+  /** The oldest is first. */
+  #groups: Group[] = [];
+  #cancelTick: (() => void) | null = null;
+
+  constructor(private readonly clock: Clock) {
+    clock.watchCounters?.(() => ({ waitGroups: this.#groups.length }));
+  }
+
+  get isIdle(): boolean {
+    return this.#groups.length === 0;
+  }
+
+  /** Call the result exactly once, when the wait has ended. */
+  begin(awaited: WaitCause): () => void {
+    const group =
+      this.#groups.findLast((one) => one.awaited === awaited && one.waitedMs === 0) ?? this.#add(awaited);
+    group.calls += 1;
+    this.#planTick();
+    return group.end;
+  }
+
+  #add(awaited: WaitCause): Group {
+    const end = (): void => {
+      group.calls -= 1;
+      if (group.calls === 0) this.#review();
+    };
+    const group = { awaited, end, calls: 0, waitedMs: 0 };
+    this.#groups.push(group);
+    return group;
+  }
+
+  /** It counts ticks instead of time, so a page that was frozen does not blame the others. */
+  #planTick(): void {
+    this.#cancelTick ??= this.clock.after(PERIOD_MS, () => {
+      this.#cancelTick = null;
+      for (const group of this.#groups) group.waitedMs += PERIOD_MS;
+      this.#planTick();
+      this.#review();
+    });
+  }
+
+  #review(): void {
+    this.#groups = this.#groups.filter(({ calls }) => calls > 0);
+    if (this.#groups.length === 0) {
+      this.#cancelTick?.();
+      this.#cancelTick = null;
+    }
+    const awaited = this.#groups.find(({ waitedMs }) => waitedMs > LONG_MS)?.awaited ?? null;
+    if (awaited === this.awaited) return;
+    this.awaited = awaited;
+    this.onChange();
+  }
+}

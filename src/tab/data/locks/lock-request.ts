@@ -1,0 +1,85 @@
+import type { DeviceClock } from '../../../shared/base/clock.ts';
+import { afterTimeout, type Timeout } from '../../../shared/base/deadline.ts';
+import { OUT_OF_TOUCH } from '../../../shared/base/results.ts';
+import type { Lock } from '../../api/types.ts';
+import type { LeaseGuard } from './lease-guard.ts';
+import type { LockArguments } from './lock-arguments.ts';
+
+export interface LockRequestDeps {
+  readonly clock: DeviceClock;
+  readonly lease: LeaseGuard;
+  /** Removes the request from the cluster. Resolves once that is confirmed, or cannot be. */
+  release(request: PageLockRequest): Promise<void>;
+}
+
+/** One call of `locks.request`: it waits, runs its callback at most once, and settles. */
+export class PageLockRequest {
+  stage: 'waiting' | 'holding' | 'over' = 'waiting';
+  readonly result: Promise<unknown>;
+  #resolve: (value: unknown) => void = () => undefined;
+  #reject: (reason: unknown) => void = () => undefined;
+  readonly #lost = new AbortController();
+  /** Removes the listener or timer of the current stage. */
+  #cleanUp: () => void;
+
+  constructor(
+    readonly given: LockArguments,
+    private readonly deps: LockRequestDeps,
+  ) {
+    this.result = new Promise((resolve, reject) => {
+      this.#resolve = resolve;
+      this.#reject = reject;
+    });
+    const { signal } = given;
+    const onAbort = (): void => this.fail(signal?.reason);
+    signal?.addEventListener('abort', onAbort);
+    this.#cleanUp = () => signal?.removeEventListener('abort', onAbort);
+  }
+
+  /** Limits the wait of a request that has no signal. */
+  failAfter(timeout: Timeout, error: () => Error): void {
+    this.#cleanUp = afterTimeout(this.deps.clock, timeout, () => this.fail(error()));
+  }
+
+  grant(token: number): void {
+    const { name, wish } = this.given;
+    const { signal } = this.#lost;
+    this.#cleanUp();
+    this.stage = 'holding';
+    this.#cleanUp = this.deps.lease.guard(signal, () => this.lose(OUT_OF_TOUCH.reason));
+    // The caller may tell another tab that the lock is free, so the result waits for the release.
+    this.#run({ name, mode: wish.mode, token, signal })
+      .finally(() => this.#end())
+      .then(this.#resolve, this.#reject);
+  }
+
+  /** The lock is taken, and the caller does not want to wait. */
+  deny(): void {
+    void this.#end();
+    this.#resolve(this.#run(null));
+  }
+
+  lose(reason: string): void {
+    this.fail(new DOMException(reason, 'AbortError'));
+  }
+
+  fail(error: unknown): void {
+    if (this.stage === 'over') return;
+    this.#cleanUp();
+    this.#reject(error);
+    // The holder's listeners run before the lock is released.
+    this.#lost.abort(error);
+    void this.#end();
+  }
+
+  async #run(lock: Lock | null): Promise<unknown> {
+    const { callback } = this.given;
+    return await callback(lock);
+  }
+
+  #end(): Promise<void> {
+    this.stage = 'over';
+    this.#cleanUp();
+    return this.deps.release(this);
+  }
+}

@@ -1,0 +1,197 @@
+import type { TransferProgress } from '../../../shared/base/deadline.ts';
+import type { NodeEvent } from '../../../node/contract/contract.ts';
+import type { DeviceClock } from '../../../shared/base/clock.ts';
+import type { Failure } from '../../../shared/base/results.ts';
+import type { LockInfo, LockManager } from '../../api/types.ts';
+import type { LongWaits } from '../calls/long-waits.ts';
+import { SILENT, WORKER_GRACE_MS } from '../../supervisor/operation-calls.ts';
+import type { DataCalls } from '../calls/data-calls.ts';
+import { LeaseGuard } from './lease-guard.ts';
+import { originalName, parseLockArguments, storedName } from './lock-arguments.ts';
+import { PageLockRequest } from './lock-request.ts';
+
+export interface LockDeps {
+  readonly clock: DeviceClock;
+  readonly calls: DataCalls;
+  readonly waits: LongWaits;
+  readonly progress: TransferProgress;
+  /** Limits `query`, a request with `ifAvailable`, and the wait for a release. */
+  readonly timeoutMs: () => number;
+  errorOf(failure: Failure): Error;
+}
+
+/** A lock request as sent to one node. A request that loses its place in the queue gets a new attempt. */
+interface Attempt {
+  readonly id: number;
+  readonly request: PageLockRequest;
+  readonly withdraw: () => boolean;
+  /** The node has granted the lock with this token. The callback starts once the page knows that the lease is valid. */
+  token: number | null;
+  /**
+   * Ends the wait that the status reports. Null while the request holds the lock or is queued behind a holder, because
+   * neither is a problem.
+   */
+  endWait: (() => void) | null;
+}
+
+/** Keeps a page's lock requests in the cluster's queues, in their order, even when the node or the lease changes. */
+export class ClusterLocks implements LockManager {
+  /** Stops Vue from wrapping this object in a proxy, which could not access the private fields. */
+  readonly [Symbol.toStringTag] = 'ClusterLocks';
+  /** In the order of the calls. */
+  readonly #attempts = new Map<PageLockRequest, Attempt>();
+  readonly #byId = new Map<number, Attempt>();
+  /** Ends the wait for the confirmation of a release, by the attempt's id. */
+  readonly #releasing = new Map<number, () => void>();
+  readonly #lease: LeaseGuard;
+  #lastId = 0;
+
+  constructor(private readonly deps: LockDeps) {
+    this.#lease = new LeaseGuard(deps.clock, (askedOn) => deps.calls.post({ type: 'date', askedOn }));
+  }
+
+  async request<T>(name: unknown, second: unknown, third?: unknown): Promise<Awaited<T>> {
+    const { clock, calls, progress, timeoutMs } = this.deps;
+    const given = parseLockArguments(name, second, third);
+    if (calls.stop !== null) throw this.#errorOf(calls.stop);
+    given.signal?.throwIfAborted();
+    // Detect any earlier device sleep now, so that it does not invalidate the lease term for this request.
+    this.#lease.compareClocks();
+    const request = new PageLockRequest(given, {
+      clock,
+      lease: this.#lease,
+      release: (over) => this.#release(over),
+    });
+    if (given.wish.ifAvailable)
+      request.failAfter(progress.timeout(timeoutMs() + WORKER_GRACE_MS), () => this.#errorOf(SILENT));
+    this.#send(request);
+    return (await request.result) as Awaited<T>;
+  }
+
+  async query(): ReturnType<LockManager['query']> {
+    const { calls, progress, timeoutMs } = this.deps;
+    const result = await calls.call({ method: 'locks' }, progress.timeout(timeoutMs()));
+    if (result.outcome !== 'ok') throw this.#errorOf(result);
+    const found: Record<'held' | 'pending', LockInfo[]> = { held: [], pending: [] };
+    for (const [name, queue] of result.queues)
+      for (const { mode, owner, token } of queue)
+        found[token === null ? 'pending' : 'held'].push({
+          name: originalName(name),
+          mode,
+          clientId: String(owner),
+        });
+    return found;
+  }
+
+  onEvent(event: Exclude<NodeEvent, { type: 'progress' }>): void {
+    if (event.type === 'lease' || event.type === 'date') {
+      if (event.type === 'lease') this.#lease.extend(event.term);
+      else this.#lease.compareDates(event.askedOn, event.date);
+      for (const attempt of this.#attempts.values()) this.#start(attempt);
+      return;
+    }
+    if (event.type === 'released') {
+      this.#releasing.get(event.id)?.();
+      return;
+    }
+    const attempt = this.#byId.get(event.id);
+    if (attempt === undefined) return;
+    const { request } = attempt;
+    if (event.type === 'granted') {
+      attempt.token = event.token;
+      attempt.endWait ??= this.deps.waits.begin('cluster');
+      this.#start(attempt);
+    } else if (event.type === 'queued') endWaitOf(attempt);
+    else if (event.type === 'unavailable') request.deny();
+    else if (request.stage === 'holding') request.lose(event.failure.reason);
+    // The node is about to learn of its removal. It then stays silent, and the next node gets the request.
+    else if (event.failure.code === 'not-a-member') this.#send(request);
+    else if (event.type === 'failed' || request.given.wish.ifAvailable)
+      request.fail(this.#errorOf(event.failure));
+    else this.#requeue(attempt);
+  }
+
+  /** The node is gone, and so are its locks. Waiting requests go to the next node. */
+  onNodeEnd(): void {
+    const requests = [...this.#attempts.keys()];
+    for (const request of requests) if (request.stage === 'waiting') this.#send(request);
+    for (const request of requests)
+      if (request.stage === 'holding') request.lose('This tab’s node has ended, and has lost its locks.');
+    for (const done of this.#releasing.values()) done();
+  }
+
+  /** Rejects all requests. */
+  end(error: Error): void {
+    for (const request of [...this.#attempts.keys()]) request.fail(error);
+  }
+
+  #start(attempt: Attempt): void {
+    const { request, token } = attempt;
+    if (request.stage !== 'waiting' || token === null || !this.#lease.isFresh) return;
+    endWaitOf(attempt);
+    request.grant(token);
+  }
+
+  /** This page's later requests for the lock move to the end of the queue, too. So they keep their order. */
+  #requeue(first: Attempt): void {
+    for (const [request, { id }] of [...this.#attempts]) {
+      const { name, wish } = request.given;
+      const isBehind = id >= first.id && name === first.request.given.name;
+      if (isBehind && request.stage === 'waiting' && !wish.ifAvailable) this.#send(request);
+    }
+  }
+
+  #send(request: PageLockRequest): void {
+    const { calls, waits, timeoutMs } = this.deps;
+    const { name, wish } = request.given;
+    this.#withdraw(request);
+    const id = (this.#lastId += 1);
+    const withdraw = calls.post({ type: 'lock', id, name: storedName(name), wish, timeoutMs: timeoutMs() });
+    const attempt = { id, request, withdraw, token: null, endWait: waits.begin('cluster') };
+    this.#attempts.set(request, attempt);
+    this.#byId.set(id, attempt);
+  }
+
+  /** Ends the request's attempt. Returns its id if a node will confirm that. */
+  #withdraw(request: PageLockRequest): number | null {
+    const attempt = this.#attempts.get(request);
+    const { node } = this.deps.calls;
+    if (attempt === undefined) return null;
+    this.#attempts.delete(request);
+    this.#byId.delete(attempt.id);
+    endWaitOf(attempt);
+    if (node === null) {
+      attempt.withdraw();
+      return null;
+    }
+    // The request may still wait behind a held write. It keeps its place, because later calls must see it.
+    this.deps.calls.post({ type: 'release', id: attempt.id });
+    return attempt.id;
+  }
+
+  async #release(request: PageLockRequest): Promise<void> {
+    const id = this.#withdraw(request);
+    if (id === null) return;
+    const endWait = this.deps.waits.begin('cluster');
+    await new Promise<void>((resolve) => {
+      const done = (): void => {
+        cancel();
+        endWait();
+        this.#releasing.delete(id);
+        resolve();
+      };
+      const cancel = this.deps.clock.after(this.deps.timeoutMs(), done);
+      this.#releasing.set(id, done);
+    });
+  }
+
+  /** The outcome is always `failed`: a failed request leaves no lock behind, and a query changes nothing. */
+  #errorOf(failure: Failure): Error {
+    return this.deps.errorOf({ ...failure, outcome: 'failed' });
+  }
+}
+
+function endWaitOf(attempt: Attempt): void {
+  attempt.endWait?.();
+  attempt.endWait = null;
+}

@@ -1,0 +1,68 @@
+import type { StoredChange } from '../../../core/kv/history.ts';
+import type { WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
+import type { KeyChange, WatchBatch, WatchOptions } from '../../api/types.ts';
+import type { Unpack } from './watch.ts';
+
+/** The two forms in which a reader gets the messages of a watch. */
+
+type Decode<V> = (change: StoredChange) => KeyChange<V>;
+type State = WatchMessage & { type: 'state' };
+
+/** Yields single changes. A state is turned into its differences from what the reader has already received. */
+export function asChanges<V>(scope: WatchScope, decode: Decode<V>): Unpack<KeyChange<V>> {
+  const known = new Map<string, string>();
+  // The reader of a single key is also told if that key does not exist.
+  let unreported = 'key' in scope ? [scope.key] : [];
+  function differences({ revision, items }: State): StoredChange[] {
+    const existing = new Set(items.map(({ key }) => key));
+    const gone = [...unreported, ...known.keys()].filter((key) => !existing.has(key));
+    const changed = items.filter(({ key, value }) => known.get(key) !== value);
+    return [...gone.map((key) => ({ revision, key, value: null })), ...changed].map((change) => ({
+      ...change,
+      previous: known.get(change.key) ?? null,
+    }));
+  }
+  return function* (message) {
+    for (const change of message.type === 'state' ? differences(message) : message.changes) {
+      unreported = [];
+      if (change.value === null) known.delete(change.key);
+      else known.set(change.key, change.value);
+      yield decode(change);
+    }
+  };
+}
+
+/** A whole state, or all changes of one revision. */
+export function asBatches<V>(decode: Decode<V>): Unpack<WatchBatch<V>> {
+  return function* (message) {
+    if (message.type === 'state') {
+      const changes = message.items.map((item) => decode({ ...item, previous: null }));
+      yield { type: 'state', revision: message.revision, changes };
+      return;
+    }
+    let start = 0;
+    for (const [at, { revision }] of message.changes.entries()) {
+      if (message.changes[at + 1]?.revision === revision) continue;
+      yield { type: 'changes', revision, changes: message.changes.slice(start, at + 1).map(decode) };
+      start = at + 1;
+    }
+  };
+}
+
+/** Calls `onMissed` just before the reader gets a state in place of changes. */
+export function reportingGaps<T>(
+  scope: WatchScope,
+  onMissed: WatchOptions['onMissed'],
+  unpack: Unpack<T>,
+): Unpack<T> {
+  let expectsChanges = scope.from !== undefined;
+  return function* (message) {
+    if (message.type === 'state' && expectsChanges)
+      onMissed?.(
+        message.revision,
+        message.items.map(({ key }) => key),
+      );
+    expectsChanges = true;
+    yield* unpack(message);
+  };
+}

@@ -1,0 +1,146 @@
+import { inMicrotask } from '../../../shared/base/microtask.ts';
+import type { WatchResponse, WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
+import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import { scopeAfter } from '../../../node/contract/resumed-scope.ts';
+
+/** Asks a node to feed `port`. */
+export type WatchSource<P = MessagePort> = (scope: WatchScope, port: P, isResumed: boolean) => void;
+
+/** The reader's end of the port to its source. */
+export interface ReaderPort extends Pick<MessagePort, 'onmessage' | 'close'> {
+  postMessage(response: WatchResponse): void;
+}
+
+/** Turns a message into the reader's values. It runs as the reader advances. An error ends the watch. */
+export type Unpack<T> = (message: WatchMessage) => Generator<T, void>;
+
+type Result<T> = IteratorResult<T, undefined>;
+
+const DONE = { done: true, value: undefined } as const;
+
+/** The reader's end of a watch. It requests a message when the reader has taken the last one, and outlives its node. */
+export class Watch<T> implements AsyncIterableIterator<T, undefined> {
+  /** Stops Vue from wrapping this object in a proxy, which could not access the private fields. */
+  readonly [Symbol.toStringTag] = 'Watch';
+  #unread: Iterator<T, void>[] = [];
+  readonly #readers: { resolve(result: Result<T>): void; reject(reason: unknown): void }[] = [];
+  #port: ReaderPort | null = null;
+  #isResumed = false;
+  /** The node waits until it is asked for more. */
+  #hasPaused = false;
+  /** Null: the watch runs. Otherwise these are the errors that are still to be thrown. */
+  #errors: unknown[] | null = null;
+
+  constructor(
+    private scope: WatchScope,
+    private readonly unpack: Unpack<T>,
+    private readonly onEnd: () => void,
+  ) {}
+
+  /** Switches to another node as the source. */
+  follow<P>({ port1, port2 }: { port1: ReaderPort; port2: P }, node: WatchSource<P>): void {
+    this.#disconnect();
+    this.#port = port1;
+    port1.onmessage = ({ data }: MessageEvent<WatchMessage>) => this.#onMessage(data);
+    node(this.scope, port2, this.#isResumed);
+  }
+
+  /** Makes the next node start with a full state, and ignores further messages from the current node. */
+  forgetRevision(): void {
+    this.#disconnect();
+    const scope = { ...this.scope };
+    delete scope.from;
+    delete scope.mark;
+    this.scope = scope;
+  }
+
+  /** Asks for a message with the node's revision, now or after a delay. A delay replaces the previous one. */
+  ask(afterMs?: number): void {
+    this.#port?.postMessage(afterMs ?? 'now');
+  }
+
+  /** Asks for a message, unless one with this revision is on its way. A needless message would delay the next change. */
+  reach(revision: number): void {
+    this.#port?.postMessage({ reach: revision });
+  }
+
+  /** Replaces the additional scopes. */
+  watchAlso(also: readonly KeyScope[]): void {
+    this.scope = { ...this.scope, also };
+    this.#port?.postMessage(also);
+  }
+
+  next(): Promise<Result<T>> {
+    return new Promise((resolve, reject) => {
+      if (this.#readers.push({ resolve, reject }) === 1) this.#serve();
+    });
+  }
+
+  return(): Promise<Result<T>> {
+    this.#unread = [];
+    this.end(null);
+    return Promise.resolve(DONE);
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  /** Ends the watch. Messages that have arrived can still be read. Then the loop ends, or throws `error`. */
+  end(error: Error | null): void {
+    if (this.#errors !== null) return;
+    this.#errors = error === null ? [] : [error];
+    this.#disconnect();
+    this.onEnd();
+    // `unpack` may be running, and have called this through `onMissed`.
+    inMicrotask(() => this.#serve());
+  }
+
+  #onMessage(message: WatchMessage): void {
+    // Revision 0: the cluster has no history to resume from.
+    if (message.revision > 0) this.scope = scopeAfter(this.scope, message);
+    this.#isResumed = message.standing !== 'early';
+    this.#hasPaused = true;
+    this.#unread.push(this.unpack(message));
+    this.#serve();
+  }
+
+  #serve(): void {
+    for (let reader = this.#readers[0]; reader !== undefined; reader = this.#readers[0]) {
+      try {
+        const result = this.#take();
+        if (result === null) return;
+        reader.resolve(result);
+      } catch (error) {
+        reader.reject(error);
+        void this.return();
+      }
+      this.#readers.shift();
+    }
+  }
+
+  /** Null: the reader has to wait for the node. */
+  #take(): Result<T> | null {
+    for (let source = this.#unread[0]; source !== undefined; source = this.#unread[0]) {
+      const result = source.next();
+      if (result.done !== true) return result;
+      this.#unread.shift();
+    }
+    if (this.#errors?.length === 0) return DONE;
+    if (this.#errors !== null) throw this.#errors.pop();
+    if (this.#hasPaused) this.#respond('more');
+    return null;
+  }
+
+  #respond(response: WatchResponse): void {
+    this.#hasPaused = false;
+    this.#port?.postMessage(response);
+  }
+
+  #disconnect(): void {
+    if (this.#port === null) return;
+    this.#respond('end');
+    this.#port.onmessage = null;
+    this.#port.close();
+  }
+}

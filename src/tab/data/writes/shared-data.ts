@@ -1,0 +1,254 @@
+import { deadlineOf, type Deadline, type Timeout } from '../../../shared/base/deadline.ts';
+import { checkNames } from '../../../shared/config/option-names.ts';
+import type { Instruction } from '../../../core/kv/instruction.ts';
+import { changesKeys, OPS } from '../../../core/kv/ops.ts';
+import type { KeyRange } from '../../../core/kv/range.ts';
+import type { ItemView } from '../../../node/contract/item-view.ts';
+import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import type { Failure, WriteResult } from '../../../shared/base/results.ts';
+import { ClusterError } from '../../api/cluster-error.ts';
+import type {
+  CallOptions,
+  Change,
+  PutOptions,
+  Shared,
+  Transaction,
+  TransactionResult,
+  Written,
+} from '../../api/types.ts';
+import type { Platform } from '../../supervisor/platform.ts';
+import type { OperationCalls } from '../../supervisor/operation-calls.ts';
+import type { Topics } from '../../supervisor/topics.ts';
+import { check, checkOptions, consistencyOf, type OwnReadOptions } from '../calls/call-options.ts';
+import { DataCalls, type QueuePlace } from '../calls/data-calls.ts';
+import { instructionsOf, instructionsOfChange } from './instructions.ts';
+import { PendingWrites, type PendingWrite } from './pending-writes.ts';
+import { ClusterLocks } from '../locks/locks.ts';
+import { ReadableData, type ReadDeps } from '../reads/readable-data.ts';
+import type { Writable } from '../../api/schemas.ts';
+import type { Watch } from '../reads/watch.ts';
+
+export interface DataDeps<V> extends ReadDeps<V> {
+  /** Absent: the page has no connections of its own. */
+  readonly topics?: Topics;
+  readonly platform: Pick<Platform, 'clock' | 'createChannel'>;
+  readonly errorOf: (failure: Failure) => ClusterError;
+  /** The minimum election timeout, which adapts to the round-trip time. */
+  readonly electionTimeoutMs?: () => number;
+  /** A write of this tab takes at most two of these round trips. */
+  readonly roundTripMs?: () => number;
+}
+
+interface CommitOptions {
+  /** Views predict the commit as these writes. */
+  readonly predictedAs?: readonly PendingWrite[];
+  /** The longest wait for a claim. It is never more than half of the timeout. */
+  readonly maxHoldMs?: number;
+}
+
+/** The minimum timeout of the library's internal calls, in election timeouts. */
+const OWN_TIMEOUTS = 5;
+
+/** The keys and locks of a cluster, as this tab's node serves them. They outlive its restarts. */
+export class SharedData<V> extends ReadableData<V> implements Shared<V> {
+  readonly calls: DataCalls;
+  readonly locks: ClusterLocks;
+  readonly pendingWrites = new PendingWrites();
+
+  constructor(override readonly deps: DataDeps<V>) {
+    super(deps);
+    const {
+      platform: { clock },
+      config,
+      errorOf,
+    } = deps;
+    this.calls = new DataCalls(clock, config, this.waits, deps.topics, deps.roundTripMs);
+    this.locks = new ClusterLocks({
+      clock,
+      calls: this.calls,
+      waits: this.waits,
+      progress: this.progress,
+      timeoutMs: () => this.ownTimeoutMs,
+      errorOf,
+    });
+  }
+
+  get failure(): ClusterError | null {
+    return this.calls.stop && this.deps.errorOf(this.calls.stop);
+  }
+
+  get roundTripMs(): number {
+    return this.deps.roundTripMs?.() ?? 0;
+  }
+
+  protected get callRoundTripMs(): number {
+    return Math.max(this.roundTripMs, this.calls.claims.slowestRoundTripMs);
+  }
+
+  /** The timeout of the library's internal calls. It grows on a slow network. */
+  get ownTimeoutMs(): number {
+    return Math.max(this.defaultTimeoutMs, OWN_TIMEOUTS * (this.deps.electionTimeoutMs?.() ?? 0));
+  }
+
+  startOwnTimeout(): Timeout {
+    return this.progress.timeout(this.ownTimeoutMs);
+  }
+
+  /**
+   * Runs a call that is safe to repeat. Retries if the call timed out and the timeout has grown since it started, or if
+   * its lease expired.
+   */
+  async withOwnTimeout<T>(call: (timeout: Timeout) => Promise<T>): Promise<T> {
+    const timeoutMs = this.ownTimeoutMs;
+    try {
+      return await call(this.startOwnTimeout());
+    } catch (error) {
+      const code = error instanceof ClusterError ? error.code : null;
+      const wasTooShort = (code === 'timed-out' || code === 'no-leader') && this.ownTimeoutMs > timeoutMs;
+      if (wasTooShort || code === 'session-expired') return this.withOwnTimeout(call);
+      throw error;
+    }
+  }
+
+  async items(
+    of: readonly string[] | KeyRange,
+    options: OwnReadOptions | undefined,
+    place: QueuePlace = options?.consistency === 'local' ? 'first' : 'last',
+  ): Promise<readonly ItemView[]> {
+    const call = {
+      method: 'items',
+      of,
+      consistency: consistencyOf(options),
+      ...(place === 'apart' && { isUnordered: true }),
+    } as const;
+    const result = await this.calls.call(call, options?.timeout ?? this.startTimeout(options), place);
+    // A read changes nothing, so its outcome is never `unknown`.
+    if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
+    return result.items;
+  }
+
+  put(key: string, value: Writable<V>, options?: PutOptions): Promise<Written> {
+    const change = { put: key, value: value as V, ephemeral: options?.ephemeral };
+    return this.#change(change as Change<V>, options, ['ephemeral', 'timeoutMs']);
+  }
+
+  async delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written> {
+    const isKey = typeof key !== 'object' || (key as unknown) === null;
+    if (!isKey) check(checkNames(key, ['prefix']));
+    const change = isKey ? { delete: key as string } : { deletePrefix: key.prefix };
+    return this.#change(change, options, ['timeoutMs']);
+  }
+
+  /** Commits a single `put` or `delete`, which views can predict. */
+  async #change(
+    change: Change<V>,
+    options: CallOptions | undefined,
+    optionNames: readonly string[],
+  ): Promise<Written> {
+    check(checkOptions(options, optionNames));
+    const { codec, config, platform } = this.deps;
+    const instructions = instructionsOfChange(change, codec, config.limits, this.schemas);
+    const [instruction] = instructions as [Instruction];
+    const timeout = this.startTimeout(options);
+    const deadline = deadlineOf(timeout, platform.clock.now());
+    const text = predictedText(instruction);
+    const pending = this.pendingWrites.create(scopeOf(instruction), () => text);
+    const endWrite = this.openWrites.begin();
+    try {
+      // A view's listener may write too, so queue this call before notifying the views.
+      const written = this.calls.write(instructions, timeout);
+      this.pendingWrites.add(pending);
+      const result = await written;
+      if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, [pending]);
+      if (result.outcome === 'ok') return { revision: result.index };
+      throw this.deps.errorOf(result);
+    } finally {
+      this.pendingWrites.delete(pending);
+      endWrite();
+    }
+  }
+
+  async transact(transaction: Transaction<Writable<V>>, options?: CallOptions): Promise<TransactionResult> {
+    check(checkNames(transaction, ['if', 'then', 'else']) ?? checkOptions(options, ['timeoutMs']));
+    const { codec, config } = this.deps;
+    const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, this.schemas);
+    const endWrite = this.openWrites.begin();
+    try {
+      return await this.commit(instructions, this.startTimeout(options));
+    } finally {
+      endWrite();
+    }
+  }
+
+  /** Like `transact`, for instructions that are known to be valid. */
+  async commit(
+    instructions: readonly Instruction[],
+    timeout: Timeout,
+    place?: QueuePlace,
+    { predictedAs = [], maxHoldMs }: CommitOptions = {},
+  ): Promise<TransactionResult> {
+    const deadline = deadlineOf(timeout, this.deps.platform.clock.now());
+    const result = await this.calls.write(instructions, timeout, null, place, maxHoldMs);
+    if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, predictedAs);
+    if (result.outcome === 'ok') return { applied: true, revision: result.index };
+    if (result.code === 'assertion' && result.index !== undefined)
+      return { applied: false, revision: result.index };
+    throw this.deps.errorOf(result);
+  }
+
+  async #untilShown(
+    instructions: readonly Instruction[],
+    { outcome, index }: WriteResult,
+    deadline: Deadline,
+    predictedAs: readonly PendingWrite[],
+  ): Promise<void> {
+    if (index === undefined) return;
+    if (outcome === 'ok') this.pendingWrites.onCommitted(predictedAs, index);
+    await this.untilShown(instructions.map(scopeOf), index, deadline);
+  }
+
+  /** `node` serves the calls from now on. Null: none runs, and calls wait for the next one unless there is a `stop`. */
+  setNode(node: OperationCalls | null, stop: Failure | null): void {
+    const former = this.calls.node;
+    if (former !== null && former !== node) {
+      this.calls.setNode(null, stop);
+      this.feedAll();
+      this.locks.onNodeEnd();
+      // A listener of a lock's signal may have closed the cluster.
+      if (node === null) return;
+    }
+    if (node !== null)
+      node.onEvent = (event) =>
+        event.type === 'progress' ? this.progress.onAdvanced() : this.locks.onEvent(event);
+    this.calls.setNode(node, stop);
+  }
+
+  /** Ends all watches and lock requests. Null: the tab leaves the cluster, so watches end without an error. */
+  override end(error: ClusterError | null): void {
+    super.end(error);
+    this.locks.end(error ?? new DOMException('This cluster was closed.', 'AbortError'));
+  }
+
+  protected feed(watch: Watch<unknown>): void {
+    watch.follow(this.deps.platform.createChannel(), (scope, port, isResumed) => {
+      this.calls.post({ type: 'watch', scope, port, isResumed });
+    });
+  }
+}
+
+/** An instruction without a key uses the empty key, which is never stored. */
+function scopeOf({ op, key }: Instruction): KeyScope {
+  return OPS[op].target === 'prefix' ? { prefix: key } : { key };
+}
+
+/** The value that live views show while the write is pending. Null: the keys appear deleted. */
+function predictedText(instruction: Instruction): string | null {
+  if (!changesKeys(instruction)) return null;
+  switch (instruction.op) {
+    case 'SET':
+    case 'OWN':
+      return instruction.val;
+    case 'DELETE_PREFIX':
+      return null;
+  }
+}

@@ -1,0 +1,214 @@
+import type { SignalData } from 'simple-peer';
+import * as v from 'valibot';
+import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
+import type { Capabilities } from '../../../node/contract/contract.ts';
+import { FRAME_VERSIONS } from '../../../node/transport/framing.ts';
+
+/**
+ * The messages with which pages of one cluster find each other and keep their connections. Only tabs that know the
+ * cluster's secret can send them. They are still parsed, because another tab may run another version or have a bug.
+ */
+
+export const Id = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{16,64}$/));
+const Payload = v.pipe(v.string(), v.maxLength(48 * 1024));
+
+const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
+
+/** The maximum number of characters in one `part`. */
+export const PART_CHARS = 16 * 1024;
+/** The maximum number of tabs that a page tracks. It matches the signaling server's room limit. */
+export const MAX_KNOWN_PAGES = 500;
+/** The maximum number of tabs that a page announces: all members, plus as many observing, joining or departed tabs. */
+export const MAX_PAGES = 256;
+
+/** A message for another part of the page (`cluster/topics/topics.ts`). `lossy`: it goes through a `LossyQueue`. */
+const TopicSchema = v.object({
+  type: v.literal('topic'),
+  topic: v.string(),
+  body: v.unknown(),
+  lossy: v.boolean(),
+  /** It may overtake earlier messages of its topic. */
+  unordered: v.exactOptional(v.boolean()),
+});
+export type TopicMessage = v.InferOutput<typeof TopicSchema>;
+
+export function isTopicMessage(message: object): message is TopicMessage {
+  return 'type' in message && message.type === 'topic' && v.is(TopicSchema, message);
+}
+
+/** Whether the message, or the one that it forwards, is lossy. */
+export function isLossy(message: object): boolean {
+  const { lossy, message: forwarded } = message as { lossy?: unknown; message?: { lossy?: unknown } };
+  return (lossy ?? forwarded?.lossy) === true;
+}
+
+/** Each topic is a lane of the `PacedQueue`, and the other messages share one. A forwarded message keeps its lane. */
+export function laneOf(message: object): string | null {
+  const { type, message: forwarded = {} } = message as { type?: unknown; message?: object };
+  const { topic = '', unordered } = (type === 'forward' ? forwarded : message) as Partial<TopicMessage>;
+  return unordered === true || type === 'echo' ? null : topic;
+}
+
+/**
+ * The messages that the pages of a cluster exchange about connections. The lab's pages exchange more
+ * (`lab/real/tabs/messages.ts`).
+ */
+const ControlSchema = v.variant('type', [
+  /**
+   * The first message on every connection. It names the member that this page runs. `reads` lists the types of later
+   * releases that the page understands. No page may send it other types, because it would report them as invalid.
+   * `node` has its node's `Capabilities`.
+   */
+  v.object({
+    type: v.literal('hello'),
+    memberId: Id,
+    reads: v.exactOptional(v.pipe(v.array(v.pipe(v.string(), v.maxLength(32))), v.maxLength(64))),
+    node: v.exactOptional(
+      v.object({
+        level: Version,
+        frames: Version,
+        observers: v.exactOptional(v.boolean()),
+        batches: v.exactOptional(v.boolean()),
+        copies: v.exactOptional(v.boolean()),
+        rests: v.exactOptional(v.boolean()),
+      }),
+    ),
+  }),
+  /** A signal that a third tab relays while the server is unreachable. `payload` is sealed. */
+  v.object({ type: v.literal('relay'), from: Id, to: Id, payload: Payload }),
+  /** The next part of a message that is too large for one. Only whole messages come between its parts. */
+  v.object({
+    type: v.literal('part'),
+    text: v.pipe(v.string(), v.maxLength(PART_CHARS)),
+    isLast: v.boolean(),
+  }),
+  /** The sender does not know messages of type `what`, because it runs an older release. */
+  v.object({ type: v.literal('unknown'), what: v.pipe(v.string(), v.maxLength(32)) }),
+  /**
+   * The pages that the sender is connected to and can relay signals to. `members` lists their member ids, in the same
+   * order. `unheard` lists the pages whose members the sender's node cannot reach.
+   */
+  v.object({
+    type: v.literal('pages'),
+    pages: v.pipe(v.array(Id), v.maxLength(MAX_PAGES)),
+    members: v.exactOptional(v.pipe(v.array(v.nullable(Id)), v.maxLength(MAX_PAGES))),
+    unheard: v.exactOptional(v.pipe(v.array(Id), v.maxLength(MAX_PAGES))),
+  }),
+  /** A message between two pages that are connected only through a third one. */
+  v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.record(v.string(), v.unknown()) }),
+  /** The last message over a path that another one has replaced. */
+  v.object({ type: v.literal('moved') }),
+  /** Whether the sender no longer needs this connection. It is closed once neither page needs it. */
+  v.object({ type: v.literal('spare'), isSpare: v.boolean() }),
+  TopicSchema,
+  /** A page that reads topics responds to a `probe` with an `echo` (`lossy-queue.ts`). */
+  v.object({ type: v.literal('probe') }),
+  v.object({ type: v.literal('echo') }),
+  /** A page that reads `ack` responds to each request over the same path, with its own time (`paced-queue.ts`). */
+  v.object({ type: v.literal('ack-request') }),
+  v.object({ type: v.literal('ack'), at: v.pipe(v.number(), v.safeInteger()) }),
+]);
+export type ControlMessage = v.InferOutput<typeof ControlSchema>;
+/** The messages that a `ControlChannel` passes on to the mesh. */
+export type MeshMessage = Exclude<
+  ControlMessage,
+  { type: 'part' | 'moved' | 'echo' | 'ack-request' | 'ack' }
+>;
+
+const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
+/** A message or signal type. `departures` covers the 0.2.0 messages of `supervisor/departure-messages.ts`. */
+export type Readable =
+  ControlMessage['type'] | 'departures' | 'fork' | 'lineage' | 'last-words' | 'fingerprint';
+/** The message types that this release reads and release 0.0.1 does not. */
+export const CAPABILITIES: readonly Readable[] = [
+  'part',
+  'pages',
+  'unknown',
+  'forward',
+  'spare',
+  'departures',
+  'fork',
+  'moved',
+  'topic',
+  'last-words',
+  'lineage',
+  'fingerprint',
+  'ack',
+];
+
+/** The capabilities that are assumed if a page announces none, as in release 0.0.1. */
+export const FIRST_CAPABILITIES: Capabilities = {
+  level: FIRST_CLUSTER_VERSION,
+  frames: FRAME_VERSIONS.oldest,
+};
+/** The capabilities of this page's node. */
+export const OWN_CAPABILITIES: Capabilities = {
+  level: CLUSTER_VERSION,
+  frames: FRAME_VERSIONS.newest,
+  observers: true,
+  batches: true,
+};
+
+const SignalSchema = v.variant('type', [
+  /**
+   * A part of one WebRTC handshake. The dialling side chooses the id `attempt`. `startedAt` is when the sender began that
+   * attempt, by its own clock. Releases before 0.5.0 omit it.
+   */
+  v.object({
+    type: v.literal('signal'),
+    attempt: Id,
+    startedAt: v.exactOptional(v.number()),
+    data: v.custom<SignalData>(
+      (input) => typeof input === 'object' && input !== null && 'type' in input,
+      'expected a session description or a candidate',
+    ),
+  }),
+  /** The side that does not dial asks the other one to dial. */
+  v.object({ type: v.literal('dial-me') }),
+  /** The last message of a page that leaves (`last-words.ts`). */
+  v.object({ type: v.literal('last-words'), message: v.record(v.string(), v.unknown()) }),
+]);
+export type SignalMessage = v.InferOutput<typeof SignalSchema>;
+
+const LocalSchema = v.variant('type', [
+  /** Announces the page `from`. If `to` is null, every page responds. */
+  v.object({ type: v.literal('here'), from: Id, to: v.nullable(Id) }),
+  /** Opens a link within this browser, because WebRTC finds no path. */
+  v.object({ type: v.literal('open'), from: Id, to: Id, link: Id }),
+  v.object({ type: v.literal('accept'), from: Id, to: Id, link: Id }),
+  v.object({ type: v.literal('close'), from: Id, to: Id, link: Id }),
+  v.object({ type: v.literal('control'), from: Id, to: Id, link: Id, text: v.string() }),
+]);
+export type LocalMessage = v.InferOutput<typeof LocalSchema>;
+
+/**
+ * `own`: one of the messages above. `other`: a message for another part of the page, such as the lab. Null: not a
+ * message, or one of the above with invalid fields.
+ */
+export type ParsedControl =
+  | { readonly kind: 'own'; readonly message: ControlMessage }
+  | { readonly kind: 'other'; readonly message: { readonly type: unknown } }
+  | null;
+
+export function parseControl(text: string): ParsedControl {
+  let json: unknown;
+  try {
+    json = JSON.parse(text);
+  } catch {
+    return null;
+  }
+  if (typeof json !== 'object' || json === null || !('type' in json)) return null;
+  if (!OWN_TYPES.includes(json.type)) return { kind: 'other', message: json };
+  const result = v.safeParse(ControlSchema, json, { abortEarly: true });
+  return result.success ? { kind: 'own', message: result.output } : null;
+}
+
+export function parseSignal(value: unknown): SignalMessage | null {
+  const result = v.safeParse(SignalSchema, value, { abortEarly: true });
+  return result.success ? result.output : null;
+}
+
+export function parseLocal(value: unknown): LocalMessage | null {
+  const result = v.safeParse(LocalSchema, value, { abortEarly: true });
+  return result.success ? result.output : null;
+}

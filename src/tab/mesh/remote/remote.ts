@@ -1,0 +1,533 @@
+import { backoffMs } from '../../../shared/base/backoff.ts';
+import { createId } from '../../../shared/base/base64url.ts';
+import { Circuit, isOpening } from '../paths/circuit.ts';
+import { Connection } from '../../webrtc/connection.ts';
+import { ControlChannel } from './control-channel.ts';
+import { iceProblemOf, type IceProblem, type IceReport } from '../../webrtc/ice-report.ts';
+import { LocalPath } from '../paths/local-path.ts';
+import type { Readable, SignalMessage, TopicMessage } from '../messages/messages.ts';
+import type { LinkChannel, Path, PathKind } from '../../net/path.ts';
+import type { LinkState, RemoteContext } from './remote-context.ts';
+
+/** The pause before the next attempt. It doubles with each failure. */
+const REDIAL_MS = { first: 500, most: 10_000 };
+/** How long the side that does not dial waits before it asks to be dialled. */
+const PATIENCE_MS = 2000;
+/** How long a page with a large state lets WebRTC try before a fallback opens. */
+const HEAD_START_MS = 1200;
+/** The pause between attempts at WebRTC while a fallback is open. */
+const UPGRADE_MS = 15_000;
+/** How long a fallback stays open after WebRTC has replaced it. The nodes move to the new link meanwhile. */
+const OVERLAP_MS = 2000;
+/** A `dial-me` that arrives this soon after an attempt started is assumed to predate that attempt. */
+const CROSSING_MS = 1000;
+/** For this long after a network change, a browser may still offer its old address, so retry afterwards. */
+const STALE_NETWORK_MS = 2000;
+/**
+ * If the worker has not received a channel after this time, the channel was lost in the transfer. For a connection that
+ * replaces a fallback, the limit is `OVERLAP_MS`.
+ */
+const TAKEN_TIMEOUT_MS = 10_000;
+/** An attempt that takes longer than this does not keep others waiting. It has its candidates by then. */
+const BUSY_MS = 3000;
+/** How often to check whether a path is still pending. */
+const PENDING_MS = 200;
+
+type Timer = 'dial' | 'fallback' | 'answer' | 'overlap' | 'taken';
+
+/**
+ * Another tab's page, and the choice of a path to it (docs/decisions/connections.md). A fallback opens at once, and WebRTC
+ * replaces it when it can. The fallback is a local path within one browser, and a circuit otherwise. It never replaces a
+ * connection that works.
+ */
+export class Remote {
+  /** The page has announced itself within this browser. */
+  isLocal = false;
+  /** The browser's local network permission. Null if it has not affected this connection. */
+  permission: PermissionState | null = null;
+  /** Open, and in use. */
+  #path: Path | null = null;
+  /** A fallback that `#path` has replaced, and that has not closed yet. */
+  #replaced: Path | null = null;
+  /** Replaces `#path` as soon as it is open. */
+  #attempt: Connection | null = null;
+  /** The newest circuit. It may be opening, or be one of the paths above. */
+  #circuit: Circuit | null = null;
+  /** Payloads do not name their circuit, so only the newest one may send. */
+  #circuitNumber = 0;
+  /** The link that was open when this device changed its network. */
+  #movedLink: string | null = null;
+  /** The last link that the worker reported as silent. */
+  #silentLink: string | null = null;
+  /** What ICE found in the last attempt that failed. */
+  #failedIce: IceReport | null = null;
+  readonly #control: ControlChannel;
+  #failures = 0;
+  /** How many fallbacks this page has tried to open since a path last opened. */
+  #fallbacks = 0;
+  /** The last path was a fallback. */
+  #hasFallenBack = false;
+  /** When this page last asked the other one to dial, and to open a local path. */
+  #askedAt = Number.NEGATIVE_INFINITY;
+  #askedLocallyAt = Number.NEGATIVE_INFINITY;
+  /** When the other page began the newest attempt that this one has answered, by the other page's clock. */
+  #offeredAt = Number.NEGATIVE_INFINITY;
+  /** When this page learned of the other one. */
+  readonly #metAt: number;
+  readonly #timers = new Map<Timer, () => void>();
+  #isClosed = false;
+
+  constructor(
+    readonly page: string,
+    private readonly context: RemoteContext,
+  ) {
+    this.#control = new ControlChannel(page, context);
+    this.#metAt = context.web.clock.now();
+  }
+
+  /** Null: the page has not greeted yet. */
+  get memberId(): string | null {
+    return this.#control.memberId;
+  }
+
+  get isConnected(): boolean {
+    return this.#path !== null;
+  }
+
+  /** How many attempts at WebRTC have failed in a row. */
+  get failures(): number {
+    return this.#failures;
+  }
+
+  get hasFailed(): boolean {
+    return !this.isConnected && this.#failures > 0;
+  }
+
+  /**
+   * Whether the open connection seems dead: the member is silent, and either ICE gets no responses or this device has
+   * changed networks. Neither sign suffices alone: a busy or frozen tab is silent while ICE still responds, and brief
+   * packet loss disturbs ICE.
+   */
+  get isDoubted(): boolean {
+    const { link = null, isDisturbed = false } = this.#connection ?? {};
+    return link !== null && link === this.#silentLink && (isDisturbed || link === this.#movedLink);
+  }
+
+  /** The link that consensus uses, and how its frames travel. */
+  get link(): { id: string; channel: LinkChannel; path: PathKind } | null {
+    const path = this.#path;
+    return path?.channel ? { id: path.link, channel: path.channel, path: path.kind } : null;
+  }
+
+  /** What ICE has found, and why WebRTC does not open. Null: no attempt has got that far. */
+  get ice(): (IceReport & { readonly problem: IceProblem | null }) | null {
+    if (this.#connection !== null) return { ...this.#connection.ice, problem: null };
+    const attempt = this.#attempt;
+    const report =
+      this.#failedIce ?? (attempt && !this.#isYounger(attempt.startedAt, BUSY_MS) ? attempt.ice : null);
+    return report && { ...report, problem: iceProblemOf(report, this.permission, this.context.iceServers) };
+  }
+
+  /** A connection is being set up. */
+  get isTrying(): boolean {
+    return this.#connection === null && this.#isYounger(this.#attempt?.startedAt ?? this.#askedAt, BUSY_MS);
+  }
+
+  /** There is no path, and this page does nothing to get one. */
+  get isIdle(): boolean {
+    return !this.isConnected && this.#attempt === null && !this.#timers.has('dial');
+  }
+
+  get #dials(): boolean {
+    return this.context.self > this.page;
+  }
+
+  get #connection(): Connection | null {
+    return this.#path instanceof Connection ? this.#path : null;
+  }
+
+  get #lacksPath(): boolean {
+    return this.#path === null || this.isDoubted;
+  }
+
+  /**
+   * The page has appeared, perhaps again. Earlier attempts may not have reached it, so the backoff starts over.
+   * `isWaiting`: the other page dials only if it is asked to.
+   */
+  reach(delayMs = 0, isWaiting = false): void {
+    this.#failures = 0;
+    this.#fallbacks = 0;
+    this.#plan(this.#dials || this.isDoubted || isWaiting ? delayMs : PATIENCE_MS);
+  }
+
+  /** Closes all paths, because neither page needs them. */
+  hangUp(): void {
+    for (const path of [this.#attempt, this.#replaced, this.#circuit, this.#path]) path?.close();
+  }
+
+  /** The message is plain data with a `type`. False: it was not sent. */
+  send(message: object): boolean {
+    return this.#path !== null && this.#control.send(this.#path, message);
+  }
+
+  /** Sends a lossy message once the page has greeted. */
+  sendWhenGreeted(message: TopicMessage): void {
+    this.#control.early.add(JSON.stringify(message));
+  }
+
+  /** Whether the page understands a message type that old releases do not know. */
+  reads(type: Readable): boolean {
+    return this.#control.reads(type);
+  }
+
+  /** Null: this page has no open circuit to that one. */
+  get circuit(): Circuit | null {
+    return this.#circuit?.isOpen === true ? this.#circuit : null;
+  }
+
+  onSignal(message: Exclude<SignalMessage, { type: 'last-words' }>): void {
+    if (message.type === 'dial-me') {
+      // The other side has no connection, even if this side still sees one.
+      if (this.#dials && !this.#hasJustStarted) this.#dial();
+      return;
+    }
+    const { attempt, data } = message;
+    const isKnown = [this.#attempt?.link, this.#connection?.link].includes(attempt);
+    if (!isKnown && data.type === 'offer') this.#onOffer(attempt, message.startedAt);
+    if (attempt === this.#attempt?.link) this.#attempt.signal(data);
+    else if (attempt === this.#connection?.link) this.#connection.signal(data);
+  }
+
+  /** Takes a payload that the signaling server has passed on. An empty one closes the circuit. */
+  onCircuit(payload: Uint8Array<ArrayBuffer>): void {
+    this.#cancelTimer('answer');
+    if (!isOpening(payload)) this.#circuit?.receive(payload);
+    else if (this.#headStartMs === 0) this.#answer(payload);
+    else this.#setTimer('answer', this.#headStartMs, () => this.#answer(payload));
+  }
+
+  /** This device may have changed its network. ICE notices a dead path only after five seconds. */
+  onOnline(): void {
+    if (this.#connection === null) return;
+    this.#movedLink = this.#connection.link;
+    this.#onDisturbed(this.#connection.link, true);
+  }
+
+  /** Call this when the result of `mayUseWebRtc` may have changed. */
+  review(): void {
+    if (!this.context.mayUseWebRtc(this.page))
+      for (const each of [this.#attempt, this.#connection]) each?.close();
+    else if (this.#connection === null && this.#attempt === null) this.reach();
+  }
+
+  /** Takes over a connection that was set up without signaling, and has just opened. */
+  adopt(connection: Connection): void {
+    this.#ownConnection(connection);
+    this.#onOpen(connection);
+  }
+
+  /** The page has announced itself within this browser. The server may have been faster, so a circuit may exist already. */
+  onHere(): void {
+    this.isLocal = true;
+    if (this.#dials && this.#connection === null && this.context.needs(this.page)) this.#openLocalPath();
+  }
+
+  onLocalOpen(link: string): void {
+    this.#askedLocallyAt = Number.NEGATIVE_INFINITY;
+    if (this.#path?.link === link || this.#connection !== null) return;
+    const path = new LocalPath(link, this.page, this.context.local);
+    this.#own(path);
+    this.context.host.addLocal(link, this.context.self, this.page);
+    this.#onOpen(path);
+  }
+
+  onLocalControl(link: string, text: string): void {
+    this.#pathOf(link)?.onControl?.(text);
+  }
+
+  /** Handles the worker's report about any link. A path is useless once the worker has closed its link. */
+  onLink(link: string, state: LinkState): void {
+    switch (state) {
+      case 'taken':
+        for (const each of [this.#connection, this.#attempt]) if (each?.link === link) each.isTaken = true;
+        return;
+      case 'closed':
+        this.#pathOf(link)?.close();
+        return;
+      case 'silent':
+        if (link !== this.#connection?.link) return;
+        this.#silentLink = link;
+        if (!this.isDoubted || this.#hasJustStarted) return;
+        this.#failures = 0;
+        this.#try(); // a browser delays the timers of hidden pages
+        this.#plan(STALE_NETWORK_MS);
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const cancel of this.#timers.values()) cancel();
+    this.hangUp();
+  }
+
+  hasLink(link: string): boolean {
+    return this.#pathOf(link) !== undefined;
+  }
+
+  #pathOf(link: string): Path | undefined {
+    return [this.#path, this.#replaced].find((path) => path?.link === link) ?? undefined;
+  }
+
+  /** The latest connection or attempt is so recent that a failure report probably concerns the previous one. */
+  get #hasJustStarted(): boolean {
+    const newest = this.#attempt ?? this.#connection;
+    return newest !== null && this.#isYounger(newest.startedAt, CROSSING_MS);
+  }
+
+  #isYounger(startedAt: number, ageMs: number): boolean {
+    return this.context.web.clock.now() - startedAt < ageMs;
+  }
+
+  #setTimer(name: Timer, delayMs: number, callback: () => void): void {
+    if (this.#isClosed) return;
+    this.#cancelTimer(name);
+    const onTime = (): void => {
+      this.#timers.delete(name);
+      callback();
+    };
+    this.#timers.set(name, this.context.web.clock.after(delayMs, onTime));
+  }
+
+  #cancelTimer(name: Timer): void {
+    this.#timers.get(name)?.();
+    this.#timers.delete(name);
+  }
+
+  // ── WebRTC ────────────────────────────────────────────────────────────────────────────────────
+
+  #plan(delayMs = this.#pauseMs()): void {
+    this.#setTimer('dial', delayMs, () => this.#try());
+  }
+
+  #pauseMs(): number {
+    if (this.isConnected && this.#connection === null) return UPGRADE_MS;
+    return backoffMs(this.#dials ? REDIAL_MS : { ...REDIAL_MS, first: PATIENCE_MS }, this.#failures);
+  }
+
+  #try(): void {
+    if (!this.context.needs(this.page)) return;
+    if (this.#connection !== null && !this.isDoubted) return;
+    // The other side is already dialling. Ask again only after a path failure, which that attempt may predate.
+    const hasLostPath = this.#lacksPath && (this.isConnected || this.#hasFallenBack);
+    if (this.#attempt !== null && !this.#dials && !hasLostPath) return;
+    const signalPath = this.context.signalPath(this.page);
+    if (signalPath !== 'server') this.#fallBack();
+    if (signalPath === 'pending') {
+      this.#plan(PENDING_MS);
+    } else if (signalPath === 'none') {
+      this.#fail();
+    } else if (this.#dials) {
+      this.#dial();
+    } else {
+      this.#askedAt = this.context.web.clock.now();
+      this.context.sendSignal(this.page, { type: 'dial-me' });
+      this.#fail();
+    }
+  }
+
+  #fail(): void {
+    this.#failures += 1;
+    this.#plan();
+    if (!this.isConnected) this.context.onChange();
+  }
+
+  #dial(): void {
+    // The browser takes a while to create a connection, and the fallback should not wait for that.
+    this.#fallBack();
+    if (this.context.mayUseWebRtc(this.page)) this.#connect(true, createId(this.context.web.crypto));
+    else this.#fail();
+  }
+
+  /**
+   * Signals travel through the server or other tabs, so an abandoned offer may arrive after its replacement. Older
+   * offers are ignored only during an attempt, because a test's fake clock can set the other page's time back.
+   */
+  #onOffer(attempt: string, startedAt = this.#offeredAt): void {
+    if (this.#dials || !this.context.mayUseWebRtc(this.page)) return;
+    if (this.#attempt !== null && startedAt < this.#offeredAt) return;
+    this.#offeredAt = startedAt;
+    this.#connect(false, attempt);
+  }
+
+  #connect(initiator: boolean, link: string): void {
+    const former = this.#attempt;
+    this.#attempt = null;
+    former?.close();
+    const { web, iceServers, host } = this.context;
+    this.#attempt = new Connection({ web, link, initiator, iceServers, addChannel: host.addChannel });
+    this.#ownConnection(this.#attempt);
+    this.context.onChange();
+  }
+
+  #ownConnection(connection: Connection): void {
+    const { link, startedAt } = connection;
+    connection.onSignal = (data) =>
+      this.context.sendSignal(this.page, { type: 'signal', attempt: link, startedAt, data });
+    connection.onDisturbed = (isDisturbed) => this.#onDisturbed(link, isDisturbed);
+    connection.onPermission = (state) => this.#onPermission(state);
+    connection.onRejected = (what, reason) => this.context.onRejected(what, reason);
+    connection.onKind = () => this.context.onChange();
+    this.#own(connection);
+    connection.deliverEarly();
+  }
+
+  #onPermission(state: PermissionState): void {
+    this.permission = state;
+    this.context.onChange();
+  }
+
+  #onDisturbed(link: string, isDisturbed: boolean): void {
+    this.#silentLink = null;
+    if (!isDisturbed) {
+      this.#movedLink = null;
+      return;
+    }
+    this.context.host.probeLink(link);
+    this.context.onDisturbed();
+  }
+
+  #onConnectionOpen(connection: Connection): void {
+    const attempt = this.#attempt;
+    this.#attempt = null;
+    if (attempt !== connection) attempt?.close();
+    if (this.circuit === null) this.#circuit?.close();
+    this.permission = null;
+    this.#failedIce = null;
+    this.#failures = 0;
+    this.#setTimer('taken', TAKEN_TIMEOUT_MS, () => this.#closeIfNotTaken(connection));
+  }
+
+  #closeIfNotTaken(connection: Connection): void {
+    if (connection !== this.#path || connection.channel === null || connection.isTaken) return;
+    this.#failures += 1;
+    connection.close();
+    this.#fallBack();
+  }
+
+  /** Closes the fallback. The tab is already ready, so fall back again if the worker has not received the new link. */
+  #endOverlap(fallback: Path, connection: Connection): void {
+    fallback.close();
+    this.#closeIfNotTaken(connection);
+  }
+
+  // ── Fallbacks ─────────────────────────────────────────────────────────────────────────────────
+
+  /** How much longer a circuit waits for WebRTC. A large state should not cross the server if it need not. */
+  get #headStartMs(): number {
+    const { web } = this.context;
+    if (!this.context.hasLargeState() || !this.context.mayUseWebRtc(this.page)) return 0;
+    return Math.max(0, this.#metAt + HEAD_START_MS - web.clock.now());
+  }
+
+  /** Only the dialling side opens a fallback. One that is still opening is not replaced. */
+  #fallBack(): void {
+    if (!this.#dials || !this.#lacksPath || this.#isClosed) return;
+    if (this.isLocal) this.#openLocalPath();
+    else if (this.#circuit?.isOpen === false || !this.context.hasRelay(this.page)) return;
+    else if (this.#headStartMs === 0) this.#openCircuit(null);
+    else this.#setTimer('fallback', this.#headStartMs, () => this.#fallBack());
+  }
+
+  #openLocalPath(): void {
+    const { web, local } = this.context;
+    if (this.#isYounger(this.#askedLocallyAt, CROSSING_MS)) return;
+    this.#askedLocallyAt = web.clock.now();
+    local.openLink(this.page, createId(web.crypto));
+  }
+
+  #answer(opening: Uint8Array<ArrayBuffer>): void {
+    if (!this.#dials && (this.#lacksPath || this.#path === this.#circuit)) this.#openCircuit(opening);
+    // Refuse the circuit. The other page will retry, and by then this page may also have detected the failure.
+    else this.context.sendCircuit(this.page, new Uint8Array());
+  }
+
+  #fallBackAgain(): void {
+    if (this.context.needs(this.page)) this.#fallBack();
+  }
+
+  #openCircuit(opening: Uint8Array<ArrayBuffer> | null): void {
+    const { web, keys, self, host } = this.context;
+    const former = this.#circuit;
+    this.#circuit = null;
+    former?.close();
+    if (this.#isClosed) return; // the page was known only through that circuit
+    const number = ++this.#circuitNumber;
+    this.#fallbacks += 1;
+    this.#circuit = new Circuit({
+      web,
+      keys,
+      envelope: { from: self, to: this.page },
+      opening,
+      send: (payload) => number === this.#circuitNumber && this.context.sendCircuit(this.page, payload),
+      addPort: (link) => host.addPort(link),
+      ...(host.comparesCopies === true && { preview: JSON.stringify(this.#control.hello) }),
+      onPreview: (link, text) => this.#control.onPreview(link, text),
+    });
+    this.#own(this.#circuit);
+  }
+
+  // ── All paths ─────────────────────────────────────────────────────────────────────────────────
+
+  #own(path: Path): void {
+    path.onOpen = () => this.#onOpen(path);
+    path.onControl = (text) => this.#control.onText(path, text);
+    path.onClose = () => this.#onClose(path);
+  }
+
+  #onOpen(path: Path): void {
+    const isConnection = path instanceof Connection;
+    // The connection has recovered while the circuit opened.
+    if (path instanceof Circuit && !this.#lacksPath) {
+      path.close();
+      return;
+    }
+    const former = this.#path;
+    this.#replaced?.close();
+    this.#path = path;
+    this.#fallbacks = 0;
+    const overlaps = isConnection && this.#hasFallenBack && former !== null;
+    this.#replaced = overlaps ? former : null;
+    this.#control.greet(path, this.#replaced);
+    if (overlaps) this.#setTimer('overlap', OVERLAP_MS, () => this.#endOverlap(former, path));
+    else former?.close();
+    this.#hasFallenBack = !isConnection;
+    if (isConnection) this.#onConnectionOpen(path);
+    else if (this.#attempt === null && !this.#timers.has('dial')) this.#plan();
+    this.context.onConnected(this.page);
+    this.context.onChange();
+  }
+
+  #onClose(path: Path): void {
+    this.context.host.removeLink(path.link);
+    if (!this.#isClosed) this.#control.onEnd(path);
+    if (path === this.#replaced) this.#replaced = null;
+    if (path === this.#circuit) {
+      this.#circuit = null;
+      this.#setTimer('fallback', backoffMs(REDIAL_MS, this.#fallbacks), () => this.#fallBackAgain());
+    }
+    if (path === this.#attempt) {
+      this.#failedIce = this.#attempt.ice;
+      this.#attempt = null;
+      this.#failures += 1;
+      this.#fallBackAgain();
+    } else if (path === this.#path) {
+      this.#path = null;
+    } else return; // it was never in use, or another one has replaced it
+    if (this.#attempt === null) this.#plan();
+    else if (!(path instanceof Circuit)) this.#fallBack();
+    // A page of an earlier release closes its connection as soon as the attempt that replaces it is open there.
+    const isReplaced = this.#attempt !== null && path instanceof Connection;
+    if (!this.isConnected && !isReplaced && !this.#isClosed) this.context.onLost(this.page);
+    this.context.onChange();
+  }
+}

@@ -1,0 +1,140 @@
+import type { Clock } from '../../../shared/base/clock.ts';
+import { Announcer, introducedBy, type PagesMessage } from './announcer.ts';
+import { Introductions } from './introductions.ts';
+import type { ControlMessage } from '../messages/messages.ts';
+import type { Remote } from '../remote/remote.ts';
+
+/** A page that control messages reach, directly or through a third page. */
+export interface KnownPeer {
+  readonly page: string;
+  readonly memberId: string | null;
+  /** The page has announced itself within this browser. */
+  readonly isLocal: boolean;
+}
+
+type ForwardMessage = Extract<ControlMessage, { type: 'forward' }>;
+
+export interface ControlRouterDeps {
+  readonly clock: Clock;
+  remote(page: string): Remote | undefined;
+  /** The pages with an open connection. */
+  connected(): readonly Remote[];
+  /** Whether this page has to be connected to that one. */
+  needs(page: string): boolean;
+  /** Whether this tab's node can reach the member. */
+  hears(memberId: string | null): boolean;
+  /** A message from a page that is connected only through a third one. */
+  onMessage(from: string, message: object): void;
+}
+
+/**
+ * Reaches pages that are connected only through a third one: the pages tell each other which pages they are connected
+ * to.
+ */
+export class ControlRouter {
+  readonly introductions = new Introductions();
+  readonly #announcer: Announcer;
+  /** Null: the cache is outdated. */
+  #knownPeers: readonly KnownPeer[] | null = null;
+
+  constructor(
+    private readonly self: string,
+    private readonly deps: ControlRouterDeps,
+  ) {
+    this.#announcer = new Announcer({
+      clock: deps.clock,
+      connected: () => deps.connected(),
+      hears: (memberId) => deps.hears(memberId),
+    });
+  }
+
+  close(): void {
+    this.#announcer.close();
+  }
+
+  /** Call this when the connections or the reachable members may have changed. `newPage` is notified immediately. */
+  update(newPage?: string): void {
+    this.#knownPeers = null;
+    this.#announcer.announce(newPage);
+  }
+
+  /** A connection has opened or closed. */
+  onConnections(): void {
+    this.#knownPeers = null;
+  }
+
+  /** The connection to the page is closed. */
+  onLost(page: string): void {
+    this.introductions.forget(page);
+    this.#announcer.forget(page);
+    this.update();
+  }
+
+  /** The page has greeted over a new connection. */
+  onGreeted(page: string): void {
+    this.#announcer.forget(page); // the page has forgotten what came over an earlier connection
+    this.update(page);
+  }
+
+  /** Returns the pages that `by` had not announced before. */
+  onPages(by: string, message: PagesMessage): string[] {
+    this.#knownPeers = null;
+    return this.introductions.hear(by, introducedBy(message));
+  }
+
+  /** The member that a page runs. Null: not known yet. */
+  memberOf(page: string): string | null {
+    return this.deps.remote(page)?.memberId ?? this.introductions.memberOf(page);
+  }
+
+  knownPeers(): readonly KnownPeer[] {
+    return (this.#knownPeers ??= this.#findKnownPeers());
+  }
+
+  /** Whether another node can reach a member to which this node needs no link. */
+  isHeardByOthers(memberId: string): boolean {
+    const { page } = this.knownPeers().find((other) => other.memberId === memberId) ?? {};
+    if (page === undefined || this.deps.needs(page)) return false;
+    const isHeard = (by: string): boolean => this.deps.hears(this.memberOf(by));
+    return this.introductions.hearersOf(memberId).some(isHeard);
+  }
+
+  /** False: no page can forward the message. */
+  forward(page: string, message: object): boolean {
+    const [by] = this.#forwarders(page);
+    return by?.send({ type: 'forward', from: this.self, to: page, message }) === true;
+  }
+
+  /** Forwards over one hop only. The message is for this page, or comes from its original sender. */
+  onForward(by: string, { from, to, message }: ForwardMessage): void {
+    if (to === this.self) {
+      if (this.introductions.introducersOf(from).includes(by)) this.deps.onMessage(from, message);
+      return;
+    }
+    const remote = this.deps.remote(to);
+    if (from === by && remote?.isConnected === true && remote.reads('forward'))
+      remote.send({ type: 'forward', from, to, message });
+  }
+
+  #findKnownPeers(): KnownPeer[] {
+    const direct = this.deps.connected().map(({ page }) => page);
+    const others = this.introductions
+      .pages()
+      .filter((page) => page !== this.self && !direct.includes(page) && this.#forwarders(page).length > 0);
+    return [...direct, ...others].map((page) => {
+      return { page, memberId: this.memberOf(page), isLocal: this.deps.remote(page)?.isLocal ?? false };
+    });
+  }
+
+  /**
+   * The pages that can forward to `page`, if no direct connection is needed. Unreachable members are excluded, because
+   * a frozen tab forwards nothing and its list of pages is stale.
+   */
+  #forwarders(page: string): Remote[] {
+    if (this.deps.needs(page)) return [];
+    const introducers = this.introductions.introducersOf(page).map((by) => this.deps.remote(by));
+    return introducers.flatMap((by) =>
+      by?.isConnected === true && by.reads('forward') && this.deps.hears(by.memberId) ? by : [],
+    );
+  }
+}

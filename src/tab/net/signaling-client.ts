@@ -1,0 +1,332 @@
+import { backoffMs } from '../../shared/base/backoff.ts';
+import { readCircuitFrame, writeCircuitFrame } from '../../../signaling/protocol/circuit-frames.ts';
+import {
+  parseServerMessage,
+  type ClientMessage,
+  type Ice,
+  type RefusalCode,
+  type ServerMessage,
+} from '../../../signaling/protocol/messages.ts';
+import type { Web } from './web.ts';
+
+export interface SignalingClientOptions {
+  readonly url: string;
+  readonly room: string;
+  /** This page's id in the room. Every page has a new one. */
+  readonly peer: string;
+  /** The shortest and the longest pause before a reconnect. The pause doubles with each failure. */
+  readonly reconnectMs: readonly [number, number];
+  /** This page takes part in circuits. */
+  readonly relay: boolean;
+  /** Proves that this page may be a host in a room for guests. */
+  readonly key?: string | undefined;
+  /** A socket to `url` that was opened in advance. The first attempt uses it, unless it has closed. */
+  readonly socket?: WebSocket | undefined;
+}
+
+export type SignalingState =
+  /** No server is configured. */
+  | { readonly state: 'none' }
+  | { readonly state: 'connecting'; readonly detail: string | null }
+  /** `hasRelay`: both this page and the server take part in circuits. */
+  | { readonly state: 'connected'; readonly hasRelay?: true }
+  /** `refusal`: the server responds, but does not let this page in. */
+  | { readonly state: 'lost'; readonly detail: string; readonly refusal: 'full' | 'other' | null };
+
+export interface SignalingHandlers {
+  onState(state: SignalingState): void;
+  /** All other pages in the room. Called each time this page joins. */
+  onPeers(peers: readonly string[]): void;
+  onPeerJoined(peer: string): void;
+  onPeerLeft(peer: string): void;
+  onRelayed(from: string, payload: string): void;
+  onCircuit(from: string, payload: Uint8Array<ArrayBuffer>): void;
+  /** The server's STUN and TURN servers. Called before `onPeers`, and again before their credentials expire. */
+  onIceServers(servers: RTCIceServer[]): void;
+  /** The server sent an invalid message, or rejected a request. */
+  onRejected(code: RefusalCode | 'unparsable', reason: string): void;
+}
+
+/** `WebSocket.OPEN`. The `CLOSING` and `CLOSED` states have higher values. */
+const OPEN = 1;
+
+/** Limits the time until the socket opens, and then until the server confirms the join. */
+const JOIN_TIMEOUT_MS = 10_000;
+/** A socket takes three round trips to open. After one has not opened in time, the next ones get this long. */
+const SLOW_OPEN_MS = 25_000;
+/** A socket is dead if no response to a ping comes in time, for example after sleep or a network change. */
+const PING_PERIOD_MS = 10_000;
+const PONG_TIMEOUT_MS = 5000;
+/** The timeout of a ping after a sign that the network has changed. A reconnect costs little. */
+const CHECK_TIMEOUT_MS = 1500;
+
+/** The minimum ping timeout, as a multiple of the last round-trip time. */
+const PONG_ROUND_TRIPS = 3;
+/** Proxies may close healthy sockets. One that has lasted this long is reopened at once, without reporting `lost`. */
+const STABLE_MS = 5000;
+
+/** How long another server process may take to replace one that shuts down, before the page reports `lost`. */
+const HAND_OVER_MS = 10_000;
+/** The server keeps the connection open after these refusals, so they are never the reason for a disconnect. */
+const ROUTINE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
+  'no-such-peer',
+  'peer-busy',
+  'relay-room-rate',
+  'relay-address-rate',
+  'relay-server-rate',
+]);
+
+/** Keeps this page in its room. It reconnects with backoff whenever the socket closes. */
+export class SignalingClient {
+  #socket: WebSocket | null = null;
+  /** Null: this page is not in its room. */
+  #joinedAt: number | null = null;
+  /** When the unanswered join or ping was sent. */
+  #askedAt: number | null = null;
+  #roundTripMs = 0;
+  #isClosed = false;
+  #retries = 0;
+  #cancelTimer: (() => void) | null = null;
+  #lastRejection: string | null = null;
+  /** The server has rejected the join. */
+  #rejection: 'full' | 'other' | null = null;
+  #handOverUntilMs = -Infinity;
+  #openTimeoutMs = JOIN_TIMEOUT_MS;
+  /** Something has arrived since the last ping. The pong may wait behind the frames of many guests. */
+  #hasHeard = false;
+  readonly #stopListening: () => void;
+
+  constructor(
+    private readonly web: Web,
+    private readonly options: SignalingClientOptions,
+    private readonly handlers: SignalingHandlers,
+  ) {
+    this.#stopListening = web.listen('online', () => this.check());
+    const { socket } = options;
+    if (socket !== undefined && socket.readyState <= OPEN) this.#use(socket);
+    else this.#dial();
+  }
+
+  get #isJoined(): boolean {
+    return this.#joinedAt !== null;
+  }
+
+  /** False: there is no connection. True does not mean that the message arrives. */
+  relay(to: string, payload: string): boolean {
+    return this.#isJoined && this.#send({ type: 'relay', to, payload });
+  }
+
+  /** A payload that is lost closes its circuit. */
+  sendCircuit(to: string, payload: Uint8Array): void {
+    if (this.#isJoined && this.#socket?.readyState === OPEN)
+      this.#socket.send(writeCircuitFrame(to, payload));
+  }
+
+  /** The bytes that the socket has not sent yet. */
+  get bufferedBytes(): number {
+    return this.#socket?.bufferedAmount ?? 0;
+  }
+
+  /** Finds out soon whether the socket still works, because the network may have changed. */
+  check(): void {
+    if (this.#isJoined) this.#ping(CHECK_TIMEOUT_MS);
+    else this.#dialAtOnce();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#stopListening();
+    this.#cancelTimer?.();
+    if (this.#isJoined) this.#send({ type: 'leave' });
+    this.#joinedAt = null;
+    this.#socket?.close();
+  }
+
+  #dialAtOnce(): void {
+    if (this.#socket !== null || this.#isClosed) return;
+    this.#retries = 0;
+    this.#dial();
+  }
+
+  #dial(): void {
+    this.#cancelTimer?.();
+    const socket = this.#openSocket();
+    if (socket !== null) {
+      this.#use(socket);
+      return;
+    }
+    // Do not retry: mixed-content and CSP blocks last for the life of the page. The message suggests the origin,
+    // because a CSP source cannot have a query, and `https:` does not cover `wss:`.
+    const { origin } = new URL(this.options.url);
+    const detail = `the browser blocks it. A page at https: needs wss:, and a Content-Security-Policy needs connect-src ${origin}`;
+    this.handlers.onState({ state: 'lost', detail, refusal: null });
+  }
+
+  /** Null if the browser blocks the URL. For a CSP block, Chromium returns a closed socket that never fires `close`. */
+  #openSocket(): WebSocket | null {
+    try {
+      const socket = this.web.openSocket(this.options.url);
+      return socket.readyState > OPEN ? null : socket;
+    } catch {
+      return null;
+    }
+  }
+
+  #use(socket: WebSocket): void {
+    socket.binaryType = 'arraybuffer';
+    this.#socket = socket;
+    this.#lastRejection = null;
+    this.#rejection = null;
+    this.#setTimer(this.#openTimeoutMs, () => {
+      this.#openTimeoutMs = SLOW_OPEN_MS;
+      this.#abandon();
+    });
+    socket.onopen = () => this.#join();
+    socket.onmessage = ({ data }) => {
+      if (socket === this.#socket) this.#onFrame(data);
+    };
+    socket.onclose = () => {
+      if (socket === this.#socket) this.#onClose();
+    };
+    if (socket.readyState === OPEN) this.#join();
+  }
+
+  #join(): void {
+    const { room, peer, relay, key } = this.options;
+    this.#askedAt = this.web.clock.now();
+    this.#setTimer(JOIN_TIMEOUT_MS, () => this.#abandon());
+    this.#send({ type: 'join', room, peer, key, ...(relay && { circuits: true }) });
+  }
+
+  /** Drops a socket without waiting for its closing handshake, which takes minutes if the socket is dead. */
+  #abandon(): void {
+    this.#socket?.close();
+    this.#onClose();
+  }
+
+  #onClose(): void {
+    const now = this.web.clock.now();
+    const wasCut = now - (this.#joinedAt ?? now) >= STABLE_MS && this.#lastRejection === null;
+    this.#socket = null;
+    this.#joinedAt = null;
+    if (this.#isClosed) return;
+    if (wasCut || (now < this.#handOverUntilMs && this.#rejection === null)) {
+      this.handlers.onState({ state: 'connecting', detail: null });
+    } else {
+      const why = this.#lastRejection ?? `${this.options.url} does not answer`;
+      this.handlers.onState({ state: 'lost', detail: why, refusal: this.#rejection });
+    }
+    if (wasCut) {
+      this.#dialAtOnce();
+      return;
+    }
+    const [first, most] = this.options.reconnectMs;
+    this.#setTimer(backoffMs({ first, most }, this.#retries), () => this.#dial());
+    this.#retries += 1;
+  }
+
+  #onFrame(data: unknown): void {
+    this.#hasHeard = true;
+    if (data instanceof ArrayBuffer && this.options.relay) {
+      const { peer, payload } = readCircuitFrame(new Uint8Array(data));
+      this.handlers.onCircuit(peer, payload);
+      return;
+    }
+    const parsed = parseServerMessage(typeof data === 'string' ? data : '');
+    if (parsed.ok) this.#onMessage(parsed.message);
+    // A newer server may send message types that this page does not know.
+    else if (!parsed.isUnknown) this.handlers.onRejected('unparsable', parsed.reason);
+  }
+
+  #onMessage(message: ServerMessage): void {
+    switch (message.type) {
+      case 'joined':
+        this.#joinedAt = this.web.clock.now();
+        this.#onResponse();
+        this.#retries = 0;
+        this.#openTimeoutMs = JOIN_TIMEOUT_MS;
+        this.#onIce(message.ice);
+        this.handlers.onState({
+          state: 'connected',
+          ...(message.circuits === true && this.options.relay && { hasRelay: true }),
+        });
+        this.handlers.onPeers(message.peers);
+        this.#schedulePing();
+        return;
+      case 'peer-joined':
+        this.handlers.onPeerJoined(message.peer);
+        return;
+      case 'peer-left':
+        this.handlers.onPeerLeft(message.peer);
+        return;
+      case 'relayed':
+        this.handlers.onRelayed(message.from, message.payload);
+        return;
+      case 'pong':
+        this.#onResponse();
+        this.#onIce(message.ice);
+        this.#schedulePing();
+        return;
+      case 'refused':
+        if (message.code === 'unknown-type') return;
+        if (!ROUTINE_REFUSALS.has(message.code)) this.#lastRejection = message.reason;
+        if (message.code === 'shutting-down' && this.#isJoined) {
+          this.#handOverUntilMs = this.web.clock.now() + HAND_OVER_MS;
+          return;
+        }
+        this.handlers.onRejected(message.code, message.reason);
+        // The server rejected the join: the room is full, or there are too many rooms. It leaves the socket open, but
+        // the socket is useless.
+        if (!this.#isJoined) {
+          if (message.code === 'room-full') this.#rejection = 'full';
+          else if (message.code !== 'shutting-down') this.#rejection = 'other';
+          this.#abandon();
+        }
+        return;
+    }
+  }
+
+  /** Measures the round trip, ignoring unsolicited pongs. It is capped, because a frozen page would overestimate it. */
+  #onResponse(): void {
+    if (this.#askedAt !== null)
+      this.#roundTripMs = Math.min(this.web.clock.now() - this.#askedAt, JOIN_TIMEOUT_MS);
+    this.#askedAt = null;
+  }
+
+  #onIce(ice: Ice | undefined): void {
+    if (ice === undefined) return;
+    const { servers, stunPort } = ice;
+    const stun =
+      stunPort === undefined ? [] : [{ urls: `stun:${new URL(this.options.url).hostname}:${stunPort}` }];
+    this.handlers.onIceServers([...stun, ...servers]);
+  }
+
+  #schedulePing(): void {
+    this.#setTimer(PING_PERIOD_MS, () => this.#ping(PONG_TIMEOUT_MS));
+  }
+
+  #ping(timeoutMs: number): void {
+    this.#send({ type: 'ping' });
+    this.#askedAt ??= this.web.clock.now();
+    this.#hasHeard = false;
+    this.#setTimer(Math.max(timeoutMs, PONG_ROUND_TRIPS * this.#roundTripMs), () => {
+      if (this.#hasHeard) {
+        this.#ping(timeoutMs);
+        return;
+      }
+      this.#lastRejection = 'the server has stopped answering';
+      this.#abandon();
+    });
+  }
+
+  #send(message: ClientMessage): boolean {
+    if (this.#socket?.readyState !== OPEN) return false;
+    this.#socket.send(JSON.stringify(message));
+    return true;
+  }
+
+  #setTimer(delayMs: number, callback: () => void): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.web.clock.after(delayMs, callback);
+  }
+}

@@ -1,0 +1,232 @@
+import type { Remote } from 'comlink';
+import { deadlineOf, dueAt, leftMsOf, type Deadline, type Timeout } from '../../shared/base/deadline.ts';
+import { Reader } from '../../core/common/bytes.ts';
+import { IntegerMap } from '../../core/common/integer-map.ts';
+import type { Failure } from '../../shared/base/results.ts';
+import { createBatchWriter } from '../../node/transport/batch-writer.ts';
+import type {
+  CallOf,
+  OperationCall,
+  OperationName,
+  OperationResponse,
+  OperationResultOf,
+  NodeEvent,
+  PageRequest,
+  SeenWrite,
+} from '../../node/contract/contract.ts';
+import { readResponse, SEEN_ID, writeCall } from '../../node/contract/operation-codec.ts';
+import type { Clock } from '../../shared/base/clock.ts';
+
+/** The worker enforces each deadline. If it hangs, the page gives up this much later. */
+export const WORKER_GRACE_MS = 2000;
+const SWEEP_PERIOD_MS = 500;
+
+/** A call that times out in the worker is `unknown`. */
+export const SILENT: Failure = {
+  outcome: 'unknown',
+  code: 'timed-out',
+  reason: 'This tab’s node does not answer.',
+};
+export const ENDED: Failure = {
+  outcome: 'unknown',
+  code: 'not-running',
+  reason: 'This tab’s node has ended.',
+};
+
+/** A call that has no result yet. */
+export interface OpenCall {
+  readonly call: OperationCall;
+  readonly deadline: Deadline;
+  /** Why the old node rejected the call. The caller gets this only if no replacement node takes the call. */
+  refusal: Failure | null;
+  readonly onEnd: (() => void) | undefined;
+  readonly resolve: (value: never) => void;
+  readonly reject: (error: Error) => void;
+}
+
+/** The worker is gone. It may or may not have carried out the call. */
+export class NodeGone extends Error {
+  constructor() {
+    super(ENDED.reason);
+  }
+}
+
+/** Turns `NodeGone` into null. */
+export function nullIfGone(error: unknown): null {
+  if (error instanceof NodeGone) return null;
+  throw error;
+}
+
+/**
+ * The page's calls of one worker. All of them end when the worker does.
+ *
+ * Operations have a port of their own, and those of one task go as one message. Comlink carries all other calls. It
+ * adds a listener for each call in flight, and each response wakes all listeners.
+ */
+export class OperationCalls {
+  onEvent: (event: NodeEvent) => void = () => undefined;
+  /** Called before `onEvent`, with the id of the session that owns this tab's locks and ephemeral keys. */
+  onLease: (session: number) => void = () => undefined;
+  /** Called before the callers of that write continue. */
+  onSeen: (write: SeenWrite) => void = () => undefined;
+  /** Gets each call that the next node must repeat, in their order. */
+  onHandedBack: (open: OpenCall) => void = () => undefined;
+  /** A new member replaces this one if the cluster has removed it. So calls that are refused for that reason wait. */
+  isReplaceable = false;
+  hasEnded = false;
+  #isRetiring = false;
+  /** The last call that may have been ordered. Retrying an earlier call after it would reorder them. */
+  #lastPlaced = 0;
+  /** Each rejects a Comlink call in flight. */
+  readonly #guarded = new Set<(reason: NodeGone) => void>();
+  readonly #pending = new IntegerMap<OpenCall>();
+  readonly #write = createBatchWriter((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
+  #next = 1;
+  #sweeping: (() => void) | null = null;
+
+  constructor(
+    private readonly port: MessagePort,
+    private readonly clock: Clock,
+  ) {
+    port.onmessage = ({ data }: MessageEvent<Uint8Array | NodeEvent>) => {
+      if (!('type' in data)) {
+        this.#onResponses(data);
+        return;
+      }
+      if (data.type === 'lease') this.onLease(data.session);
+      this.onEvent(data);
+    };
+  }
+
+  /**
+   * The result is `unknown` if the worker does not respond in time. Rejects for a bug of the worker, and for a call
+   * that cannot be encoded. `onEnd` is called when the call ends, which saves an extra promise.
+   */
+  call<M extends OperationName>(
+    call: CallOf<M>,
+    timeout: Timeout,
+    onEnd?: () => void,
+  ): Promise<OperationResultOf<M>> {
+    return new Promise((resolve, reject) => {
+      const id = this.#next;
+      this.#next += 1;
+      const now = this.clock.now();
+      const idleMs = typeof timeout === 'number' ? 0 : timeout.idleMs;
+      try {
+        this.#write((writer) => writeCall(writer, id, call, leftMsOf(timeout, now), idleMs));
+      } catch (error) {
+        onEnd?.();
+        throw error;
+      }
+      const deadline = deadlineOf(timeout, now);
+      this.#pending.set(id, { call, deadline, refusal: null, onEnd, resolve, reject });
+      if (this.hasEnded) this.#settle(id, ENDED);
+      else this.#planSweep();
+    });
+  }
+
+  /** Sends a request after all earlier calls. */
+  post(request: PageRequest): void {
+    this.#write.flush();
+    this.port.postMessage(request, request.type === 'watch' ? [request.port] : []);
+  }
+
+  /** Returns the worker's Comlink API, with calls that reject with `NodeGone` once the worker has ended. */
+  guard<A extends object>(api: Remote<A>): Remote<A> {
+    return new Proxy(api, {
+      get:
+        (target, method) =>
+        (...args: unknown[]) =>
+          new Promise((resolve, reject) => {
+            if (this.hasEnded) throw new NodeGone();
+            const calling = (Reflect.get(target, method) as (...args: unknown[]) => Promise<unknown>)(
+              ...args,
+            );
+            this.#guarded.add(reject);
+            void calling.then(resolve, reject).finally(() => this.#guarded.delete(reject));
+          }),
+    });
+  }
+
+  /** Stops the node, and hands back the calls that have certainly had no effect (docs/decisions/membership.md). */
+  async retire(): Promise<void> {
+    if (this.hasEnded || this.#pending.size === 0) return;
+    this.#isRetiring = true;
+    await this.call({ method: 'retire' }, 0);
+    for (const [id, { call, refusal }] of this.#pending)
+      if (call.method === 'transact' && refusal === null) this.#settle(id, ENDED);
+    for (const [id, open] of this.#pending) {
+      if (id < this.#lastPlaced) continue;
+      this.#pending.delete(id);
+      this.onHandedBack(open);
+    }
+  }
+
+  /** The worker has ended. */
+  close(): void {
+    this.hasEnded = true;
+    for (const reject of this.#guarded) reject(new NodeGone());
+    this.#guarded.clear();
+    this.port.close();
+    this.#giveUp(Number.POSITIVE_INFINITY, ENDED);
+    this.#sweeping?.();
+  }
+
+  #onResponses(bytes: Uint8Array): void {
+    const reader = new Reader(bytes);
+    while (!reader.isAtEnd) {
+      const id = reader.integer();
+      if (id === SEEN_ID) {
+        this.onSeen({ index: reader.integer(), term: reader.integer() });
+        continue;
+      }
+      const response = readResponse(reader);
+      const pending = this.#pending.get(id);
+      if (pending !== undefined && this.#isRefusal(pending.call, response)) pending.refusal = response;
+      else this.#settle(id, response);
+    }
+  }
+
+  #isRefusal({ method }: OperationCall, response: OperationResponse | Error): response is Failure {
+    if (response instanceof Error || response.outcome === 'ok') return false;
+    if (method === 'transact' && response.outcome === 'unknown') return false;
+    return response.code === 'not-a-member'
+      ? this.isReplaceable
+      : response.code === 'not-running' && this.#isRetiring;
+  }
+
+  #settle(id: number, response: OperationResponse | Error): void {
+    const pending = this.#pending.get(id);
+    if (pending === undefined) return;
+    this.#pending.delete(id);
+    pending.onEnd?.();
+    if (response instanceof Error) {
+      pending.reject(response);
+      return;
+    }
+    if (mayBePlaced(pending.call, response)) this.#lastPlaced = Math.max(this.#lastPlaced, id);
+    pending.resolve(response as never);
+  }
+
+  #planSweep(): void {
+    this.#sweeping ??= this.clock.after(SWEEP_PERIOD_MS, () => {
+      this.#sweeping = null;
+      this.#giveUp(this.clock.now(), SILENT);
+      if (this.#pending.size > 0) this.#planSweep();
+    });
+  }
+
+  #giveUp(now: number, failure: Failure): void {
+    const isDue = ({ deadline, refusal }: OpenCall): boolean =>
+      dueAt(deadline) + (refusal === null ? WORKER_GRACE_MS : 0) <= now;
+    for (const [id, { refusal }] of this.#pending.where(isDue)) this.#settle(id, refusal ?? failure);
+  }
+}
+
+/** Whether a call with this response may have a place in the order of its tab's calls. */
+function mayBePlaced(call: OperationCall, response: OperationResponse): boolean {
+  // A write whose condition has failed has an index.
+  if (call.method === 'transact') return response.outcome === 'unknown' || 'index' in response;
+  const isOrderedRead = 'consistency' in call ? call.consistency !== 'local' : call.method === 'locks';
+  return isOrderedRead && response.outcome === 'ok';
+}

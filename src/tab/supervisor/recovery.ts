@@ -1,0 +1,31 @@
+import type { Clock } from '../../shared/base/clock.ts';
+
+/** The pauses before the attempts to start a stopped node again. After the last attempt it stays stopped. */
+const PAUSES_MS = [0, 1000, 3000, 10_000, 30_000];
+export const ATTEMPTS = PAUSES_MS.length;
+/** A node that ran for this long was healthy, so the attempts are counted from zero again. */
+const HEALTHY_MS = 60_000;
+
+/** Decides when a node starts again by itself, and when to give up. */
+export class Recovery {
+  #attempts = 0;
+  #cancel: (() => void) | null = null;
+
+  constructor(private readonly clock: Clock) {}
+
+  /** Schedules `restart` with backoff. Returns false if no attempts are left. */
+  plan(ranForMs: number, restart: () => void): boolean {
+    if (ranForMs >= HEALTHY_MS) this.#attempts = 0;
+    const pauseMs = PAUSES_MS[this.#attempts];
+    if (pauseMs === undefined) return false;
+    this.#attempts += 1;
+    this.#cancel = this.clock.after(pauseMs, restart);
+    return true;
+  }
+
+  /** Call this when another caller restarts or ends the node. */
+  cancel(): void {
+    this.#cancel?.();
+    this.#attempts = 0;
+  }
+}

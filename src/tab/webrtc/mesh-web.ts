@@ -1,0 +1,9 @@
+import type { Instance, Options } from 'simple-peer';
+import type { Web } from '../net/web.ts';
+
+/** The browser APIs that only the mesh needs. They are separate to keep simple-peer out of the guest bundle. */
+export interface MeshWeb extends Web {
+  createPeer(options: Options): Instance;
+  /** Null: this browser lets every page connect in the local network. */
+  queryNetworkPermission(): Promise<PermissionStatus | null>;
+}

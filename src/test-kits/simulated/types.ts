@@ -1,0 +1,151 @@
+import type { openGuest } from '../../library/guest.ts';
+import type {
+  Cluster,
+  ClusterOptions,
+  Codec,
+  createCluster,
+  deleteCluster,
+  Json,
+  listClusters,
+  NoSchemas,
+  openCluster,
+  Schemas,
+} from '../../library/index.ts';
+import type { Faults, Milliseconds, NemesisFault, Repeated } from '../contract/types.ts';
+
+/** A device's upload link, which all its tabs and connections share. */
+export interface UplinkOptions {
+  /** Megabits per second. With a range, the seed chooses a rate for each device. */
+  readonly mbps: number | readonly [min: number, max: number];
+  /** How long a packet can wait in the modem's queue. Absent: 500. */
+  readonly queueMs?: number;
+}
+
+export interface NetworkOptions {
+  /** Decides all delays, ids and random faults. Absent: 1. */
+  readonly seed?: number;
+  /** The one-way delay between two tabs. Absent: 2 to 20. */
+  readonly latencyMs?: Milliseconds;
+  /** Each pair of browsers keeps a delay of its own within `latencyMs`, which the seed chooses. Absent: false. */
+  readonly unevenLatency?: boolean;
+  /** The uplink of each browser. Absent: bandwidth is unlimited. */
+  readonly uplink?: UplinkOptions;
+  /** The global `setTimeout`, `setInterval`, `Date` and `performance.now` follow virtual time until the network closes. */
+  readonly virtualTimers?: boolean;
+}
+
+export interface ExploreOptions extends NetworkOptions {
+  /** How many seeds to run, from 1 on. Absent: 50. `seed`, or the variable `TABRAFT_SEED`, runs only one. */
+  readonly seeds?: number;
+  /** The one-way delay between two tabs. Absent: it varies by seed, from 1 to 120. */
+  readonly latencyMs?: Milliseconds;
+  /** With `seed`, injects only the faults with these numbers. A failure's message lists them. */
+  readonly keep?: readonly number[] | undefined;
+  /** Whether replays find out which faults a failure needs. Absent: true. */
+  readonly shrink?: boolean;
+  /** Absent: all kinds except `block-direct` and `freeze`. */
+  readonly faults?: readonly Exclude<NemesisFault, 'reload'>[];
+}
+
+export type Scenario = (network: TestNetwork) => unknown;
+
+export interface Explored {
+  readonly seeds: number;
+  /** How many faults were injected, and how many operations were checked, in all seeds together. */
+  readonly faults: number;
+  readonly operations: number;
+}
+
+export interface TabOptions {
+  /** Names the tab in messages and histories. Absent: `tab 1`, `tab 2` and so on. */
+  readonly name?: string;
+}
+
+/** All that a simulated browser had stored at one moment. It can be restored any number of times. */
+export interface BrowserBackup {
+  readonly [Symbol.toStringTag]: 'BrowserBackup';
+}
+
+/** A browser on a device of its own. Its tabs share storage and Web Locks. */
+export interface TestBrowser {
+  openTab(options?: TabOptions): TestTab;
+  /** The device's date, in milliseconds since 1970. */
+  readonly date: number;
+  /** Sets the device's date, as its user can. */
+  setDate(date: number | Date): void;
+  /** Changes the device's uplink. Null removes its limit. */
+  setUplink(uplink: UplinkOptions | null): void;
+  /** Copies the browser's storage. With open tabs, the copy is what a crash at this moment would leave. */
+  backUp(): BrowserBackup;
+  /** Replaces the browser's storage. A backup of another browser makes this one its copy. Throws while a tab is open. */
+  restore(backup: BrowserBackup): void;
+  /** The device sleeps until `wake`. Its pages, workers and monotonic clocks stop without notice, and its date goes on. */
+  sleep(): Promise<void>;
+  wake(): Promise<void>;
+}
+
+/** A simulated tab. As in a browser, calls in flight never settle if its page reloads, closes or crashes. */
+export interface TestTab {
+  readonly name: string;
+  readonly browser: TestBrowser;
+  /** What the library would have written to this tab's console. */
+  readonly warnings: readonly string[];
+  readonly openCluster: typeof openCluster;
+  readonly openGuest: typeof openGuest;
+  readonly createCluster: typeof createCluster;
+  readonly listClusters: typeof listClusters;
+  readonly deleteCluster: typeof deleteCluster;
+  /** From now on, the functions that the app imports from `tabraft` and `tabraft/guest` use this tab. */
+  makeCurrent(): void;
+  /**
+   * Runs the app in this page, and again on each later page load. Settles with the result of the first run that
+   * finishes before its page unloads. The nemesis may close or crash such a tab, and then reopens it.
+   */
+  run<T>(app: (tab: this) => T): Promise<Awaited<T>>;
+  /** Closes the page gracefully and loads a new one, with the same storage and no open cluster. */
+  reload(): Promise<void>;
+  /** Closes the tab as a user would, so that its page notifies its peers. */
+  close(): Promise<void>;
+  /** Kills the tab without notifying its peers. */
+  crash(): Promise<void>;
+  /** The browser freezes the page until `resume`. */
+  freeze(): Promise<void>;
+  resume(): Promise<void>;
+}
+
+/** A tab of `openTabs`. Its `reload` opens the cluster again, and replaces `cluster`. */
+export interface ClusterTab<V = string, S extends Schemas = NoSchemas> extends TestTab {
+  readonly cluster: Cluster<V, S>;
+}
+
+export interface TestNetwork extends Faults<TestTab> {
+  readonly seed: number;
+  /** The virtual time in milliseconds. */
+  readonly now: number;
+  openBrowser(): TestBrowser;
+  /** Opens a tab in a new browser. */
+  openTab(options?: TabOptions): TestTab;
+  /** Opens one cluster in this many new browsers, and waits until they are `ready`. They have a signaling server. */
+  openTabs<N extends number, S extends Schemas = NoSchemas>(
+    count: N,
+    options: ClusterOptions<string, S> & { readonly codec?: undefined },
+  ): Promise<Repeated<ClusterTab<string, S>, N>>;
+  openTabs<N extends number, S extends Schemas = NoSchemas>(
+    count: N,
+    options: ClusterOptions<Uint8Array, S> & { readonly codec: 'bytes' },
+  ): Promise<Repeated<ClusterTab<Uint8Array, S>, N>>;
+  openTabs<N extends number, V = Json, S extends Schemas = NoSchemas>(
+    count: N,
+    options: ClusterOptions<V, S> & { readonly codec: 'json' | Codec<V> },
+  ): Promise<Repeated<ClusterTab<V, S>, N>>;
+  /** Waits until one of the tabs is a leader with a quorum, and returns it. `among` defaults to all open tabs. */
+  leader<T extends TestTab = TestTab>(among?: readonly T[]): Promise<T>;
+  /** Waits in virtual time. Inside `tab.run`, the timer pauses and is discarded along with the page. */
+  sleep(delayMs: number): Promise<void>;
+  /** Resolves with the first truthy result. Rejects after `timeoutMs` of virtual time, 60,000 unless set. */
+  until<T>(find: () => T, options?: { readonly timeoutMs?: number }): Promise<NonNullable<Awaited<T>>>;
+  /** A fraction from 0 to 1 that the seed decides, in place of `Math.random`. */
+  random(): number;
+  /** Ends all tabs, stops the time, and restores the global timers. A network that is idle stops by itself. */
+  close(): void;
+}

@@ -1,0 +1,77 @@
+import { expect, test, vi } from 'vitest';
+import { KEEPER_HOOK, type KeeperHook } from '../../../../src/library/keep.ts';
+import { installAgent, stopOlderLibrary } from '../../../../src/cli/keeper/page/page-agent.ts';
+import { OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
+
+const origin = 'https://app.test';
+
+function pageWith(changes: object = {}) {
+  const watchCallers = vi.fn<typeof tabraftActions.watchCallers>();
+  const scope = {
+    location: { origin },
+    isSecureContext: true,
+    BroadcastChannel: EventTarget,
+    tabraftActions: { find: () => ({ roomActions: 'none', newerRequests: 0 }), watchCallers },
+    ...changes,
+  } as unknown as typeof globalThis;
+  installAgent({ hook: KEEPER_HOOK, origin, secret: SECRET, purpose: 'keep' }, scope);
+  const room = Object.assign(new EventTarget(), { status: { phase: 'ready' }, diagnose: () => 'healthy' });
+  const ways = {
+    asAsked: vi.fn().mockResolvedValue('ordinary'),
+    asKeeper: vi.fn().mockResolvedValue(room),
+    restore: vi.fn(),
+  };
+  const hook = Reflect.get(scope, Symbol.for(KEEPER_HOOK)) as KeeperHook;
+  return {
+    scope,
+    room,
+    ways,
+    watchCallers,
+    agent: scope.tabraftKeeper,
+    open: (secret: string | null) => hook.open({ ...ways, secret }),
+  };
+}
+
+test('a page becomes the keeper of its link’s room only', async () => {
+  const { agent, room, open } = pageWith();
+  expect(await agent.poll(0)).toEqual({ kind: 'no-room' });
+  expect([await open(null), await open(OTHER_SECRET)]).toEqual(['ordinary', 'ordinary']);
+  expect(await agent.poll(0)).toEqual({ kind: 'other-room' });
+  expect(await open(SECRET)).toBe(room);
+  expect(await agent.poll(0)).toEqual({
+    kind: 'open',
+    diagnosis: 'healthy',
+    roomActions: 'none',
+    newerRequests: 0,
+  });
+  room.status.phase = 'closed';
+  expect(await agent.poll(0)).toEqual({ kind: 'no-room' });
+});
+
+test.each([
+  ['another site', { location: { origin: 'https://www.app.test' } }],
+  ['a frame', { top: {} }],
+])('the room does not open in %s', async (cause, changes) => {
+  const { agent, ways, open } = pageWith(changes);
+  await expect(open(SECRET)).rejects.toThrow(cause);
+  expect(await agent.poll(0)).toEqual({ kind: 'failed', reason: expect.stringContaining(cause) as string });
+  expect(ways.asKeeper).not.toHaveBeenCalled();
+});
+
+test('only a library that has not called the hook is stopped as an older one', async () => {
+  const { scope, open } = pageWith();
+  stopOlderLibrary(scope);
+  expect(new scope.BroadcastChannel('of the app')).toBeInstanceOf(EventTarget);
+  expect(() => new scope.BroadcastChannel('tabraft/1/pages')).toThrow('older tabraft');
+  await open(SECRET);
+  expect(new scope.BroadcastChannel('tabraft/1/pages')).toBeInstanceOf(EventTarget);
+});
+
+test('the request of a newer client ends a waiting poll', async () => {
+  const { agent, open, watchCallers } = pageWith();
+  await open(SECRET);
+  await agent.poll(0);
+  const polling = agent.poll(3_600_000);
+  watchCallers.mock.lastCall?.[1]();
+  expect(await polling).toMatchObject({ kind: 'open' });
+});

@@ -1,0 +1,217 @@
+import { expect, test } from 'vitest';
+import { KeptRoom } from '../../../../src/cli/keeper/kept-room.ts';
+import type { PageState } from '../../../../src/cli/keeper/page/page-agent.ts';
+import { TrialSlots } from '../../../../src/cli/keeper/trial.ts';
+import { fakePage, keptRoomRig, LINK, openRoom } from '../../../support/kept-room.ts';
+
+const withActions = (version: number, highestVersion: number | null = 1, changes: object = {}): PageState =>
+  openRoom({ actions: { version, highestVersion }, ...changes }, 'some');
+const NO_ACTIONS = openRoom({}, 'some');
+
+/** A room whose first page shows `serving`. Checks are 10 s apart, and the timeout is 5 s. */
+async function start(serving = withActions(1), slots = new TrialSlots()) {
+  const rig = keptRoomRig();
+  const room = new KeptRoom(rig.deps, slots);
+  rig.page.poll.mockResolvedValue(serving);
+  void room.run();
+  await rig.pass(0);
+  /** The server has this code from now on. Returns the page that each further load gives. */
+  const deploy = (code: string[], shown = withActions(1)) => {
+    const page = fakePage();
+    page.poll.mockResolvedValue(shown);
+    rig.deps.deploys.findNewCode.mockImplementation((asking) => Promise.resolve(asking === page ? [] : code));
+    rig.deps.newPage.mockResolvedValue(page);
+    return page;
+  };
+  return { ...rig, room, deploy };
+}
+
+test.each([
+  ['the same actions', withActions(1), withActions(1)],
+  ['newer actions', withActions(1), withActions(2)],
+  ['no actions, ever', openRoom(), openRoom()],
+  ['its first actions', openRoom(), openRoom({ actions: { version: 1, highestVersion: null } })],
+])('a deploy with %s replaces the page once it has worked for two seconds', async (_name, old, shown) => {
+  const { page, deps, lines, pass, deploy } = await start(old);
+  const next = deploy(['new'], shown);
+  await pass(12_000);
+  expect(next.load.mock.calls).toEqual([[LINK, 'trial']]);
+  expect(next.endTrial).not.toHaveBeenCalled();
+  expect(page.close).not.toHaveBeenCalled();
+  await pass(500);
+  expect(next.endTrial).toHaveBeenCalledBefore(page.close);
+  await pass(600_000);
+  expect(lines).toEqual(['starting', 'ready', 'ready: The app has a new version.', 'ready']);
+  expect(deps.newPage).toHaveBeenCalledTimes(2);
+  expect(next.close).not.toHaveBeenCalled();
+});
+
+test.each<[string, PageState]>([
+  ['has not called withActions', NO_ACTIONS],
+  ['has not called withActions', openRoom()],
+  ['actions did not load', withActions(1, null)],
+  ['even when reverting', withActions(0)],
+  ['did not open a room', { kind: 'no-room' }],
+  ['older tabraft', { kind: 'failed', reason: 'older tabraft' }],
+  ['corrupt', withActions(1, 1, { phase: 'stopped', message: 'corrupt' })],
+  ['did not become ready', withActions(1, 1, { phase: 'no-quorum' })],
+  ['signaling server', withActions(1, 1, { signaling: 'lost' })],
+])('a deploy fails with "%s", and the old page stays', async (cause, shown) => {
+  const { page, lines, pass, deploy } = await start();
+  const next = deploy(['new'], shown);
+  await pass(16_000);
+  expect(lines.at(-1)).toMatch(new RegExp(`^bad-deploy: .*${cause}`));
+  expect(next.close).toHaveBeenCalledOnce();
+  expect(next.endTrial).not.toHaveBeenCalled();
+  expect(page.close).not.toHaveBeenCalled();
+});
+
+test('a deploy that hangs just after it has its actions fails, and its errors are marked', async () => {
+  const { page, lines, errors, pass, deploy } = await start();
+  const next = deploy(['new'], withActions(2));
+  await pass(11_500);
+  next.onError('Boom');
+  next.poll.mockRejectedValue(new Error('The page is not responding.'));
+  await pass(1000);
+  expect(lines.at(-1)).toMatch(/^bad-deploy: .*is not responding/);
+  expect(errors).toEqual(['In the second page: Boom']);
+  expect(page.close).not.toHaveBeenCalled();
+});
+
+test('a new page has ten timeouts to get its copy, and one more for its actions', async () => {
+  const { page, pass, deploy } = await start();
+  const next = deploy(['new'], openRoom({ phase: 'joining' }));
+  await pass(55_000);
+  next.poll.mockResolvedValue(NO_ACTIONS);
+  await pass(4000);
+  next.poll.mockResolvedValue(withActions(1));
+  await pass(2500);
+  expect(page.close).toHaveBeenCalledOnce();
+});
+
+test('a new page that never gets its copy fails', async () => {
+  const { lines, pass, deploy } = await start();
+  deploy(['new'], openRoom({ phase: 'joining' }));
+  await pass(66_000);
+  expect(lines.at(-1)).toMatch(/^bad-deploy/);
+});
+
+test('a deploy replaces a page that is offline and has no quorum, although it has neither', async () => {
+  const cutOff = withActions(1, 1, { phase: 'no-quorum', signaling: 'lost' });
+  const { page, pass, deploy } = await start(cutOff);
+  deploy(['new'], cutOff);
+  await pass(13_000);
+  expect(page.close).toHaveBeenCalledOnce();
+});
+
+test('a bad deploy is tried less and less often, is printed once, and another one is tried at once', async () => {
+  const { page, lines, pass, deploy } = await start();
+  const bad = deploy(['bad'], { kind: 'failed', reason: 'Broken.' });
+  await pass(60_000 * (1 + 2 + 4 + 8 + 15));
+  expect(bad.load).toHaveBeenCalledTimes(5);
+  await pass(20_000);
+  expect(bad.load).toHaveBeenCalledTimes(6);
+  deploy(['good']);
+  await pass(13_000);
+  expect(page.close).toHaveBeenCalledOnce();
+  expect(lines.slice(3)).toEqual([expect.stringMatching(/^bad-deploy: .*Broken.$/), 'ready']);
+});
+
+test('only a rollback clears a bad deploy, and the same deploy is then tried again', async () => {
+  const { deps, lines, pass, deploy } = await start();
+  deploy(['bad'], NO_ACTIONS).lastError = 'typo is not defined';
+  await pass(16_000);
+  deps.deploys.findNewCode.mockResolvedValueOnce(null).mockRejectedValueOnce(new Error('down'));
+  await pass(25_000);
+  expect(lines.slice(3)).toEqual([expect.stringMatching(/^bad-deploy: .*typo is not defined$/)]);
+  deploy([]);
+  await pass(10_000);
+  expect(lines.at(-1)).toBe('ready');
+  const again = deploy(['bad']);
+  await pass(10_500);
+  expect(again.load).toHaveBeenCalledOnce();
+});
+
+test('a first page without the room’s actions stays, is not ready, and gives way to a good deploy', async () => {
+  const { page, lines, pass, deploy } = await start(NO_ACTIONS);
+  deploy([], NO_ACTIONS);
+  page.lastError = 'typo is not defined';
+  await pass(1000);
+  expect(lines.at(-1)).toMatch(/^no-actions/);
+  await pass(29_000);
+  expect(lines).toEqual(['starting', expect.stringMatching(/^no-actions: .*typo is not defined$/)]);
+  expect(page.close).not.toHaveBeenCalled();
+  deploy(['good']);
+  await pass(13_000);
+  expect(lines.at(-1)).toBe('ready');
+});
+
+test('an outdated page tries a new one at once, and then every five minutes', async () => {
+  const { page, lines, pass, deploy } = await start();
+  const next = deploy([], withActions(1, 2));
+  page.poll.mockResolvedValue(withActions(1, 2));
+  await pass(300_000);
+  expect(next.load).toHaveBeenCalledOnce();
+  expect(lines.slice(2)).toEqual([expect.stringMatching(/^outdated: The page has version 1 .* requires 2/)]);
+  next.poll.mockResolvedValue(withActions(2, 2));
+  await pass(3000);
+  expect(lines.slice(3)).toEqual(['ready']);
+});
+
+test('a page that a bad deploy has made outdated names both', async () => {
+  const { page, lines, pass, deploy } = await start();
+  deploy(['bad'], { kind: 'failed', reason: 'Broken.' });
+  await pass(11_000);
+  page.poll.mockResolvedValue(withActions(1, 2));
+  await pass(250);
+  expect(lines.at(-1)).toMatch(/^outdated: .*requires 2.*deploy failed.*Broken.$/);
+});
+
+test('only two rooms have a second page at a time', async () => {
+  const slots = new TrialSlots();
+  slots.take();
+  const first = await start(withActions(1), slots);
+  const second = await start(withActions(1), slots);
+  first.deploy(['new'], NO_ACTIONS);
+  const waiting = second.deploy(['new']);
+  await first.pass(11_000);
+  await second.pass(20_000);
+  expect(waiting.load).not.toHaveBeenCalled();
+  await first.pass(5000);
+  await second.pass(250);
+  expect(waiting.load).toHaveBeenCalledOnce();
+});
+
+test('a room that stops during a trial closes both pages', async () => {
+  const { room, page, pass, deploy } = await start();
+  const next = deploy(['new']);
+  await pass(11_000);
+  await room.stop();
+  expect([page.close.mock.calls.length, next.close.mock.calls.length]).toEqual([1, 1]);
+  await pass(5000);
+  expect(room.diagnosis).toBeNull();
+});
+
+test('a serving page that fails during a trial is replaced by one new page', async () => {
+  const { deps, page, lines, pass, deploy } = await start();
+  const next = deploy(['new']);
+  await pass(11_000);
+  const third = deploy([]);
+  page.poll.mockRejectedValue(new Error('crashed'));
+  await pass(5000);
+  expect(next.close).toHaveBeenCalled();
+  expect(third.load.mock.calls).toEqual([[LINK, 'keep']]);
+  expect(deps.newPage).toHaveBeenCalledTimes(3);
+  expect(lines.slice(-2)).toEqual(['failed: crashed', 'ready']);
+});
+
+test('the third failed check in a row is reported, and the room stays healthy', async () => {
+  const { deps, lines, pass } = await start();
+  deps.deploys.findNewCode.mockRejectedValue(new Error('Failed to fetch'));
+  await pass(29_000);
+  expect(lines).toEqual(['starting', 'ready']);
+  await pass(20_000);
+  deps.deploys.findNewCode.mockResolvedValue([]);
+  await pass(10_000);
+  expect(lines.slice(2)).toEqual(['ready: The deploy check keeps failing: Failed to fetch', 'ready']);
+});

@@ -1,0 +1,158 @@
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { withActions } from '../../../../src/library/actions/index.ts';
+import { createTestNetwork } from '../../../../src/test-kits/index.ts';
+import { COUNTER } from '../../../support/counter-action.ts';
+import { add, openWith, type Tx } from '../../../support/sim-actions.ts';
+import { visitWith } from '../../../support/sim-guests.ts';
+import { inTabs } from '../../../support/sim-tabs.ts';
+
+const RULES = { version: 1, actions: { add } };
+const OPTIONS = { app: 'test', signaling: '/signaling' } as const;
+const HOURS = 3 * 3_600_000;
+
+/** Three members, and the one who will be absent: the third of them, or a guest. All have called an action. */
+async function room(kind: 'member' | 'guest') {
+  const network = createTestNetwork({ seed: 1, latencyMs: [20, 40] });
+  onTestFinished(() => network.close());
+  const members = await network.openTabs(3, OPTIONS);
+  const [ada, bob, third] = members;
+  const { invitation } = ada.cluster;
+  for (const { cluster } of members) withActions(cluster, COUNTER);
+  const tab = kind === 'guest' ? network.openTab() : third;
+  const link = await ada.cluster.invite({ read: [''], actions: ['add'] });
+  const { run, live } = withActions(
+    kind === 'guest' ? await tab.openGuest({ ...OPTIONS, invitation: link }) : third.cluster,
+    COUNTER,
+  );
+  await run('add', 'n');
+
+  /** The others add one, leave, return hours later and add another. Their takeover deletes the old receipts. */
+  async function passHours(): Promise<void> {
+    await network.sleep(1000);
+    await withActions(ada.cluster, COUNTER).run('add', 'n');
+    await network.sleep(1000);
+    await Promise.all(members.filter((member) => member !== tab).map((member) => member.close()));
+    for (const { browser } of new Set([...members, tab])) browser.setDate(Math.round(browser.date) + HOURS);
+    const [again] = await Promise.all(
+      [ada, bob].map(async ({ browser }) =>
+        withActions(await browser.openTab().openCluster({ ...OPTIONS, invitation }), COUNTER),
+      ),
+    );
+    await again?.run('add', 'n');
+    await network.sleep(8000);
+  }
+  return { network, tab, run, live, invitation, passHours };
+}
+
+describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours', (kind) => {
+  const limitMs = 5000;
+
+  test('succeeds with an action in the first moment', async () => {
+    const { network, tab, run, passHours } = await room(kind);
+    await tab.browser.sleep();
+    await passHours();
+    await tab.browser.wake();
+    const from = network.now;
+    expect(await run('add', 'n')).toBe(4);
+    expect(network.now - from).toBeLessThan(limitMs);
+  });
+
+  test('is told at once that the actions from before are in doubt, and goes on', async () => {
+    const { network, tab, run, live, passHours } = await room(kind);
+    // The receipt waits behind the view's message. A guest would otherwise find its results in the socket when it wakes.
+    live({ key: 'other' });
+    const before = Promise.all([1, 2].map(() => run('add', 'n').catch((error: unknown) => error)));
+    await network.sleep(15);
+    await tab.browser.sleep();
+    await passHours();
+    await tab.browser.wake();
+    const from = network.now;
+    const after = run('add', 'n');
+    const inDoubt = { code: 'session-expired', outcome: 'unknown' };
+    expect(await before).toMatchObject([inDoubt, inDoubt]);
+    expect(await after).toBe(6);
+    expect(network.now - from).toBeLessThan(limitMs);
+  });
+});
+
+test('a member that opens a copy from hours ago succeeds with an action before it is connected', async () => {
+  const { network, tab, invitation, passHours } = await room('member');
+  await network.sleep(1500);
+  await tab.close();
+  await passHours();
+  const again = tab.browser.openTab();
+  await network.blockDirect(again);
+  const { run } = withActions(await again.openCluster({ ...OPTIONS, invitation }), COUNTER);
+  await network.sleep(1000);
+  const from = network.now;
+  expect(await run('add', 'n')).toBe(4);
+  expect(network.now - from).toBeLessThan(5000);
+});
+
+test(
+  'a guest that was only quiet succeeds with an action while a takeover deletes the receipts',
+  inTabs(
+    async (tabs) => {
+      const host = await openWith(tabs, RULES);
+      const guest = await visitWith(tabs, await host.cluster.invite({ actions: ['add'] }), RULES);
+      await guest.run('add', 'n');
+      await tabs.sleep(1000);
+      await host.run('add', 'n');
+      await tabs.sleep(65_000);
+      host.tab.crash();
+      const [count] = await Promise.all([guest.run('add', 'n'), openWith(tabs, RULES, host.tab)]);
+      expect(count).toBe(3);
+    },
+    { limits: { receiptAgeMs: 60_000 } },
+  ),
+);
+
+test(
+  'an action ends at its timeout, also beside a view that cannot load',
+  inTabs(async (tabs) => {
+    await openWith(tabs, RULES);
+    const { tab, cluster, run } = await openWith(tabs, { ...RULES, timeoutMs: 1000 });
+    await run('add', 'n');
+    tab.stallPorts(10_000, () => true);
+    cluster.live({ key: 'n' });
+    const calledAt = tab.page.now();
+    await expect(run('add', 'n')).rejects.toMatchObject({ code: 'timed-out' });
+    expect(tab.page.now() - calledAt).toBe(1000);
+  }),
+);
+
+test(
+  'a call whose receipt is deleted stays unknown, although its tab is outdated by then',
+  inTabs(
+    async (tabs) => {
+      await openWith(tabs, RULES);
+      const { tab, run } = await openWith(tabs, RULES);
+      await run('add', 'n');
+      tab.stallPorts(20_000, (_, message) => 'changes' in Object(message));
+      await tabs.sleep(2000);
+      const error = run('add', 'n').catch((thrown: unknown) => thrown);
+      await tabs.sleep(10_000);
+      const newer = await openWith(tabs, { ...RULES, version: 2 });
+      expect([await error, await newer.valueOf('n')]).toMatchObject([
+        { outcome: 'unknown', code: 'session-expired' },
+        2,
+      ]);
+    },
+    { limits: { receiptAgeMs: 8000 } },
+  ),
+);
+
+test(
+  'a timer goes before a later call, although the executor’s mirror gets it late',
+  inTabs(async (tabs) => {
+    const plan = (tx: Tx) => tx.schedule('t', { action: 'add', args: ['n'], at: tx.now + 6000 });
+    const rules = { version: 1, actions: { add, plan } };
+    const executor = await openWith(tabs, rules);
+    const { run } = await openWith(tabs, rules);
+    await run('add', 'other');
+    executor.tab.stallPorts(10_000, (_, message) => 'changes' in Object(message));
+    await run('plan');
+    await tabs.sleep(7000);
+    expect(await run('add', 'n')).toBe(2);
+  }),
+);

@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest';
+import {
+  deletionOf,
+  failuresIn,
+  receiptIn,
+  timerIn,
+  timeSetBy,
+  versionIn,
+  writeOfFailures,
+  writeOfTimer,
+} from '../../../../src/library/actions/common/stored-state.ts';
+import { decodeCall, encodeCall } from '../../../../src/library/seam/action-protocol.ts';
+
+// Release 0.3.0 writes and reads these texts.
+
+const itemOf = (value: string) => ({ key: '', value, revision: 1, createdRevision: 1, version: 1 });
+const TIMER = { invocation: { action: 'close', args: '[1]' }, at: 5, caller: 'ada' };
+
+test.each([
+  [null, '{"run":["close","[1]"],"at":5,"caller":"ada"}'],
+  [
+    { id: 'i', label: null },
+    '{"run":["close","[1]"],"at":5,"caller":"ada","invitation":{"id":"i","label":null}}',
+  ],
+])('a timer with the invitation %j keeps its stored form', (invitation, val) => {
+  const write = writeOfTimer('lot', { ...TIMER, invitation });
+  expect(write).toEqual({ op: 'SET', key: '\ufffftabraft/actions/timers/lot', val });
+  expect(timerIn(itemOf(val))).toEqual({ ...TIMER, invitation });
+  expect([timeSetBy(write), timeSetBy(deletionOf(write.key))]).toEqual([5, null]);
+});
+
+test('the failures of timers keep their stored form', () => {
+  const failures = [{ number: 7, timer: 'lot', action: 'close', error: { name: 'Error', message: 'no' } }];
+  const val = '[[7,"lot","close",{"name":"Error","message":"no"}]]';
+  expect(writeOfFailures(failures)).toEqual({
+    op: 'SET',
+    key: '\ufffftabraft/transient/actions/failures',
+    val,
+  });
+  expect([failuresIn(itemOf(val)), failuresIn(undefined)]).toEqual([failures, []]);
+});
+
+test('a call keeps its form in a request', () => {
+  const call = { number: 3, action: 'bid', args: '[9]' };
+  expect(encodeCall(call)).toEqual([3, ['bid', '[9]']]);
+  expect(decodeCall([3, ['bid', '[9]']])).toEqual(call);
+});
+
+test('version 0 is newer than a cluster in which nothing has executed', () => {
+  expect(versionIn(undefined)).toBeLessThan(versionIn(itemOf('0')));
+});
+
+test('an item is parsed once, because the executor looks at each receipt each second', () => {
+  const item = {
+    key: 'k',
+    value: '{"last":1,"at":2,"outcomes":{}}',
+    revision: 1,
+    createdRevision: 1,
+    version: 1,
+  };
+  expect(receiptIn(item)).toBe(receiptIn(item));
+});

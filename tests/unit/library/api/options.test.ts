@@ -1,0 +1,173 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { ClusterError } from '../../../../src/tab/api/cluster-error.ts';
+import { parseOptions } from '../../../../src/library/api/options.ts';
+
+const PAGE = 'https://example.org/app/index.html';
+const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
+
+const parse = (options: unknown, page = PAGE) => parseOptions<unknown>(options, page);
+const secretOf = (invitation: unknown): string | null => parse({ app: 'seats', invitation }).secret;
+const signalingOf = (signaling: unknown, page = PAGE): string | null =>
+  parse({ app: 'seats', signaling }, page).signalingUrl;
+
+describe('a wrong number of voters', () => {
+  it.each([
+    [Number.NaN, 'NaN'],
+    [4n, '4'],
+    ['3', '"3"'],
+  ])('is shown as it was given: %s', (voters, shown) => {
+    expect(() => parse({ app: 'seats', voters })).toThrow(`voters: expected 3 or 5, received ${shown}`);
+  });
+});
+
+describe('an invitation', () => {
+  it.each([
+    ['a fragment', `#c=${SECRET}`],
+    ['a link', `https://example.org/app/?day=1#c=${SECRET}`],
+    ['a link between blanks and line breaks', `\n  https://example.org/app/#c=${SECRET} \r\n`],
+    ['a link after a greeting', `Join us: https://example.org/app/#c=${SECRET}`],
+    ['a fragment that says more', `#page=2&c=${SECRET}&lang=de`],
+    ['a fragment that lost its #', `c=${SECRET}`],
+  ])('names its cluster as %s', (_form, invitation) => {
+    expect(secretOf(invitation)).toBe(SECRET);
+  });
+
+  it.each([
+    ['is absent', undefined],
+    ['is null', null],
+    ['is the fragment of a page that has none', ''],
+    ['is a fragment about something else', '#top'],
+    ['is a fragment with other parameters', '#page=2&lang=de'],
+  ])('names no cluster where it %s', (_form, invitation) => {
+    expect(secretOf(invitation)).toBeNull();
+  });
+
+  it.each([
+    [
+      'without its fragment',
+      'https://example.org/app/',
+      'This is not an invitation: it has to end with #c= and 22 characters.',
+    ],
+    ['with another fragment', 'https://example.org/app/#top', 'it has to end with #c='],
+    ['that lost its last character', `https://example.org/#c=${SECRET.slice(0, -1)}`, 'The link is damaged'],
+    ['that ends after #c=', 'https://example.org/#c=', 'The link is damaged'],
+  ])('is rejected as a link %s', (_form, invitation, problem) => {
+    // Without an error, the user would be alone in a cluster of their own.
+    const reject = () => secretOf(invitation);
+    expect(reject).toThrow(ClusterError);
+    expect(reject).toThrow(problem);
+  });
+});
+
+describe('the address of a signaling server', () => {
+  it.each([
+    ['a WebSocket address', 'wss://example.net/signaling', 'wss://example.net/signaling'],
+    ['an https address', 'https://example.net/signaling?key=1', 'wss://example.net/signaling?key=1'],
+    ['an http address', 'http://localhost:8080/signaling', 'ws://localhost:8080/signaling'],
+    ['a path', '/signaling', 'wss://example.org/signaling'],
+    ['a path beside the page', 'signaling', 'wss://example.org/app/signaling'],
+    ['a URL', new URL('https://example.net/signaling'), 'wss://example.net/signaling'],
+    // A WebSocket takes no address with a fragment.
+    ['an address with a fragment', 'wss://example.net/signaling#top', 'wss://example.net/signaling'],
+  ])('may be %s', (_form, signaling, expected) => {
+    expect(signalingOf(signaling)).toBe(expected);
+  });
+
+  it('is not encrypted where it is relative to a page that is not', () => {
+    expect(signalingOf('/signaling', 'http://localhost:5173/')).toBe('ws://localhost:5173/signaling');
+  });
+
+  it('may be absent', () => {
+    expect([signalingOf(undefined), signalingOf(null)]).toEqual([null, null]);
+  });
+});
+
+describe('options', () => {
+  it('need no more than the name of an app, and values are texts then', () => {
+    const { codec, ...others } = parse({ app: 'seats' });
+    expect(others).toEqual({
+      app: 'seats',
+      signalingUrl: null,
+      secret: null,
+      iceServers: null,
+      worker: null,
+      voting: { quorum: 'fixed', voters: 3 },
+    });
+    expect([codec.encode('Ada'), codec.decode('Ada')]).toEqual(['Ada', 'Ada']);
+  });
+
+  it('keep what only the browser can judge as it is', () => {
+    const iceServers = [{ urls: ['stun:localhost', 'turn:localhost'], username: 'ada', credential: 'x' }];
+    const worker = (): Worker => {
+      throw new Error('no option starts a worker');
+    };
+    const codec = { encode: String, decode: Number };
+    expect(parse({ app: 'seats', iceServers, worker, codec })).toMatchObject({ iceServers, worker, codec });
+    const ask = () => iceServers;
+    expect(parse({ app: 'seats', iceServers: ask }).iceServers).toBe(ask);
+  });
+
+  it('keep an empty list of ICE servers and `relay: false`', () => {
+    expect(parse({ app: 'x', iceServers: [], relay: false })).toMatchObject({ iceServers: [], relay: false });
+  });
+
+  it('take an address in browsers without `URL.canParse`', () => {
+    vi.stubGlobal('URL', Object.assign(class extends URL {}, { canParse: undefined }));
+    onTestFinished(() => void vi.unstubAllGlobals());
+    expect(parse({ app: 'x', signaling: 'https://x.test/s' }).signalingUrl).toBe('wss://x.test/s');
+  });
+
+  it.each<[string, unknown, string]>([
+    ['no options', undefined, 'openCluster: expected an object of options'],
+    ['a name in place of options', 'seats', 'openCluster: expected an object of options'],
+    [
+      'a misspelt option',
+      { app: 'x', signalling: '/x' },
+      'there is no option "signalling", only app, signaling',
+    ],
+    ['no app', {}, 'app: expected'],
+    ['an app without a name', { app: '' }, 'app: expected'],
+    ['a long name', { app: 'x'.repeat(101) }, "app: expected the app's name, of 1 to 100 characters"],
+    ['a name with half a character', { app: 'seats \ud83d' }, 'app: expected'],
+    ['an empty address', { app: 'x', signaling: '' }, 'signaling: expected an address such as wss://'],
+    ['an address of another kind', { app: 'x', signaling: 'ftp://x' }, 'received "ftp://x"'],
+    ['an address that is none', { app: 'x', signaling: 'wss://' }, 'received "wss://"'],
+    ['a port in place of an address', { app: 'x', signaling: 8080 }, 'signaling: expected'],
+    [
+      'an invitation that is no text',
+      { app: 'x', invitation: 7 },
+      'invitation: expected a string, received 7',
+    ],
+    [
+      'one ICE server without a list',
+      { app: 'x', iceServers: { urls: 'stun:x' } },
+      'iceServers: expected a list',
+    ],
+    ['ICE servers as texts', { app: 'x', iceServers: ['stun:x'] }, 'iceServers: expected a list'],
+    [
+      'a relay that is no boolean',
+      { app: 'x', relay: 'off' },
+      'relay: expected true or false, received "off"',
+    ],
+    ['a worker that is none', { app: 'x', worker: {} }, 'worker: expected the address'],
+    [
+      'an unknown quorum',
+      { app: 'x', quorum: 'all' },
+      'quorum: expected "fixed" or "dynamic", received "all"',
+    ],
+    [
+      "the lab's storage in memory",
+      { app: 'x', storage: 'memory' },
+      'storage: expected "indexeddb" or "opfs", received "memory"',
+    ],
+    ['a storage as the lab configures it', { app: 'x', storage: { kind: 'opfs' } }, 'storage: expected'],
+    ['an even number of voters', { app: 'x', voters: 4 }, 'voters: expected 3 or 5, received 4'],
+    ['a level in place of a logger', { app: 'x', logger: 'debug' }, 'logger: expected a function'],
+    ['a logger without all levels', { app: 'x', logger: { warn: String } }, 'logger: expected a function'],
+    ['an unknown codec', { app: 'x', codec: 'xml' }, 'codec: expected "json"'],
+    ['half a codec', { app: 'x', codec: { encode: String } }, 'codec: expected "json"'],
+  ])('are rejected by name: %s', (_what, options, problem) => {
+    expect(() => parse(options)).toThrow(TypeError);
+    expect(() => parse(options)).toThrow(problem);
+  });
+});

@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
+import { Scene } from '../../../support/interrupted/scene.ts';
+
+function inScene(hasSecondTab: boolean, test: (scene: Scene) => Promise<void>): Promise<void> {
+  const scene = new Scene(hasSecondTab);
+  return scene.tabs.time.run(test(scene));
+}
+
+it.each(['delete a replica', 'forget a room'])(
+  'the room stays listed if another tab joins while leave() is about to %s',
+  (step) =>
+    inScene(false, async (scene) => {
+      await scene.create(scene.host);
+      await scene.join(scene.tab);
+      const late = scene.tabs.openTab(scene.browser);
+      scene.steps.onStep = ({ name }) => (name === step ? scene.join(late) : undefined);
+      await scene.roomOf(scene.tab).leave();
+      await scene.roomOf(late).put('late', '1');
+      expect(await scene.listedLinks()).toEqual([scene.link]);
+    }),
+);
+
+it('the browser forgets a room that all of its tabs leave at once', () =>
+  inScene(true, async (scene) => {
+    await scene.create(scene.host);
+    await scene.join(...scene.ownTabs);
+    await Promise.all(scene.ownRooms.map((room) => room.leave()));
+    expect([scene.browser.storage.members, await scene.listedLinks()]).toEqual([[], []]);
+  }));
+
+it('leave() right after a rejoin also deletes the removed replica', () =>
+  inScene(false, async (scene) => {
+    const { tabs, tab, host } = scene;
+    tabs.options.config = { ...APP_DEFAULTS, timing: { ...APP_DEFAULTS.timing, removeLearnerMs: 5000 } };
+    await scene.create(host);
+    await scene.join(tab);
+    scene.close(tab);
+    await tabs.until(() => scene.roomOf(host).status.members.length === 1);
+    const room = await scene.open(tab);
+    await room.ready();
+    await room.leave();
+    expect([scene.browser.storage.members, await scene.listedLinks()]).toEqual([[], []]);
+  }));

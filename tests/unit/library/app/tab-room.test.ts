@@ -1,0 +1,232 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { TabRoom } from '../../../../src/library/app/tab-room.ts';
+import { TAKEN_LINK_KEY } from '../../../../src/library/api/taken-link.ts';
+import type { ClusterOptions, LogEvent } from '../../../../src/library/index.ts';
+import { createSecret, deriveKeys } from '../../../../src/tab/net/secret.ts';
+import type { RoomPlatform } from '../../../../src/library/platform.ts';
+import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { roomIdOf } from '../../../../src/cli/keeper/links.ts';
+import { inTabs } from '../../../support/sim-tabs.ts';
+
+const OPTIONS = { app: 'test', signaling: '/signaling' };
+const UNKNOWN = { code: 'bad-invitation', message: expect.stringContaining('the room’s link') as string };
+
+const storageOf = (tab: SimTab) => (tab.hook().simulated?.platform ?? expect.unreachable()).tabStorage;
+
+function take(tab: SimTab, link: string): void {
+  storageOf(tab).setItem(TAKEN_LINK_KEY, JSON.stringify({ link }));
+  // A taken link looks for its room in the real storage, of which Node warns.
+  vi.stubGlobal('localStorage', undefined);
+  onTestFinished(() => void vi.unstubAllGlobals());
+}
+
+const hasLink = (tab: SimTab) => storageOf(tab).getItem(TAKEN_LINK_KEY) !== null;
+
+/** The id of the room that the tab opens after a reload. */
+async function roomAfterReload(tab: SimTab, options: Partial<ClusterOptions> = {}): Promise<string> {
+  tab.closeWithGoodbye();
+  return (await tab.openCluster({ ...OPTIONS, ...options })).roomId;
+}
+
+it('the library and the keeper give a room the same id', async () => {
+  for (const secret of [...Array.from({ length: 50 }, createSecret), 'A'.repeat(22)])
+    expect((await deriveKeys(secret, 'app')).roomId).toBe(roomIdOf(secret));
+});
+
+it(
+  'a reloaded tab returns to its own room, and a new tab opens the last one',
+  inTabs(async (tabs) => {
+    const first = tabs.openTab();
+    const work = await first.createCluster(OPTIONS);
+    const home = await tabs.openTab(first.browser).createCluster(OPTIONS);
+    expect(await first.listClusters(OPTIONS)).toMatchObject([
+      { roomId: home.roomId },
+      { roomId: work.roomId },
+    ]);
+    expect((await tabs.openTab(first.browser).openCluster(OPTIONS)).roomId).toBe(home.roomId);
+    await first.deleteCluster({ ...OPTIONS, invitation: `#c=${'A'.repeat(22)}` });
+    expect(await roomAfterReload(first)).toBe(work.roomId);
+    expect(await roomAfterReload(first, { app: 'other' })).not.toBe(work.roomId);
+    expect(await roomAfterReload(first, { roomId: null })).toBe(work.roomId);
+    await first.deleteCluster({ ...OPTIONS, invitation: work.invitation });
+    expect(await roomAfterReload(first, { roomId: '' })).toBe(home.roomId);
+  }),
+);
+
+it(
+  'an id opens its room in a browser that has it, and asks any other for the link',
+  inTabs(async (tabs) => {
+    const { roomId, invitation } = await tabs.openTab().createCluster(OPTIONS);
+    const device = tabs.openTab();
+    await expect(device.openCluster({ ...OPTIONS, roomId })).rejects.toMatchObject(UNKNOWN);
+    await expect(device.openCluster({ ...OPTIONS, roomId, invitation: '#c=damaged' })).rejects.toMatchObject(
+      UNKNOWN,
+    );
+    await expect(device.openCluster({ ...OPTIONS, roomId: 7 as never })).rejects.toThrow(
+      'roomId: expected a string',
+    );
+    expect(await device.listClusters(OPTIONS)).toEqual([]);
+
+    await (await device.openCluster({ ...OPTIONS, invitation })).ready();
+    const later = tabs.openTab(device.browser);
+    await later.createCluster(OPTIONS);
+    expect(await roomAfterReload(later, { roomId })).toBe(roomId);
+  }),
+);
+
+it(
+  'beside an id, a taken link counts the first time, and always for its own room',
+  inTabs(async (tabs) => {
+    const founder = tabs.openTab();
+    const { roomId, invitation } = await founder.createCluster(OPTIONS);
+    founder.closeWithGoodbye();
+    const tab = tabs.openTab();
+    const own = await tab.createCluster(OPTIONS);
+    take(tab, invitation);
+    expect(await roomAfterReload(tab, { invitation, roomId: own.roomId })).toBe(roomId);
+    // The tab has reached no member, so its browser does not know the room yet.
+    expect(await roomAfterReload(tab, { invitation, roomId })).toBe(roomId);
+    await roomAfterReload(tab, { invitation: own.invitation });
+    expect(await roomAfterReload(tab, { invitation, roomId: own.roomId })).toBe(own.roomId);
+    await expect(roomAfterReload(tab, { invitation, roomId: '00000000' })).rejects.toMatchObject(UNKNOWN);
+    const mixed = { ...OPTIONS, invitation, roomId: own.roomId };
+    await expect(tab.deleteCluster(mixed)).rejects.toThrow('name different clusters');
+  }),
+);
+
+it(
+  'the id of a room leads to its successor, and self.id stays without localStorage',
+  inTabs(async (tabs) => {
+    const [first, { tab, cluster }] = await tabs.gather('AB');
+    const { roomId, self } = cluster;
+    first.tab.close();
+    await tabs.sleep(20_000);
+    await cluster.startAnew();
+    const successor = cluster.roomId;
+    expect(successor).not.toBe(roomId);
+    tab.closeWithGoodbye();
+    tab.browser.localStorage.clear();
+    expect(await tab.openCluster({ ...OPTIONS, roomId })).toMatchObject({ roomId: successor, self });
+  }),
+);
+
+it(
+  'self.id changes once the room is deleted from the browser',
+  inTabs(async (tabs) => {
+    const [, { tab, cluster }] = await tabs.gather('AB');
+    await tab.deleteCluster({ ...OPTIONS, invitation: cluster.invitation });
+    await tabs.until(() => cluster.status.phase === 'closed');
+    await tabs.sleep(1000);
+    expect((await tabs.open(tab)).cluster.self.id).not.toBe(cluster.self.id);
+  }),
+);
+
+it(
+  'a tab forgets its link when it creates a room, or when its room is left or deleted',
+  inTabs(async (tabs) => {
+    const [, creator, leaver, deleter, sibling] = await tabs.gather('ABCDD');
+    const closed = tabs.openTab(deleter.tab.browser);
+    const all = [creator.tab, leaver.tab, sibling.tab, closed];
+    for (const tab of all) take(tab, tabs.invitation);
+    const kept = () => all.map(hasLink);
+    await closed.deleteCluster({ ...OPTIONS, invitation: `#c=${'A'.repeat(22)}` });
+    expect(kept()).toEqual([true, true, true, true]);
+    await creator.tab.createCluster(OPTIONS);
+    await leaver.cluster.leave();
+    await closed.deleteCluster({ ...OPTIONS, invitation: tabs.invitation });
+    expect(kept()).toEqual([false, false, false, false]);
+  }),
+);
+
+it(
+  'a tab keeps its link when it leaves or deletes another room, and another app ignores it',
+  inTabs(async (tabs) => {
+    const { invitation } = await tabs.openTab().createCluster(OPTIONS);
+    const tab = tabs.openTab();
+    const left = await tab.createCluster(OPTIONS);
+    const deleted = await tab.createCluster(OPTIONS);
+    take(tab, invitation);
+    await tab.openCluster({ ...OPTIONS, invitation });
+    await left.leave();
+    await tab.deleteCluster({ ...OPTIONS, invitation: deleted.invitation });
+    const { roomId } = await tab.createCluster({ ...OPTIONS, app: 'other' });
+    expect(await roomAfterReload(tab, { app: 'other', invitation })).toBe(roomId);
+    expect(hasLink(tab)).toBe(true);
+  }),
+);
+
+it(
+  'leaving a room forgets the link to its predecessor',
+  inTabs(async (tabs) => {
+    const [first, { tab, cluster }] = await tabs.gather('AB');
+    take(tab, cluster.invitation);
+    first.tab.close();
+    await tabs.sleep(20_000);
+    await cluster.startAnew();
+    tab.closeWithGoodbye();
+    const successor = await tab.openCluster({ ...OPTIONS, roomId: cluster.roomId });
+    await successor.ready();
+    expect(hasLink(tab)).toBe(true);
+    await successor.leave();
+    expect(hasLink(tab)).toBe(false);
+  }),
+);
+
+it(
+  'a member’s page in a guest’s tab opens the browser’s own room, and never creates one',
+  inTabs(async (tabs) => {
+    const host = await tabs.openTab().createCluster(OPTIONS);
+    const options = { ...OPTIONS, invitation: await host.invite({ read: [''] }) };
+    const tab = tabs.openTab();
+    take(tab, options.invitation);
+    await tab.openGuest(options);
+    await expect(tab.openGuest({ ...options, app: 'other' })).rejects.toThrow('another app');
+    await expect(tab.openCluster(options)).rejects.toThrow('cannot create a room');
+    expect(await tab.listClusters(OPTIONS)).toEqual([]);
+    const { roomId } = await tabs.openTab(tab.browser).createCluster(OPTIONS);
+    expect(await roomAfterReload(tab, options)).toBe(roomId);
+  }),
+);
+
+it.each([
+  ['opens a page without a link', 1],
+  ['has signed out of an earlier room', 1],
+  ['has signed out', 0],
+  ['opens another app', 0],
+  ['opens a member link', 0],
+  ['has its own room', 0],
+  ['calls createCluster', 0],
+] as const)('a guest browser that %s gets %i warnings about a new room', (situation, count) =>
+  inTabs(async (tabs) => {
+    const { browser } = tabs.openTab();
+    const visit = async () => {
+      const host = await tabs.openTab().createCluster(OPTIONS);
+      const invitation = await host.invite({ read: [''] });
+      return { host, guest: await tabs.openTab(browser).openGuest({ ...OPTIONS, invitation }) };
+    };
+    const { host, guest } = await visit();
+    if (situation === 'has signed out of an earlier room') await visit();
+    if (situation.startsWith('has signed out')) await guest.forget();
+    if (situation === 'has its own room') await tabs.openTab(browser).createCluster(OPTIONS);
+
+    const events: LogEvent[] = [];
+    const options = {
+      ...OPTIONS,
+      ...(situation === 'opens another app' && { app: 'other' }),
+      ...(situation === 'opens a member link' && { invitation: host.invitation }),
+      logger: (event: LogEvent) => events.push(event),
+    };
+    const tab = tabs.openTab(browser);
+    await (situation === 'calls createCluster' ? tab.createCluster(options) : tab.openCluster(options));
+    expect(events.filter(({ message }) => message.includes('new, empty room'))).toHaveLength(count);
+  })(),
+);
+
+it('an id that two rooms have opens neither', async () => {
+  const platform = {
+    openCatalog: () => ({ list: () => Promise.resolve([{ secret: 'forged' }, { secret: 'real' }]) }),
+    roomIdOf: () => Promise.resolve('00000000'),
+  } as unknown as RoomPlatform;
+  const chosen = new TabRoom(platform, 'test').choose({ secret: null, roomId: '00000000' });
+  await expect(chosen).rejects.toMatchObject(UNKNOWN);
+});

@@ -1,0 +1,28 @@
+import { expect, it, vi } from 'vitest';
+import { CacheStore } from '../../../../../src/library/guests/cache/cache-store.ts';
+import type { HintStorage } from '../../../../../src/library/platform.ts';
+import { hintStorage } from '../../../../../src/sim/platform/device/browser.ts';
+
+const RIGHTS = { read: [], readOwn: [], actions: [], channels: [], presence: [] };
+const TERMS = { ...RIGHTS, id: 'invitation', name: null, label: null, expiresAt: null };
+const memory = hintStorage(new Map<string, string>());
+
+function denied(): HintStorage {
+  throw new DOMException('Access is denied.', 'SecurityError');
+}
+
+it.each([
+  ['the browser denies all access', denied, ''],
+  ['the terms alone exceed the size', () => memory, 'x'.repeat(256 * 1024)],
+])('a store keeps nothing and warns if %s', (_, storage, prefix) => {
+  const warn = vi.fn<(text: string) => void>();
+  const store = new CacheStore({
+    storage,
+    app: 'test',
+    grant: { invitation: TERMS.id, guest: 'guest' },
+    warn,
+  });
+  store.write({ terms: { ...TERMS, read: [prefix] }, expiresOn: null, views: [] });
+  expect(store.read()).toBeNull();
+  expect(warn).toHaveBeenCalledOnce();
+});

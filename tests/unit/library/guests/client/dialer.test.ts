@@ -1,0 +1,107 @@
+import { expect, it } from 'vitest';
+import { Dialer } from '../../../../../src/library/guests/client/dialer.ts';
+import type { Wire } from '../../../../../src/library/guests/network/network.ts';
+import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
+
+/** The members are named by their ranks. Only the dial number `welcomed` is admitted. Each wire closes after `holdMs`. */
+function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number, welcomed = 0) {
+  const clock = tabs.openTab().page;
+  const start = clock.now();
+  const dials: { rank: number; second: number }[] = [];
+  const members = ranks.map((rank) => ({ id: String(rank), isLocal: false }));
+  const unused = [...ranks];
+  const open = ({ id }: { id: string }) => {
+    const wire = {
+      send: (text: string) => text === 'p' && clock.soon(() => wire.onText('q')),
+      close: () => undefined,
+    } as unknown as Wire;
+    const count = dials.push({ rank: Number(id), second: Math.round((clock.now() - start) / 1000) });
+    if (count === welcomed) clock.after(1, () => wire.onText('.{"type":"welcome"}'));
+    clock.after(holdMs(count), () => wire.onClose());
+    return wire;
+  };
+  const dialer = new Dialer({
+    clock,
+    hello: { type: 'hello', version: 1, token: '', secret: '', tab: '' },
+    random: () => unused.shift() ?? 0,
+    search: () => ({ members, signaling: 'connected', dial: open, close: () => undefined }),
+    earlyRequests: () => [],
+    onWelcome: () => Promise.resolve(),
+    onMessage: () => undefined,
+    onProgress: () => undefined,
+    onLockedOut: () => undefined,
+    onChange: () => undefined,
+  });
+  return { dialer, dials, members };
+}
+
+it(
+  'the pause after a failed dial doubles up to eight seconds, also if the member has let the guest wait',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.5], (count) => (count === 5 ? 11_500 : 500));
+    await tabs.sleep(45_000);
+    dialer.close();
+    // Each pause ends at the next whole second.
+    expect(dials.map(({ second }) => second)).toEqual([0, 2, 5, 10, 19, 39]);
+  }),
+);
+
+it(
+  'a guest dials the members in the order of their ranks',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.7, 0.2, 0.5], () => 100);
+    await tabs.sleep(900);
+    dialer.close();
+    expect(dials.map(({ rank }) => rank)).toEqual([0.2, 0.5, 0.7]);
+  }),
+);
+
+it(
+  'a guest prefers a member in its browser that the server has listed first',
+  inTabs(async (tabs) => {
+    const { dialer, dials, members } = dial(tabs, [0.2, 0.5, 0.7], () => 500);
+    await tabs.sleep(100);
+    members[2] = { id: '0.7', isLocal: true };
+    await tabs.sleep(1300);
+    dialer.close();
+    expect(dials.map(({ rank }) => rank)).toEqual([0.2, 0.7, 0.5]);
+  }),
+);
+
+it.each([
+  { servedMs: 11_200, next: 18 },
+  { servedMs: 5200, next: 15 },
+])('a member that has served for $servedMs ms is dialled again at $next s', ({ servedMs, next }) =>
+  inTabs(async (tabs) => {
+    // The third dial is welcomed. Only a long stay cancels the two failures before it.
+    const { dialer, dials } = dial(tabs, [0.5], (count) => (count === 3 ? servedMs : 500), 3);
+    await tabs.sleep(20_000);
+    dialer.close();
+    expect(dials.slice(2, 4).map(({ second }) => second)).toEqual([5, next]);
+  })(),
+);
+
+it(
+  'a guest dials a further member after a second and a half without a response, and at most three at once',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.1, 0.2, 0.3, 0.4], () => 60_000);
+    await tabs.sleep(9000);
+    dialer.close();
+    // The first attempt stops counting after seven seconds.
+    expect(dials.map(({ second }) => second)).toEqual([0, 2, 4, 7]);
+  }),
+);
+
+it(
+  'a guest stays with its member if a dial of one that it prefers fails',
+  inTabs(async (tabs) => {
+    // The best member fails at once, so the other one serves.
+    const { dialer, dials } = dial(tabs, [0.1, 0.5], (count) => (count === 2 ? 600_000 : 100), 2);
+    await tabs.sleep(1000);
+    const { stream } = dialer;
+    await tabs.sleep(30_000);
+    expect(dials.map(({ rank }) => rank).slice(0, 3)).toEqual([0.1, 0.5, 0.1]);
+    expect([stream === null, dialer.stream === stream]).toEqual([false, true]);
+    dialer.close();
+  }),
+);

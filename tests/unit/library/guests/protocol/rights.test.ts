@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { Permit, type Want } from '../../../../../src/library/guests/protocol/rights.ts';
+import {
+  EXECUTOR_KEY,
+  RECEIPTS_PREFIX,
+  VERSION_KEY,
+} from '../../../../../src/library/seam/action-protocol.ts';
+import { GUESTS } from '../../../../../src/core/kv/reserved.ts';
+
+const permitOf = (...read: string[]) =>
+  new Permit({ read, actions: [], channels: [], presence: ['people'] }, 'tab');
+const range = (from: string, to: string | null) => ({ range: { from, to } });
+
+test.each<[Want, boolean]>([
+  [{ key: 'any' }, true],
+  [{ prefix: '' }, true],
+  [range('', null), true],
+  [{ key: 'x'.repeat(2048) }, true],
+  [{ key: 'x'.repeat(2049) }, false],
+  [{ prefix: 'x'.repeat(2049) }, false],
+  [range('x'.repeat(2049), null), false],
+  [{ key: `${GUESTS}door` }, false],
+  [{ prefix: GUESTS }, false],
+  [range(GUESTS, null), false],
+  [{ key: EXECUTOR_KEY }, true],
+  [{ key: VERSION_KEY }, true],
+  [{ key: `${RECEIPTS_PREFIX}tab` }, true],
+  [{ key: `${RECEIPTS_PREFIX}tab2` }, false],
+  [{ prefix: `${RECEIPTS_PREFIX}tab` }, false],
+])('the right to read everything covers case %# only if it is the app’s or its own', (want, isAllowed) => {
+  expect(permitOf('').allows(want)).toBe(isAllowed);
+});
+
+test.each<[Want, boolean]>([
+  [range('b/', 'b0'), true],
+  [range('b/1', 'b/2'), true],
+  [range('b.', 'b0'), false],
+  [range('b/', 'b1'), false],
+  [range('a/', 'b0'), false],
+  [range('b/', null), false],
+  [{ key: 'people/ada' }, true],
+  [{ key: 'people/ada/notes' }, false],
+  [{ key: 'people' }, false],
+  [{ prefix: 'people/' }, true],
+  [{ prefix: 'people/a' }, false],
+  [range('people/', 'people0'), false],
+])('two prefixes and a presence cover %j: %s', (want, isAllowed) => {
+  expect(permitOf('a/', 'b/').allows(want)).toBe(isAllowed);
+});

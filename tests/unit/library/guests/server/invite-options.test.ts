@@ -1,0 +1,21 @@
+import { expect, test } from 'vitest';
+import { parseTerms } from '../../../../../src/library/guests/server/invite-options.ts';
+
+const names = (count: number) => Array.from({ length: count }, (_, at) => `name ${at}`);
+
+test.each([
+  ['read', ['x'.repeat(1024)], ['x'.repeat(1025)]],
+  ['actions', ['x'.repeat(1024)], ['x'.repeat(1025)]],
+  ['channels', ['x'.repeat(128)], ['x'.repeat(129)]],
+  ['presence', ['x'.repeat(128)], ['x'.repeat(129)]],
+  ['read', names(100), names(101)],
+  ['read', [''], [1]],
+  ['actions', ['a'], ['']],
+  ['presence', ['\ufffftabraf'], ['\ufffftabraft']],
+  ['label', 'x'.repeat(1000), 'x'.repeat(1001)],
+  ['expiresAt', 51, 50],
+  ['expiresAt', null, Infinity],
+])('invite takes the first %s of case %#, and rejects the second', (option, good, bad) => {
+  expect(parseTerms({ [option]: good }, 50)).toMatchObject({ [option]: good });
+  expect(() => parseTerms({ [option]: bad }, 50)).toThrow(`${option}: expected`);
+});

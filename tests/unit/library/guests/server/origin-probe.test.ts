@@ -1,0 +1,48 @@
+import { describe, expect, it, vi } from 'vitest';
+import { MessageStream } from '../../../../../src/library/guests/protocol/message-stream.ts';
+import { OriginProbe } from '../../../../../src/library/guests/server/origin-probe.ts';
+import { IceServers } from '../../../../../src/library/platform.ts';
+import { inTabs } from '../../../../support/sim-tabs.ts';
+
+const OPTIONS = {
+  app: 'test',
+  signalingUrl: 'wss://app.test/signaling',
+  reconnectMs: [1, 1],
+  iceServers: new IceServers([], null, () => undefined),
+} as const;
+
+describe('the probe of a restored room', () => {
+  it.each([
+    ['of its own origin once', { type: 'origin', isSame: true }, 1, 0],
+    ['of release 0.4.0 once', { type: 'refused', reason: 'version' }, 1, 0],
+    ['of another origin every five seconds', { type: 'origin', isSame: false }, 3, 3],
+    ['that is full every five seconds', { type: 'refused', reason: 'full' }, 3, 0],
+  ])('asks a member %s, until it is closed', (_name, answer, questions, forks) =>
+    inTabs(async (tabs) => {
+      const host = tabs.openTab();
+      const keys = await host.guestNetwork.createGuestKeys();
+      const onQuestion = vi.fn((stream: MessageStream) => stream.send(answer));
+      host.guestNetwork.listen(keys, OPTIONS, (wire) => {
+        const stream: MessageStream = new MessageStream(wire, host.page, {
+          onMessage: () => onQuestion(stream),
+          onEnd: () => undefined,
+        });
+      });
+      const { page, guestNetwork } = tabs.openTab();
+      const onFork = vi.fn();
+      const probe = new OriginProbe({
+        clock: page,
+        origin: 'origin',
+        proof: Promise.resolve('proof'),
+        search: (onChange) => guestNetwork.search(keys.address, OPTIONS, onChange),
+        onFork,
+      });
+      await tabs.sleep(14_000);
+      probe.close();
+      await tabs.sleep(14_000);
+      expect(onQuestion).toHaveBeenCalledTimes(questions);
+      expect(onFork).toHaveBeenCalledTimes(forks);
+      expect([...tabs.links.sockets]).toHaveLength(1);
+    })(),
+  );
+});

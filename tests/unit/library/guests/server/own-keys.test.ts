@@ -1,0 +1,78 @@
+import { expect, it, vi } from 'vitest';
+import { MessageStream } from '../../../../../src/library/guests/protocol/message-stream.ts';
+import { openWith, type Tx } from '../../../../support/sim-actions.ts';
+import { FORBIDDEN, rawGuest, visitWith } from '../../../../support/sim-guests.ts';
+import { inTabs } from '../../../../support/sim-tabs.ts';
+
+const actions = {
+  async answer(tx: Tx, choice: string) {
+    const earlier = await tx.entries({ prefix: `answers/${tx.caller}/` });
+    tx.put(`answers/${tx.caller}/${earlier.length}`, choice);
+  },
+};
+const APP = { version: 1, actions };
+const RIGHTS = { readOwn: ['answers/'], actions: ['answer'] };
+
+it(
+  'a guest reads, watches and predicts its own keys, and those of nobody else',
+  inTabs(
+    async (tabs) => {
+      const { cluster } = await openWith(tabs, APP);
+      const link = await cluster.invite(RIGHTS);
+      const ann = await visitWith(tabs, link, APP);
+      const bob = await visitWith(tabs, link, APP);
+      const own = `answers/${ann.guest.self.id}`;
+      const other = `answers/${bob.guest.self.id}`;
+      const shown: string[] = [];
+      ann
+        .live({ prefix: own })
+        .subscribe(({ entries, pending }) => shown.push(`${entries.length} ${pending}`));
+      await tabs.until(() => shown.length === 2);
+      await Promise.all([ann.run('answer', 'A'), bob.run('answer', 'B')]);
+      expect(shown.slice(1)).toEqual(['0 false', '1 true', '1 false']);
+      expect(await ann.guest.entries({ prefix: own })).toMatchObject([{ value: 'A' }]);
+      expect((await ann.guest.watch({ key: `${own}/0` }).next()).value).toMatchObject({ value: 'A' });
+      expect(ann.guest.status.invitation).toMatchObject({ readOwn: ['answers/'], read: [] });
+
+      await expect(ann.guest.get(`${other}/0`)).rejects.toMatchObject(FORBIDDEN);
+      const { stream, received } = await rawGuest(tabs, link);
+      const prefixes = ['answers/', 'answers/guest-', other, own];
+      for (const [id, prefix] of prefixes.entries()) stream.send({ type: 'watch', id, scope: { prefix } });
+      await tabs.sleep(1000);
+      expect(received.slice(1)).toMatchObject(prefixes.map(() => ({ code: 'forbidden' })));
+    },
+    { networkMs: [20, 20] },
+  ),
+);
+
+it(
+  'a guest does not ask for its own keys at a member that does not grant them, and its actions go on',
+  inTabs(async (tabs) => {
+    const { cluster, tab } = await openWith(tabs, APP);
+    const { guest, live, run } = await visitWith(tabs, await cluster.invite(RIGHTS), APP);
+    const view = live({ prefix: `answers/${guest.self.id}` });
+    await run('answer', 'A');
+
+    // From now on, the member welcomes its guests as one of 0.3.0 does.
+    const sent: object[] = [];
+    const send = Reflect.get(MessageStream.prototype, 'send');
+    const spy = vi.spyOn(MessageStream.prototype, 'send').mockImplementation(function (
+      this: MessageStream,
+      message,
+    ) {
+      // Such a member takes no early requests either.
+      this.wire.onEarlyData = () => undefined;
+      sent.push(message as object);
+      send.call(this, { ...(message as object), grantsOwnKeys: undefined });
+    });
+    try {
+      tab.worker?.crash();
+      await tabs.until(() => view.getSnapshot().error !== null);
+      await run('answer', 'B');
+    } finally {
+      spy.mockRestore();
+    }
+    expect(view.getSnapshot().error).toMatchObject(FORBIDDEN);
+    expect(JSON.stringify(sent)).not.toContain('answers/guest-');
+  }),
+);

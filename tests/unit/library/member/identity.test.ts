@@ -1,0 +1,36 @@
+import { expect, it } from 'vitest';
+import { Identity } from '../../../../src/library/member/identity.ts';
+import type { PageMesh } from '../../../../src/tab/supervisor/platform.ts';
+import { Topics } from '../../../../src/tab/supervisor/topics.ts';
+
+// Simulated tabs greet as they connect. Real ones greet later, and a third page may name their member before that.
+it('a browser that does not know the time asks a page as soon as that has greeted', () => {
+  let hasGreeted = false;
+  const asked: string[] = [];
+  const mesh = {
+    knownPeers: () => [{ page: 'other', memberId: 'member', isLocal: false }],
+    reads: () => hasGreeted,
+    send: (page: string) => hasGreeted && asked.push(page) > 0,
+  } as unknown as PageMesh;
+  const listeners = new Set<() => void>();
+  const platform = {
+    clock: { now: () => 0, deviceNow: () => 0, after: () => () => undefined },
+    browserStorage: { getItem: () => null, setItem: () => undefined, removeItem: () => undefined },
+    claimSelfId: () => Promise.resolve('id'),
+  };
+  new Identity(
+    {
+      topics: new Topics(
+        () => mesh,
+        () => undefined,
+      ),
+      listeners,
+      setup: { platform },
+      supervisor: { keys: { clusterId: 'cluster' }, run: { mesh, status: null, peers: () => [] } },
+    } as unknown as ConstructorParameters<typeof Identity>[0],
+    'id',
+  );
+
+  for (hasGreeted of [false, true, true]) for (const listener of listeners) listener();
+  expect(asked).toEqual(['other']);
+});

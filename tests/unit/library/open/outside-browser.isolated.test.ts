@@ -1,0 +1,57 @@
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import {
+  ClusterError,
+  createCluster,
+  deleteCluster,
+  listClusters,
+  openCluster,
+} from '../../../../src/library/index.ts';
+
+const PAGE = { document: {}, location: { origin: 'http://localhost:3000' } };
+const JSDOM = { ...PAGE, navigator: { userAgent: 'Mozilla/5.0 (linux) AppleWebKit/537.36 jsdom/26.1.0' } };
+const HAPPY_DOM = { ...PAGE, navigator: { userAgent: 'Mozilla/5.0 AppleWebKit/537.36 HappyDOM/20.0.0' } };
+const BROWSER = { ...PAGE, navigator: { userAgent: 'Mozilla/5.0 Firefox/90.0' } };
+
+function stub(globals: object): void {
+  for (const [name, value] of Object.entries(globals)) vi.stubGlobal(name, value);
+}
+
+afterEach(() => vi.unstubAllGlobals());
+
+describe.each([
+  ['Node', {}],
+  ['jsdom', JSDOM],
+  ['jsdom that claims a secure context', { ...JSDOM, isSecureContext: true }],
+  ['happy-dom that denies a secure context', { ...HAPPY_DOM, isSecureContext: false }],
+])('in %s', (_name, globals) => {
+  it('all four functions point to tabraft/testing', async () => {
+    stub(globals);
+    const app = 'seats';
+    const calls = [
+      openCluster({ app }),
+      createCluster({ app }),
+      listClusters({ app }),
+      deleteCluster({ app, invitation: '' }),
+    ];
+    for (const error of await Promise.all(calls.map((call) => call.catch((reason: unknown) => reason)))) {
+      expect(error).toBeInstanceOf(ClusterError);
+      expect(error).toMatchObject({ code: 'not-running', outcome: 'failed' });
+      expect(String(error)).toContain('tabraft/testing');
+    }
+  });
+});
+
+it.each([
+  [true, /^This browser lacks Worker, navigator.locks, indexedDB: it may be too old.$/],
+  [false, /^http:\/\/localhost:3000 is not secure/],
+])('a real browser says what it lacks (secure: %s)', async (isSecureContext, message) => {
+  stub({ ...BROWSER, isSecureContext });
+  await expect(openCluster({ app: 'seats' })).rejects.toThrow(message);
+});
+
+it('a browser that is too old is not said to block storage', async () => {
+  stub({ ...BROWSER, isSecureContext: true, indexedDB: {} });
+  await expect(openCluster({ app: 'seats' })).rejects.toThrow(
+    /lacks .*indexedDB.databases: it may be too old/,
+  );
+});

@@ -1,0 +1,135 @@
+// The missing voter returns while a tab is moving to a successor. The spies only make one step slow, as a large state would.
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { ReplicaSweep } from '../../../../src/library/recovery/replica-sweep.ts';
+import { Rollbacks } from '../../../../src/library/rollbacks/rollbacks.ts';
+import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+
+/** Opens the link in a new tab of the browser, and tells whether its data or a rollback has the key. */
+async function reaches(tabs: SimTabs, { tab }: OpenTab, link: string, key: string): Promise<boolean> {
+  tabs.invitation = link;
+  const { cluster } = await tabs.open(tabs.openTab(tab.browser));
+  await tabs.sleep(15_000);
+  const saved = await Promise.all(
+    (await cluster.rollbacks()).map(({ backup }) => tabs.time.holdFor(backup.text())),
+  );
+  const entry = await cluster.get(key, { consistency: 'local' });
+  return entry !== null || saved.some((text) => text.includes(`"${key}"`));
+}
+
+it(
+  'startAnew() keeps a write that is acknowledged after it has taken its copy',
+  inTabs(async (tabs) => {
+    const [ada, bob] = await tabs.gather('ab');
+    const link = bob.cluster.invitation;
+    ada.tab.closeWithGoodbye();
+    await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its sweep below
+    const { examine } = ReplicaSweep.prototype;
+    const spy = vi.spyOn(ReplicaSweep.prototype, 'examine');
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementationOnce(async function (this: ReplicaSweep, ...given) {
+      await examine.apply(this, given);
+      await tabs.open(ada.tab);
+      await bob.cluster.put('late', '1');
+      ada.tab.closeWithGoodbye();
+    });
+    await bob.cluster.startAnew().catch(() => undefined);
+    await tabs.sleep(1000);
+    bob.tab.closeWithGoodbye();
+    expect(await reaches(tabs, bob, link, 'late')).toBe(true);
+  }),
+);
+
+it(
+  'joinOtherSide() does not hide the writes of another tab that regains its quorum during the move',
+  inTabs(async (tabs) => {
+    const [ada, bob, second, cleo] = await tabs.gather('abbc');
+    const link = bob.cluster.invitation;
+    ada.tab.closeWithGoodbye();
+    cleo.tab.closeWithGoodbye();
+    bob.tab.closeWithGoodbye();
+    second.tab.closeWithGoodbye();
+    const founder = await tabs.open(cleo.tab);
+    await tabs.until(() => founder.cluster.status.advice === 'start-anew');
+    await founder.cluster.startAnew();
+    tabs.invitation = link;
+    const mover = await tabs.open(bob.tab);
+    const stayer = await tabs.open(second.tab);
+    await tabs.until(() => mover.cluster.status.advice === 'join-other-side');
+
+    const spy = vi.spyOn(Rollbacks.prototype, 'carryTo');
+    onTestFinished(() => spy.mockRestore());
+    spy.mockImplementationOnce(async () => {
+      await tabs.open(ada.tab);
+      await tabs.until(() => stayer.cluster.status.phase === 'ready');
+    });
+    await mover.cluster.joinOtherSide();
+    await tabs.sleep(30_000);
+    await stayer.cluster.put('late', '1');
+    await tabs.sleep(1000);
+    for (const { tab } of [ada, mover, stayer]) tab.closeWithGoodbye();
+    expect(await reaches(tabs, bob, link, 'late')).toBe(true);
+  }),
+);
+
+it(
+  'a tab that regains its quorum undoes the redirect, even without localStorage',
+  inTabs(async (tabs) => {
+    const [ada, bob, second] = await tabs.gather('abb');
+    const link = bob.cluster.invitation;
+    const { localStorage } = bob.tab.browser;
+    ada.tab.closeWithGoodbye();
+    await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+    await bob.cluster.startAnew();
+    bob.tab.closeWithGoodbye();
+    localStorage.clear();
+    localStorage.set = () => localStorage;
+    await tabs.open(ada.tab);
+    await second.cluster.put('late', '1');
+    await tabs.sleep(1000);
+    second.tab.closeWithGoodbye();
+    expect(await reaches(tabs, bob, link, 'late')).toBe(true);
+  }),
+);
+
+it.each(['was open', 'opens'])(
+  'without localStorage, startAnew() does not hide the write of a tab that %s during the move',
+  (when) =>
+    inTabs(async (tabs) => {
+      const [ada, bob, second] = await tabs.gather('abb');
+      const link = bob.cluster.invitation;
+      const { localStorage } = bob.tab.browser;
+      localStorage.clear();
+      localStorage.set = () => localStorage;
+      if (when === 'opens') second.tab.closeWithGoodbye();
+      ada.tab.closeWithGoodbye();
+      await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+
+      const spy = vi.spyOn(Rollbacks.prototype, 'carryTo');
+      onTestFinished(() => spy.mockRestore());
+      spy.mockImplementationOnce(async () => {
+        await tabs.open(ada.tab);
+        const { cluster } = when === 'opens' ? await tabs.open(second.tab) : second;
+        await cluster.put('late', '1');
+        if (when === 'was open') await cluster.close();
+        await tabs.sleep(1000);
+      });
+      await bob.cluster.startAnew();
+      for (const { tab } of [bob, second]) tab.closeWithGoodbye();
+      expect(await reaches(tabs, bob, link, 'late')).toBe(true);
+    })(),
+);
+
+it(
+  'without localStorage, the only tab of a browser still redirects the old link',
+  inTabs(async (tabs) => {
+    const [ada, bob] = await tabs.gather('ab');
+    const { localStorage } = bob.tab.browser;
+    localStorage.set = () => localStorage;
+    ada.tab.closeWithGoodbye();
+    await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+    await bob.cluster.startAnew();
+    expect(await bob.tab.listClusters({ app: 'test' })).toHaveLength(1);
+  }),
+);

@@ -1,0 +1,140 @@
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
+import { Topics } from '../../../../src/tab/supervisor/topics.ts';
+import {
+  inSlowRoom,
+  MOBILE,
+  noise,
+  ROW_BYTES,
+  SLOW_LINES,
+  type SlowRoom,
+} from '../../../support/slow-room.ts';
+
+const MB = 1_000_000;
+
+const keysOf = (bytes: number): string[] => Array.from({ length: bytes / ROW_BYTES }, (_, at) => `row/${at}`);
+
+/** Gives the members and a guest their actions. `executors` collects the tabs that run them. */
+async function openCallers(room: SlowRoom) {
+  const executors = new Set<string>();
+  const optionsOf = (name: string) => ({
+    version: 1,
+    actions: {
+      store(tx: ActionScope<string>, key: string, value: string): void {
+        executors.add(name);
+        tx.put(key, value);
+      },
+      generate(tx: ActionScope<string>, bytes: number): void {
+        executors.add(name);
+        for (const key of keysOf(bytes)) tx.put(key, noise(key, ROW_BYTES));
+      },
+    },
+  });
+  const [first, second, third] = room.members;
+  const leader = { ...first, ...withActions(first.cluster, optionsOf('leader')) };
+  await leader.run('store', 'small', '');
+  const follower = { ...second, ...withActions(second.cluster, optionsOf('follower')) };
+  const impatient = withActions(third.cluster, { ...optionsOf('impatient'), timeoutMs: 10_000 });
+  const invitation = await first.cluster.invite({ actions: ['store', 'generate'] });
+  const tab = room.openTab();
+  // The guest's calls take the longest route, through a follower.
+  tab.browser.blocked.add(first.tab.browser).add(third.tab.browser);
+  const opened = await tab.openGuest({ app: 'test', signaling: '/signaling', invitation });
+  await opened.ready();
+  const guest = { tab, ...withActions(opened, optionsOf('guest')) };
+  return { leader, follower, impatient, guest, executors };
+}
+
+type Caller = Awaited<ReturnType<typeof openCallers>>['impatient'];
+
+function importRows({ run }: Caller, bytes: number): Promise<unknown> {
+  return Promise.all(keysOf(bytes).map((key) => run('store', key, noise(key, ROW_BYTES))));
+}
+
+describe.each(SLOW_LINES)('at $mbps Mbit/s, $path', (line) => {
+  it.each(['follower', 'guest', 'leader'] as const)(
+    'a %s imports 1 MB through actions, while others call small ones',
+    (name) =>
+      inSlowRoom(line, async (room) => {
+        const callers = await openCallers(room);
+        await room.slowDown();
+        const callSmall = async ({ run }: Caller): Promise<void> => {
+          for (let count = 0; count < 3; count += 1) await run('store', 'small', String(count));
+        };
+        const { durationMs } = await room.expectCalm(() =>
+          Promise.all([
+            importRows(callers[name], MB),
+            callSmall(callers.impatient),
+            callSmall(callers.guest),
+          ]),
+        );
+        expect([...callers.executors]).toEqual(['leader']);
+        expect(await callers.leader.cluster.entries({ prefix: 'row/' })).toHaveLength(MB / ROW_BYTES);
+        expect(durationMs).toBeLessThan(2 * room.msFor(2 * MB));
+        expect(callers[name].tab.browser.uplink.sentBytes).toBeLessThan(
+          1.4 * (name === 'leader' ? 2 * MB : MB),
+        );
+      })(),
+  );
+
+  it(
+    'calls wait for an action that writes 2 MB without being resent, unless they have an explicit timeout',
+    inSlowRoom(line, async (room) => {
+      const { leader, follower, impatient, guest, executors } = await openCallers(room);
+      await room.slowDown();
+      await room.expectCalm(async () => {
+        const large = follower.run('generate', 2 * MB);
+        await room.tabs.sleep(1000);
+        await Promise.all([
+          large,
+          leader.run('store', 'small', ''),
+          importRows(guest, 2 * ROW_BYTES),
+          expect(impatient.run('store', 'small', '')).rejects.toMatchObject({ code: 'timed-out' }),
+        ]);
+      });
+      expect([...executors]).toEqual(['leader']);
+      expect(guest.tab.browser.uplink.sentBytes).toBeLessThan(4 * ROW_BYTES);
+    }),
+  );
+});
+
+it(
+  'small actions succeed while the executor’s tab imports with transactions',
+  inSlowRoom(MOBILE, async (room) => {
+    const { leader, follower, guest, executors } = await openCallers(room);
+    await room.slowDown();
+    await room.expectCalm(() =>
+      Promise.all([
+        ...keysOf(1.5 * MB).map((put) =>
+          leader.cluster.transact({ then: [{ put, value: noise(put, ROW_BYTES) }] }),
+        ),
+        ...[leader, follower, guest].map(({ run }) => run('store', 'small', '')),
+      ]),
+    );
+    expect([...executors]).toEqual(['leader']);
+  }),
+);
+
+it(
+  'an import outlasts the default timeout if only the caller’s line is slow',
+  inSlowRoom(MOBILE, async (room) => {
+    const { follower } = await openCallers(room);
+    await room.slowDown([follower.tab]);
+    const { durationMs } = await room.expectCalm(() => importRows(follower, 3 * MB));
+    expect(durationMs).toBeGreaterThan(30_000);
+  }),
+);
+
+it(
+  'large requests that were lost are resent within the default timeout',
+  inSlowRoom(MOBILE, async (room) => {
+    const { follower } = await openCallers(room);
+    await room.slowDown();
+    const dropping = vi.spyOn(Topics.prototype, 'transmit').mockImplementation(() => undefined);
+    onTestFinished(() => dropping.mockRestore());
+    const imported = importRows(follower, 3 * ROW_BYTES);
+    await room.tabs.until(() => JSON.stringify(dropping.mock.calls).includes('row/2'));
+    dropping.mockRestore();
+    await expect(imported).resolves.toHaveLength(3);
+  }),
+);

@@ -1,0 +1,122 @@
+import { describe, expect, it } from 'vitest';
+import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
+import { withActions } from '../../../../src/library/actions/index.ts';
+import type { Cluster } from '../../../../src/library/index.ts';
+import { blobOf, filesOf, summaryOf } from '../../../support/file-recipe.ts';
+import { play } from '../../../support/play-block.ts';
+import { fillRows, inSlowRoom, MOBILE, noise } from '../../../support/slow-room.ts';
+
+const blocks = (await codeBlocksOf('docs/recipes.md')).filter(({ code }) => /\broom(\.\w| =)/.test(code));
+const [migration, saving, restoring, list] = blocks;
+
+interface List {
+  insertItem(id: string, text: string): Promise<void>;
+  moveItem(id: string): Promise<void>;
+  deleteItem(id: string): Promise<void>;
+}
+
+it('this file covers each recipe that uses a room', () => {
+  expect([...new Set(blocks.map(({ heading }) => heading))]).toEqual([
+    'Migrate data',
+    'Move to another domain',
+    'An ordered list',
+    'Store a file',
+  ]);
+});
+
+describe.each(['direct', 'relayed'] as const)('with the leader on the mobile line, %s', (path) => {
+  const line = { ...MOBILE, path };
+
+  it(
+    'two members migrate 500 KB',
+    inSlowRoom(line, async (room) => {
+      const [leader, follower, other] = room.members;
+      const then = Array.from({ length: 100 }, (_, at) => ({
+        put: `dish/${at}`,
+        value: noise(`${at}`, 5000),
+      }));
+      await leader.cluster.transact({ then });
+      await room.slowDown([leader.tab]);
+      await room.expectCalm(() =>
+        Promise.all([follower, leader].map(({ cluster }) => play(migration, { room: cluster, withActions }))),
+      );
+      const dish = await other.cluster.get('dish/7');
+      expect(dish?.value).toBe(JSON.stringify({ name: noise('7', 5000), portions: 4 }));
+    }),
+  );
+
+  it(
+    'a room of 500 KB moves to another domain, where its members and a guest follow',
+    inSlowRoom(line, async (room) => {
+      const options = { app: 'potluck', signaling: '/signaling' };
+      for (const { tab } of room.members) tab.close();
+      const old = await room.openTab().openCluster(options);
+      await fillRows(old, 10);
+      const invitation = await old.invite({ read: ['row/'] });
+      const files: unknown[] = [];
+      const anchor = { href: null, click: (): number => files.push(anchor.href) };
+      const document = { createElement: () => anchor, querySelector: () => ({ files }) };
+      const tab = room.openTab();
+      await room.slowDown();
+      await play(saving, { room: old, document, URL: { createObjectURL: (blob: Blob) => blob } });
+      const cluster = await play<Cluster>(
+        restoring,
+        { document, createCluster: tab.createCluster.bind(tab) },
+        'room',
+      );
+      await cluster.ready();
+      await room.expectCalm(async () => {
+        const join = () => room.openTab().openCluster({ ...options, invitation: cluster.invitation });
+        const others = await Promise.all([
+          join(),
+          join(),
+          room.openTab().openGuest({ ...options, invitation }),
+        ]);
+        const read = await Promise.all(others.map((other) => other.entries({ prefix: 'row/' })));
+        expect(read.map(({ length }) => length)).toEqual([10, 10, 10]);
+      }, [{ tab, cluster }]);
+    }),
+  );
+
+  it(
+    'three members edit a list of 1,600 items at once',
+    inSlowRoom(line, async (room) => {
+      const [leader] = room.members;
+      const idOf = (at: number): string => noise(String(at), 36);
+      await leader.cluster.put(
+        'list/order',
+        JSON.stringify(Array.from({ length: 1600 }, (_, at) => idOf(at))),
+      );
+      await room.slowDown([leader.tab]);
+      const edit = async (cluster: Cluster, at: number): Promise<void> => {
+        const own = await play<List>(
+          list,
+          { room: cluster, show: () => undefined },
+          '{ insertItem, moveItem, deleteItem }',
+        );
+        await own.insertItem(`new-${at}`, 'text');
+        await own.moveItem(idOf(at));
+        await own.deleteItem(idOf(at + 3));
+      };
+      await room.expectCalm(() => Promise.all(room.members.map(({ cluster }, at) => edit(cluster, at))));
+      const order = JSON.parse((await leader.cluster.get('list/order'))?.value ?? '') as string[];
+      expect([order.length, order[0]]).toEqual([1600, idOf(6)]);
+      expect(new Set(order.slice(-6))).toEqual(new Set([0, 1, 2].flatMap((at) => [`new-${at}`, idOf(at)])));
+    }),
+  );
+
+  it.each([
+    ['leader', 0],
+    ['follower', 1],
+  ] as const)('a %s stores a file of 500 KB', (_, at) =>
+    inSlowRoom(line, async (room) => {
+      const writer = await filesOf(room.members[at]);
+      const reader = await filesOf(room.members[2]);
+      const blob = blobOf('image/png', 500_000);
+      await room.slowDown([room.members[0].tab]);
+      const { slowestWriteMs } = await room.expectCalm(() => writer.saveFile('photo', blob));
+      expect(summaryOf(await reader.loadFile('photo'))).toBe(summaryOf(blob));
+      expect(slowestWriteMs).toBeLessThan(3000);
+    })(),
+  );
+});

@@ -1,0 +1,13 @@
+import { expect, it } from 'vitest';
+import { OpenSides } from '../../../../src/library/successors/open-sides.ts';
+
+it('keeps an announcer that is open among many that have gone, and forgets those', () => {
+  const sides = new OpenSides();
+  const add = (secret: string, isOpen: () => boolean) =>
+    sides.add(secret, { secret, base: null, isSuccessor: false }, isOpen);
+  let areBack = false;
+  add('open', () => true);
+  for (let page = 0; page < 100; page += 1) add(`gone ${page}`, () => areBack);
+  areBack = true;
+  expect(sides.all.map(({ secret }) => secret)).toEqual(['open', 'gone 99']);
+});

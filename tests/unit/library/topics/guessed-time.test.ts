@@ -1,0 +1,158 @@
+import { describe, expect, it, vi } from 'vitest';
+import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
+import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
+import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+
+const HOUR_MS = 3_600_000;
+const ACTIONS = {
+  start: (tx: ActionScope<string>) => tx.schedule('end', { action: 'end', at: tx.now + HOUR_MS }),
+  end: (tx: ActionScope<string>) => tx.put('auction', 'closed'),
+};
+
+/** Returns a function that says how far a tab's estimate has moved from the room's present time. */
+function noteTime(tabs: SimTabs, { cluster }: OpenTab): (opened: OpenTab) => number {
+  const offsetMs = cluster.now() - tabs.time.now;
+  return (opened) => Math.abs(partsOf(opened.cluster).sharedClock.estimate() - tabs.time.now - offsetMs);
+}
+
+/** Checks each tab's time again and again, because a timer would fire in a single wrong moment. */
+async function expectSteady(tabs: SimTabs, all: readonly OpenTab[], movedMs: (opened: OpenTab) => number) {
+  for (let waitedMs = 0; waitedMs < 45_000; waitedMs += 100) {
+    await tabs.sleep(100);
+    expect(Math.max(...all.map(movedMs))).toBeLessThan(100);
+  }
+}
+
+function copyOf(tabs: SimTabs, { tab: { browser } }: OpenTab, hours: number) {
+  const tab = tabs.openTab();
+  tab.browser.restore(browser.backUp());
+  tab.browser.epochMs = browser.epochMs + hours * HOUR_MS;
+  return tab;
+}
+
+describe('a room keeps its time', () => {
+  it.each([
+    ['ABC', 0, 2],
+    ['ABC', 0, -2],
+    ['ABC', 1, 2],
+    ['AB', 0, 2],
+    ['AB', 0, -2],
+    ['AB', 1, 2],
+    ['AKB', 1, 2],
+  ] as const)(
+    'in %s, when a copy of tab %i opens with a date that is off by %i hours',
+    (letters, at, hours) =>
+      inTabs(async (tabs) => {
+        const all: OpenTab[] = await tabs.gather(letters);
+        const [first, second] = all as [OpenTab, OpenTab];
+        const movedMs = noteTime(tabs, first);
+        const tab = copyOf(tabs, at === 0 ? first : second, hours);
+        await withActions(first.cluster, { version: 1, actions: ACTIONS }).run('start');
+        const copy = await tabs.open(tab, letters[at] === 'K');
+        await expectSteady(tabs, all, movedMs);
+        expect([await first.cluster.get('auction'), movedMs(copy) < 100]).toEqual([null, true]);
+      })(),
+  );
+
+  // The seed decides whether the copy's page tells its time before a follower's node has set it apart.
+  it.each(['ABC', 'AB'].flatMap((letters) => [1, 2, 3, 4].map((seed) => [letters, seed] as const)))(
+    'in %s, when a copy of the leader has been offline for a minute, with the seed %i',
+    (letters, seed) =>
+      inTabs(
+        async (tabs) => {
+          const all: OpenTab[] = await tabs.gather(letters);
+          const [leader] = all as [OpenTab];
+          const movedMs = noteTime(tabs, leader);
+          const tab = copyOf(tabs, leader, 2);
+          tab.browser.isOffline = true;
+          const copy = await tabs.open(tab);
+          // A copy of the only voter can write, and so begins a fork.
+          if (letters === 'AB') await copy.cluster.put('side', 'copy');
+          await leader.cluster.put('side', 'original');
+          await tabs.sleep(60_000);
+          tab.browser.isOffline = false;
+          await expectSteady(tabs, all, movedMs);
+        },
+        { seed },
+      )(),
+  );
+
+  it.each([
+    ['AB', 0, 2],
+    ['AB', 0, -2],
+    ['AK', 1, 2],
+  ] as const)(
+    'in %s, when its only voter, tab %i, is restored with a date that is off by %i hours',
+    (letters, at, hours) =>
+      inTabs(async (tabs) => {
+        const all = await tabs.gather(letters);
+        const [voter, other] = at === 0 ? all : [all[1], all[0]];
+        const movedMs = noteTime(tabs, other);
+        voter.tab.close();
+        const restored = await tabs.open(copyOf(tabs, voter, hours), letters[at] === 'K');
+        await expectSteady(tabs, [other], movedMs);
+        expect([restored.cluster.status.role, movedMs(restored) < 100]).toEqual(['leader', true]);
+      })(),
+  );
+
+  it.each([3_600_000, 55_000])(
+    'when its only voter sleeps for a minute, and its date is set back by %i ms',
+    (backMs) =>
+      inTabs(async (tabs) => {
+        const [voter, other] = await tabs.gather('AB');
+        const { browser } = voter.tab;
+        const movedMs = noteTime(tabs, other);
+        browser.sleep();
+        await tabs.sleep(60_000);
+        browser.epochMs -= backMs;
+        browser.isOffline = true;
+        browser.wake();
+        await tabs.sleep(3000);
+        browser.isOffline = false;
+        await expectSteady(tabs, [other], movedMs);
+        expect(movedMs(voter)).toBeLessThan(100);
+      })(),
+  );
+});
+
+it(
+  'tabs that open together, and so all guess, take the time of the leader at once',
+  inTabs(async (tabs) => {
+    const [voter, other] = await tabs.gather('AB');
+    const movedMs = noteTime(tabs, voter);
+    for (const { tab } of [voter, other]) tab.crash();
+    other.tab.browser.epochMs -= HOUR_MS;
+    const all = await Promise.all([tabs.open(other.tab), tabs.open(voter.tab)]);
+    await tabs.sleep(3000);
+    await expectSteady(tabs, all, movedMs);
+  }),
+);
+
+it(
+  'the guess of an only voter becomes the time, once it has reached nobody for 20 seconds',
+  inTabs(async (tabs) => {
+    const [voter, other] = await tabs.gather('AB');
+    other.tab.browser.isOffline = true;
+    voter.tab.crash();
+    voter.tab.browser.epochMs += HOUR_MS;
+    const movedMs = noteTime(tabs, await tabs.open(voter.tab));
+    await tabs.sleep(21_000);
+    other.tab.browser.isOffline = false;
+    await tabs.sleep(25_000);
+    expect(movedMs(other)).toBeLessThan(100);
+  }),
+);
+
+it(
+  'a follower that guesses asks only the leader',
+  inTabs(async (tabs) => {
+    const [, keeper, follower] = await tabs.gather('AKB');
+    await tabs.until(() => keeper.cluster.status.role === 'leader');
+    await tabs.sleep(1000);
+    const { topics, sharedClock } = partsOf(follower.cluster);
+    const transmit = vi.spyOn(topics, 'transmit');
+    follower.tab.browser.epochMs -= HOUR_MS;
+    sharedClock.estimate();
+    expect(transmit.mock.calls.map(([page]) => page)).toEqual([partsOf(keeper.cluster).topics.page]);
+  }),
+);

@@ -1,0 +1,91 @@
+import { describe, expect, it, vi } from 'vitest';
+import { id } from '../../../../support/core-cluster.ts';
+import { GuardedNode, markedLog } from '../../../../support/marked-log.ts';
+
+const heartbeat = (term: number, commitIndex: number) =>
+  ({ type: 'heartbeat', from: id('B'), to: id('A'), term, commitIndex, readRound: 0 }) as const;
+
+function isDelivered({ guard }: GuardedNode, link: string, message = heartbeat(2, 0)): boolean {
+  const deliver = vi.fn();
+  guard.receive(link, message, deliver);
+  return deliver.mock.calls.length > 0;
+}
+
+describe('the guard of a copy', () => {
+  it.each(['a summary', 'an earlier release'])('keeps up to 1000 messages until it knows of %s', (what) => {
+    const node = new GuardedNode('A', []);
+    const deliver = vi.fn();
+    node.open('b', 'B');
+    for (let left = 1001; left > 0; left -= 1) node.guard.receive('b', heartbeat(2, 0), deliver);
+    expect(deliver).not.toHaveBeenCalled();
+    if (what === 'a summary') node.hear('b', new GuardedNode('B', []));
+    else node.guard.setCompares('b', false);
+    expect(deliver).toHaveBeenCalledTimes(1000);
+    expect(node.guard.maySend('b')).toBe(true);
+    expect(node.told).toEqual(what === 'a summary' ? ['b'] : []);
+  });
+
+  it.each([
+    ['write', true],
+    [[5, 8], false],
+  ] as const)('hears nobody once it has given up for a log with %s', (step, lacksWrites) => {
+    const node = new GuardedNode('A', [[3, 7]]);
+    node.meet('own side', 'C', [[3, 7]]);
+    node.open('silent', 'D');
+    node.meet('b', 'B', [[4, 8], step]);
+    const found = { apart: ['own side', 'b'], sources: ['b'], lacksWrites };
+    expect(node.guard.status).toEqual({ ...found, isOutdated: true, isForked: false });
+    expect([node.hasWithdrawn, isDelivered(node, 'own side')]).toEqual([true, false]);
+  });
+
+  it('takes the newest copy that is at least as new as its own, if it has gone back', () => {
+    const node = new GuardedNode('A', ['write']);
+    node.meet('older', 'C', []);
+    node.meet('equal', 'D', ['write']);
+    node.meet('b', 'B', ['write', 'write']);
+    const beats = [heartbeat(2, 4), heartbeat(1, 5), heartbeat(2, 5)];
+    expect(beats.map((beat) => isDelivered(node, 'b', beat))).toEqual([true, true, false]);
+    expect(node.guard.status).toMatchObject({ sources: ['b', 'equal'], lacksWrites: false });
+  });
+
+  it('lets no heartbeat commit an entry that its leader does not have', () => {
+    const node = new GuardedNode('A', [[3, 7]], 3);
+    node.meet('b', 'B', [[4, 8]]);
+    expect([3, 4].map((index) => isDelivered(node, 'b', heartbeat(4, index)))).toEqual([true, false]);
+  });
+
+  it('acts as a removed member if a leader of an earlier release shows that it has gone back', () => {
+    const node = new GuardedNode('A', []);
+    node.open('b', 'B');
+    node.guard.setCompares('b', false);
+    expect([isDelivered(node, 'b', heartbeat(2, 4)), node.hasWithdrawn, node.guard.status]).toEqual([
+      false,
+      true,
+      null,
+    ]);
+  });
+
+  it('compares again without a message, but only while the logs differ', () => {
+    const node = new GuardedNode('A', [[3, 7], 'write'], 3);
+    node.meet('c', 'C', []);
+    expect(node.clock.pendingTimers).toBe(0);
+    node.meet('b', 'B', [[4, 8], 'write']);
+    expect(node.guard.status).toBeNull();
+    node.raft.commitIndex = 5;
+    node.clock.advance(1000);
+    expect(node.guard.status).toMatchObject({ isForked: true, apart: ['b'] });
+    expect(node.told).toEqual(['c', 'b', 'b']);
+    node.guard.onClosed('b');
+    expect(node.guard.status).toBeNull();
+  });
+});
+
+it('a node judges an earlier summary again once it has led the same term itself', () => {
+  const node = new GuardedNode('A', []);
+  node.meet('link', 'B', [[3, 7], 'write']);
+  expect(node.hasWithdrawn).toBe(false);
+  for (const mark of markedLog([[3, 8]]).entries.slice(-1)) node.raft.log.append(mark);
+  node.guard.maySend('link');
+  node.clock.advance(0);
+  expect(node.hasWithdrawn).toBe(true);
+});

@@ -1,0 +1,57 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { Message } from '../../../../../src/core/message.ts';
+import { LinkTable } from '../../../../../src/node/network/links.ts';
+import { hang, isResting, replicaOf, timeUntil, untilResting } from '../../../../support/resting-room.ts';
+import { inTabs } from '../../../../support/sim-tabs.ts';
+
+it(
+  'a follower whose call crosses the first round wakes the others, if the leader hangs',
+  inTabs(
+    async (tabs) => {
+      const [a, b, c] = await tabs.gather('abc');
+      await tabs.until(() => isResting(a));
+      hang(a);
+      const written = b.cluster.put('key', '1');
+      await tabs.until(() => isResting(c));
+      expect(await timeUntil(tabs, () => !isResting(c))).toBeLessThan(200);
+      await written;
+    },
+    { networkMs: [30, 30] },
+  ),
+);
+
+it(
+  'a follower wakes the others, if the leader serves its read and hangs before the next heartbeat',
+  inTabs(
+    async (tabs) => {
+      const all = await tabs.gather('abc');
+      const [a, b, c] = all;
+      await untilResting(tabs, all);
+      await b.cluster.get('key');
+      hang(a);
+      expect(isResting(c)).toBe(true);
+      expect(await timeUntil(tabs, () => !isResting(c))).toBeLessThan(200);
+    },
+    { networkMs: [1, 1] },
+  ),
+);
+
+it(
+  'a follower measures its leader again before a rest, so it keeps no election timeout of a slow time',
+  inTabs(async (tabs) => {
+    const all = await tabs.gather('ab');
+    const [a, b] = all;
+    const timeouts = () => replicaOf(b).raft.election.timeoutRange;
+    b.tab.browser.extraDelayMs = 400;
+    await tabs.sleep(60_000);
+    expect([isResting(b), timeouts()[0] > 100]).toEqual([false, true]);
+    // Each tab measures the link every ten seconds. The leader is the next to do so.
+    const send = vi.spyOn(LinkTable.prototype, 'send');
+    onTestFinished(() => send.mockRestore());
+    const isProbe = ([{ type, to }]: [Message, unknown]) => type === 'ping' && to === replicaOf(a).raft.id;
+    await tabs.until(() => send.mock.calls.some(isProbe));
+    b.tab.browser.extraDelayMs = 0;
+    await untilResting(tabs, all);
+    expect(timeouts()).toEqual([20, 40]);
+  }),
+);

@@ -1,0 +1,176 @@
+import { describe, expect, it, vi } from 'vitest';
+import type { PingMessage } from '../../../../../src/core/message.ts';
+import type { Raft } from '../../../../../src/core/raft/state.ts';
+import { QUIET_MS, type RoundsDeps } from '../../../../../src/library/worker/idle/idle-rounds.ts';
+import { Rest } from '../../../../../src/library/worker/idle/quiescence.ts';
+import { WAKE_NONCE } from '../../../../../src/library/worker/idle/idle-node.ts';
+import { command, id } from '../../../../support/core-cluster.ts';
+import { idleCluster } from '../../../../support/idle-cluster.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
+
+/** One node's rest on a real core. The test chooses the order of turns and messages, which whole tabs do not allow. */
+class Rig {
+  readonly cluster = idleCluster();
+  readonly clock = new ManualClock();
+  readonly sent: PingMessage[] = [];
+  readonly values = { changeCount: 0, owners: (): number[] => [] };
+  readonly driver = {
+    isResting: false,
+    isBetweenTurns: true,
+    rest(): void {
+      this.isResting = true;
+    },
+    noteRested(_ms: number, outcome: string): void {
+      this.isResting = outcome === 'complete';
+    },
+  };
+  readonly raft: Raft;
+  readonly rest: Rest;
+  isReachable = true;
+
+  constructor(name: string) {
+    const { clock, driver, values } = this;
+    this.raft = this.cluster.raft(name);
+    this.raft.membership.linked = ['A', 'B', 'C'].filter((other) => other !== name).map(id);
+    const pausable = { rest: vi.fn(), wake: vi.fn() };
+    this.rest = new Rest({
+      clock,
+      driver,
+      values,
+      raft: this.raft,
+      pinger: { ...pausable, ping: vi.fn(), isReachable: () => this.isReachable, typicalMs: () => 0 },
+      lease: { ...pausable, id: null, renewNow: (done: () => void) => done(), startTerm: () => vi.fn() },
+      send: (message: PingMessage) => this.sent.push(message),
+      canRest: () => true,
+      isNeeded: () => false,
+    } as unknown as RoundsDeps);
+    this.rest.onTurn();
+  }
+
+  turnAfter(ms: number): void {
+    this.clock.advance(ms);
+    this.rest.onTurn();
+  }
+
+  /** A ping of the leader arrives. Index 0 asks the node to prepare. */
+  ping(nonce: number, index: number): void {
+    const { id: to, term } = this.raft;
+    this.rest.receive({ type: 'ping', from: id('A'), to, nonce, rest: { term, index, lease: 0 } });
+    this.clock.settle();
+  }
+
+  /** The followers respond to the pings so far. */
+  respond(): void {
+    for (const ping of this.sent.splice(0))
+      this.rest.receive({ ...ping, type: 'pong', from: ping.to, to: ping.from });
+    this.clock.settle();
+  }
+
+  /** A call of this node waits for a response that does not come. */
+  read(name: string): void {
+    this.cluster.isolate(name);
+    this.cluster.request(name, { kind: 'read' });
+  }
+}
+
+describe('a leader', () => {
+  it('prepares a rest after exactly five quiet seconds', () => {
+    const rig = new Rig('A');
+    rig.turnAfter(4999);
+    expect(rig.sent).toEqual([]);
+    rig.turnAfter(1);
+    expect(rig.sent.map(({ to }) => to)).toEqual([id('B'), id('C')]);
+  });
+
+  it('counts a write and a read in one turn as work', () => {
+    const rig = new Rig('A');
+    rig.values.changeCount += 1;
+    rig.read('A');
+    rig.turnAfter(QUIET_MS);
+    expect(rig.sent).toEqual([]);
+  });
+
+  it.each([
+    [1500, true],
+    [1501, false],
+  ])('whose members take %i ms to prepare rests: %s', (tookMs, rests) => {
+    const rig = new Rig('A');
+    rig.turnAfter(QUIET_MS);
+    rig.clock.advance(tookMs);
+    rig.respond();
+    expect(rig.driver.isResting).toBe(rests);
+  });
+
+  it('prepares again if its pings were lost', () => {
+    const rig = new Rig('A');
+    rig.turnAfter(QUIET_MS);
+    rig.sent.length = 0;
+    rig.turnAfter(1501);
+    rig.turnAfter(QUIET_MS);
+    rig.respond();
+    expect(rig.driver.isResting).toBe(true);
+  });
+
+  it.each<[string, (rig: Rig) => unknown]>([
+    ['an input waits for its turn', ({ driver }) => (driver.isBetweenTurns = false)],
+    ['a read is in flight', (rig) => rig.read('A')],
+    ['a lease that no member has named owns a key', ({ values }) => (values.owners = () => [7])],
+    [
+      'a follower lacks an entry',
+      ({ cluster }) => {
+        cluster.isolate('C');
+        cluster.request('A', command(2));
+        cluster.tick(2);
+      },
+    ],
+  ])('starts no round while %s', (_, disturb) => {
+    const rig = new Rig('A');
+    rig.turnAfter(QUIET_MS);
+    disturb(rig);
+    rig.respond();
+    expect(rig.sent).toEqual([]);
+  });
+});
+
+describe('a follower', () => {
+  function resting(): Rig {
+    const rig = new Rig('B');
+    rig.ping(1, 0);
+    rig.ping(2, rig.raft.appliedIndex);
+    expect(rig.driver.isResting).toBe(true);
+    rig.sent.length = 0;
+    return rig;
+  }
+
+  it.each<[string, (rig: Rig) => unknown, number, number]>([
+    ['an input waits for its turn', ({ driver }) => (driver.isBetweenTurns = false), 0, 0],
+    ['a read is in flight', (rig) => rig.read('B'), 0, 0],
+    ['it has missed a round', () => undefined, 1, 0],
+    ['it lacks an entry', () => undefined, 0, 1],
+  ])('refuses a round and wakes its leader at once if %s', (_, disturb, missedRounds, missedEntries) => {
+    const rig = new Rig('B');
+    rig.ping(1, 0);
+    disturb(rig);
+    rig.ping(2 + missedRounds, rig.raft.appliedIndex + missedEntries);
+    expect(rig.driver.isResting).toBe(false);
+    expect(rig.sent.slice(1)).toEqual([{ type: 'ping', from: id('B'), to: id('A'), nonce: WAKE_NONCE }]);
+  });
+
+  it.each([
+    ['rests on', 'reachable'],
+    ['wakes', 'silent'],
+  ])('%s at an ordinary ping of a member that was %s', (reaction, state) => {
+    const rig = resting();
+    rig.isReachable = state === 'reachable';
+    rig.rest.receive({ type: 'ping', from: id('C'), to: id('B'), nonce: 7 });
+    expect(rig.driver.isResting).toBe(reaction === 'rests on');
+  });
+
+  it('that closes ends its rest, keeps no timer, and responds to no later ping', () => {
+    const rig = resting();
+    rig.rest.close();
+    expect([rig.driver.isResting, rig.clock.pendingTimers]).toEqual([false, 0]);
+    rig.ping(3, 0);
+    expect(rig.sent).toEqual([]);
+  });
+});

@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest';
+import { Keepers } from '../../../../../src/library/worker/voters/keepers.ts';
+import { Roster } from '../../../../../src/library/worker/voters/roster.ts';
+import type { Request } from '../../../../../src/node/session/session.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
+import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
+
+/** A marked learner whose leader is no keeper. The test answers its requests. */
+async function markedLearner(tabs: SimTabs) {
+  const [, { tab }] = await tabs.gather('ab');
+  const { raft } = tab.worker?.replica ?? expect.unreachable();
+  const clock = new ManualClock();
+  const roster = new Roster(raft.id, clock);
+  const requests: Parameters<Request>[] = [];
+  const values = { get: () => raft.id };
+  const keepers = new Keepers({ clock, raft, roster, values, request: (...given) => requests.push(given) });
+  const announce = (member: string, wish: 'stay' | 'yield') =>
+    roster.onAnnouncement(member, 'page', { wish, ageMs: 0, stored: [], closed: [], isKeeper: true });
+  return { keepers, clock, requests, announce, self: raft.id, leader: raft.leader ?? expect.unreachable() };
+}
+
+it(
+  'the marks are written only after a change, one write at a time, and with a pause after a failure',
+  inTabs(async (tabs) => {
+    const { keepers, clock, requests, announce, leader } = await markedLearner(tabs);
+    const writesAfter = (delayMs: number): number => {
+      clock.advance(delayMs);
+      keepers.store();
+      return requests.length;
+    };
+    expect(writesAfter(0)).toBe(0);
+    announce(leader, 'stay');
+    expect([0, 1500].map(writesAfter)).toEqual([1, 1]);
+    requests[0]?.[2]({ outcome: 'failed', code: 'not-running', reason: 'This node is paused.' });
+    expect([999, 1].map(writesAfter)).toEqual([1, 2]);
+  }),
+);
+
+it(
+  'a keeper claims the votes after each three election timeouts, unless it closes',
+  inTabs(async (tabs) => {
+    const { keepers, clock, requests, announce, self } = await markedLearner(tabs);
+    const claimsAfter = (delayMs: number): number => {
+      clock.advance(delayMs);
+      keepers.claimVotes();
+      return requests.length;
+    };
+    announce(self, 'stay');
+    expect([0, 2999, 1, 0, 2999].map(claimsAfter)).toEqual([0, 0, 1, 1, 1]);
+    announce(self, 'yield');
+    expect([1, 5000].map(claimsAfter)).toEqual([1, 1]);
+    announce(self, 'stay');
+    expect([0, 3000].map(claimsAfter)).toEqual([1, 2]);
+  }),
+);
+
+it(
+  'a learner may be away for 30 days instead of an hour',
+  inTabs(async (tabs) => {
+    const { keepers } = await markedLearner(tabs);
+    expect(keepers.allowedAbsenceTicks(3600)).toBe(30 * 86_400);
+  }),
+);

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest';
+import { transactionOf } from '../../../../support/large-transaction.ts';
+import { hasReleases } from '../../../../support/release-sources.ts';
+import { loadRelease, ReleaseTab } from '../../../../support/release-tabs.ts';
+import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';
+
+// Release 0.7.0 added flow control, with frame version 4.
+it.runIf(hasReleases()).each([
+  [0, '0.6.0'],
+  [1, '0.6.0'],
+  [0, '0.7.0'],
+  [1, '0.7.0'],
+] as const)('large writes reach all tabs if tab %i runs %s', async (oldAt, release) => {
+  const earlier = await loadRelease(release);
+  await inTabs(async (tabs) => {
+    const all: OpenTab[] = [];
+    for (let at = 0; at < 5; at += 1) {
+      const opened = await tabs.open(at === oldAt ? new ReleaseTab(earlier, tabs) : undefined);
+      if (at === 2) tabs.links.paths.blockDirect(opened.tab.browser);
+      await opened.cluster.ready();
+      opened.tab.browser.uplink.limit = { mbps: 50, queueMs: 100 };
+      all.push(opened);
+    }
+    for (const [at, { cluster }] of all.entries()) await cluster.transact(transactionOf(8, `row/${at}`));
+    for (const { cluster } of all) expect(await cluster.entries({ prefix: 'row/' })).toHaveLength(40);
+  })();
+});

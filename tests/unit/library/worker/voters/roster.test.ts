@@ -1,0 +1,114 @@
+import { expect, it } from 'vitest';
+import { Roster, type TabAnnouncement } from '../../../../../src/library/worker/voters/roster.ts';
+import { id } from '../../../../support/core-cluster.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
+
+const B = id('B');
+const C = id('C');
+const STAYS: TabAnnouncement = { wish: 'stay', ageMs: 0, stored: [], closed: [] };
+const isMember = (): boolean => true;
+
+function rig(): { clock: ManualClock; roster: Roster } {
+  const clock = new ManualClock();
+  return { clock, roster: new Roster(id('A'), clock) };
+}
+
+it('a roster knows the first announcement of each page, its wish and its age', () => {
+  const { clock, roster } = rig();
+  const isFirst = ['one', 'one', 'two'].map((page) =>
+    roster.onAnnouncement(B, page, { ...STAYS, ageMs: 300 }),
+  );
+  expect(isFirst).toEqual([true, false, true]);
+  expect([roster.intentOf(B), roster.intentOf(C), roster.openedAt(B)]).toEqual([
+    'stay',
+    null,
+    clock.now() - 300,
+  ]);
+});
+
+it('a goodbye counts from its first arrival, and not for a member with a link', () => {
+  const { clock, roster } = rig();
+  expect(roster.onGoodbye(id('A'), null)).toBe(false);
+  roster.onLinks([C], isMember);
+  expect([B, C, id('A')].map((member) => roster.onGoodbye(member, null))).toEqual([true, false, false]);
+  clock.advance(40);
+  roster.onGoodbye(B, null);
+  expect([roster.closedForMs(B), roster.closedForMs(C)]).toEqual([40, null]);
+});
+
+it.each([
+  ['the same page', 'one', null, 500],
+  ['an earlier page', 'zero', 'stay', 0],
+])('a goodbye of %s decides whether a new link is a new tab', (_, page, intent, openedAfterMs) => {
+  const { clock, roster } = rig();
+  const began = clock.now();
+  roster.onAnnouncement(B, 'one', STAYS);
+  roster.onGoodbye(B, page);
+  clock.advance(500);
+  roster.onLinks([B], isMember);
+  expect([roster.intentOf(B), roster.openedAt(B) - began, roster.closedForMs(B)]).toEqual([
+    intent,
+    openedAfterMs,
+    null,
+  ]);
+});
+
+it('a roster forgets a stranger without a link after a minute', () => {
+  const { clock, roster } = rig();
+  const all = [B, C, id('D')];
+  for (const member of all) roster.onAnnouncement(member, 'page', STAYS);
+  const intentsAfter = (ms: number): unknown[] => {
+    clock.advance(ms);
+    roster.onLinks([B], (member) => member === C);
+    return all.map((member) => roster.intentOf(member));
+  };
+  expect(intentsAfter(60_000)).toEqual(['stay', 'stay', 'stay']);
+  expect(intentsAfter(1)).toEqual(['stay', 'stay', null]);
+});
+
+it('a copy is spare only while a linked tab that stays says so', () => {
+  const { roster } = rig();
+  roster.onAnnouncement(B, 'page', { ...STAYS, closed: [C] });
+  expect([roster.isSpareCopy(C), roster.closedForMs(C)]).toEqual([false, 0]);
+  roster.onLinks([B], isMember);
+  expect([roster.isSpareCopy(C), roster.isSpareCopy(B)]).toEqual([true, false]);
+  roster.onAnnouncement(B, 'page', { ...STAYS, closed: [C], wish: 'leave' });
+  expect(roster.isSpareCopy(C)).toBe(false);
+});
+
+it('a member that returns often waits longer for a vote, until it has stayed for two minutes', () => {
+  const { clock, roster } = rig();
+  const probationMs = (): number => {
+    roster.setAway(B, true);
+    roster.setAway(B, false);
+    let ms = 0;
+    for (; ms < 60_000 && !roster.isSteady(B); ms += 1000) clock.advance(1000);
+    return ms;
+  };
+  expect(Array.from({ length: 4 }, probationMs)).toEqual([0, 10_000, 30_000, 30_000]);
+  clock.advance(90_000);
+  expect(probationMs()).toBe(0);
+});
+
+it('only the return of the same page shows a flaky link', () => {
+  const { roster } = rig();
+  roster.onAnnouncement(B, 'one', STAYS);
+  expect([false, true, false, false, true].map((isAway) => roster.setAway(B, isAway))).toEqual([
+    false,
+    false,
+    true,
+    false,
+    false,
+  ]);
+  roster.onAnnouncement(B, 'two', STAYS);
+  expect([true, false].map((isAway) => roster.setAway(B, isAway))).toEqual([false, false]);
+});
+
+it('members are in one browser if lists connect them', () => {
+  const { roster } = rig();
+  const browsers = (): number => new Set(Array.from('BCDE', (name) => roster.browserOf(id(name)))).size;
+  roster.onAnnouncement(B, 'b', { ...STAYS, stored: [B, C] });
+  expect(browsers()).toBe(3);
+  roster.onAnnouncement(id('D'), 'd', { ...STAYS, stored: [C, id('D')] });
+  expect([browsers(), roster.browserOf(id('E'))]).toEqual([2, id('E')]);
+});

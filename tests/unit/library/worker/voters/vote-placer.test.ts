@@ -1,0 +1,53 @@
+import { describe, expect, it } from 'vitest';
+import type { LeaderOperation } from '../../../../../src/core/raft/message.ts';
+import { Roster } from '../../../../../src/library/worker/voters/roster.ts';
+import { VotePlacer } from '../../../../../src/library/worker/voters/vote-placer.ts';
+import type { Request } from '../../../../../src/node/session/session.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
+import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
+
+/** A leader's placer that always has a step to take. The test answers its requests. */
+async function eagerPlacer(tabs: SimTabs) {
+  const [{ tab }] = await tabs.gather('a');
+  const { raft } = tab.worker?.replica ?? expect.unreachable();
+  const clock = new ManualClock();
+  const answers: Parameters<Request>[2][] = [];
+  const placer = new VotePlacer({
+    clock,
+    raft,
+    roster: new Roster(raft.id, clock),
+    keepers: { list: () => [], store: () => undefined, listsStaleCopy: false },
+    pinger: {
+      isReachable: () => true,
+      ping: () => Promise.resolve(0),
+      silentMs: () => 0,
+      roundTripMs: () => 0,
+    },
+    request: (_step, _timeoutMs, onResult) => answers.push(onResult),
+    policy: () => ({ quorum: 'fixed', voters: 3 }),
+  });
+  placer.plan = (): LeaderOperation => ({ kind: 'transfer', to: raft.id });
+  return { placer, clock, answers };
+}
+
+describe('the placer of votes', () => {
+  it(
+    'requests one step at a time, and pauses after one that has failed',
+    inTabs(async (tabs) => {
+      const { placer, clock, answers } = await eagerPlacer(tabs);
+      placer.onTurn();
+      clock.advance(1000);
+      placer.onTurn();
+      placer.review();
+      expect(answers).toHaveLength(1);
+
+      answers[0]?.({ outcome: 'failed', code: 'not-running', reason: 'This node is paused.' });
+      clock.advance(299);
+      placer.onTurn();
+      expect(answers).toHaveLength(1);
+      clock.advance(1);
+      placer.onTurn();
+      expect(answers).toHaveLength(2);
+    }),
+  );
+});

@@ -1,0 +1,136 @@
+import { describe, expect, it } from 'vitest';
+import type { MemberId } from '../../../../../src/core/common/ids.ts';
+import { WriteAheadLog, type LogOptions } from '../../../../../src/node/storage/wal/log.ts';
+import { openLogStorage } from '../../../../../src/node/storage/wal/storage.ts';
+import { fakeFiles, type FakeFile } from '../../../../../src/sim/disk/fake-files.ts';
+import { batch, entries, snapshotAt } from '../../../../contracts/storage-suite.ts';
+
+const identity = { clusterId: 'cluster-of-tests', memberId: 'member-A00000000' as MemberId };
+const options: LogOptions = { identity, mustExist: false, maxDeadBytes: Number.POSITIVE_INFINITY };
+
+/** Two files on a disk that has so many bytes left. */
+function filesOn(disk: { freeBytes: number }): readonly [FakeFile, FakeFile] {
+  const files = fakeFiles();
+  for (const file of files) {
+    const write = file.write.bind(file);
+    const truncate = file.truncate.bind(file);
+    file.write = (buffer, options) => {
+      const at = options?.at ?? 0;
+      const before = file.getSize();
+      const fitting = (buffer as Uint8Array).subarray(0, Math.max(0, before - at + disk.freeBytes));
+      const count = fitting.length === 0 ? 0 : write(fitting, { at });
+      disk.freeBytes -= file.getSize() - before;
+      return count;
+    };
+    file.truncate = (size) => {
+      disk.freeBytes += file.getSize() - size;
+      truncate(size);
+    };
+  }
+  return files;
+}
+
+const reopened = (files: readonly FakeFile[]) =>
+  WriteAheadLog.open(fakeFiles(files.map(({ bytes }) => bytes)), { ...options, mustExist: true }).load();
+
+describe('a log on a full disk', () => {
+  it('writes a batch once the room that was kept is free', async () => {
+    const disk = { freeBytes: 300 };
+    const files = filesOn(disk);
+    const calls: string[] = [];
+    const storage = openLogStorage(files, options, {
+      freeSpace: () => {
+        calls.push('room');
+        disk.freeBytes += 10_000;
+        return Promise.resolve();
+      },
+    });
+    await storage.write(batch({ entries: entries(1, 5) }));
+    expect(calls).toEqual([]);
+    await storage.write(batch({ entries: entries(6, 100) }));
+    await storage.write(batch({ entries: entries(101, 102) }));
+    expect(calls).toEqual(['room']);
+    expect(reopened(files).entries).toEqual(entries(1, 102));
+  });
+
+  it('keeps the order of its writes while it waits for room', async () => {
+    const disk = { freeBytes: 400 };
+    const files = filesOn(disk);
+    const storage = openLogStorage(files, options, {
+      freeSpace: async () => {
+        // Long enough for the second write, if it did not wait.
+        for (let tasks = 0; tasks < 10; tasks += 1) await new Promise((resolve) => setTimeout(resolve));
+        disk.freeBytes += 10_000;
+      },
+    });
+    await storage.write(batch({ entries: entries(1, 5) }));
+    const vote = (term: number) => ({ hardState: { term, votedFor: identity.memberId, commitIndex: 0 } });
+    const first = storage.write(batch({ ...vote(1), entries: entries(6, 100) }));
+    await Promise.all([first, storage.write(batch(vote(2)))]);
+    expect(reopened(files)).toMatchObject({ ...vote(2), entries: entries(1, 100) });
+  });
+
+  it('leaves out a snapshot that does not fit, and keeps the entries that it would replace', async () => {
+    const disk = { freeBytes: 2000 };
+    const files = filesOn(disk);
+    const storage = openLogStorage(files, options);
+    await storage.write(batch({ entries: entries(1, 10) }));
+    const { metadata } = snapshotAt(8, 1);
+    const snapshot = { metadata: { ...metadata, bytes: 5000 }, data: new Uint8Array(5000) };
+    await storage.write(
+      batch({ snapshot, isSnapshotOptional: true, compactTo: 8, entries: entries(11, 12) }),
+    );
+    await storage.write(batch({ entries: entries(13, 13) }));
+    expect(reopened(files)).toMatchObject({ snapshot: null, entries: entries(1, 13) });
+  });
+
+  it('says that there is no space if nothing helps, and has what it had before', async () => {
+    const disk = { freeBytes: 1000 };
+    const files = filesOn(disk);
+    const storage = openLogStorage(files, options);
+    await storage.write(batch({ entries: entries(1, 5) }));
+    const full = { kind: 'quota', message: expect.stringContaining('What it has stored is safe') as string };
+    await expect(storage.write(batch({ entries: entries(6, 500) }))).rejects.toMatchObject(full);
+    expect(reopened(files).entries).toEqual(entries(1, 5));
+  });
+
+  it('gives back the space of a snapshot that does not fit', async () => {
+    const disk = { freeBytes: 5000 };
+    const files = filesOn(disk);
+    const storage = openLogStorage(files, options);
+    await storage.write(batch({ entries: entries(1, 10) }));
+    expect(await storage.staging.stage(8, 0, new Uint8Array(2000).fill(1))).not.toBeNull();
+    const before = disk.freeBytes;
+    expect(await storage.staging.stage(8, 2000, new Uint8Array(4000).fill(2))).toBeNull();
+    expect(disk.freeBytes).toBeGreaterThan(before + 2000);
+    await storage.write(batch({ entries: entries(11, 12) }));
+    expect(reopened(files)).toMatchObject({ snapshot: null, entries: entries(1, 12) });
+  });
+
+  it('gives up an unfinished snapshot for a write that needs its space', async () => {
+    const disk = { freeBytes: 10_000 };
+    const files = filesOn(disk);
+    const storage = openLogStorage(files, options);
+    await storage.write(batch({ entries: entries(1, 10) }));
+    await storage.staging.stage(8, 0, new Uint8Array(4000).fill(1));
+    disk.freeBytes = 0;
+    await storage.write(batch({ entries: entries(11, 12) }));
+    expect(await storage.staging.stage(8, 4000, new Uint8Array(10))).toBeNull();
+    expect(reopened(files).entries).toEqual(entries(1, 12));
+  });
+
+  it('stays in its file if it cannot be rewritten', () => {
+    const disk = { freeBytes: 100_000 };
+    const files = filesOn(disk);
+    const log = WriteAheadLog.open(files, { ...options, maxDeadBytes: 500 });
+    log.append(batch({ entries: entries(1, 50) }));
+    disk.freeBytes = 900;
+    for (let term = 1; term <= 25; term += 1)
+      log.append(batch({ hardState: { term, votedFor: null, commitIndex: 0 } }));
+    expect(files[1].getSize()).toBe(0);
+    disk.freeBytes = 100_000;
+    for (let term = 26; term <= 200; term += 1)
+      log.append(batch({ hardState: { term, votedFor: null, commitIndex: 0 } }));
+    expect(log.load()).toMatchObject({ hardState: { term: 200 }, entries: entries(1, 50) });
+  });
+});

@@ -1,0 +1,89 @@
+import { expect, it } from 'vitest';
+import { CreditWindow } from '../../../../src/node/transport/credit-window.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
+
+/** A line with one queue, and senders that always have data. */
+class Line {
+  readonly clock = new ManualClock();
+  longestQueueMs = 0;
+  #emptyAt = 0;
+
+  constructor(readonly bytesPerMs: number) {}
+
+  addSender(oneWayMs: number, backMs = () => oneWayMs) {
+    const { clock } = this;
+    const window = new CreditWindow(clock, { minBytes: 4096, initialBytes: () => 16_384 });
+    const sender = { window, oneWayMs, bytes: 0, isStopped: false };
+    const receivedAt: number[] = [];
+    const fill = (): void => {
+      while (window.hasCredit && !sender.isStopped) {
+        const bytes = window.partBytes;
+        window.onSent(bytes, window.needsAck(bytes));
+        this.#emptyAt = Math.max(this.#emptyAt, clock.now()) + bytes / this.bytesPerMs;
+        this.longestQueueMs = Math.max(this.longestQueueMs, this.#emptyAt - clock.now());
+        // The receiver's clock is an hour ahead.
+        receivedAt.push(this.#emptyAt + sender.oneWayMs + 3_600_000);
+        clock.after(this.#emptyAt - clock.now() + sender.oneWayMs + backMs(), () => {
+          sender.bytes += bytes;
+          window.onAck(receivedAt.shift());
+          fill();
+        });
+      }
+    };
+    fill();
+    return sender;
+  }
+}
+
+it.each([94, 125, 375, 2500])(
+  'two senders share %i bytes per ms for ten minutes, and the queue stays short',
+  (rate) => {
+    const line = new Line(rate);
+    const near = line.addSender(10);
+    line.clock.advance(20_000);
+    const far = line.addSender(80);
+    line.clock.advance(580_000);
+    expect((near.bytes + far.bytes) / (600_000 * rate)).toBeGreaterThan(0.9);
+    expect(Math.min(near.bytes, far.bytes) / (600_000 * rate)).toBeGreaterThan(0.2);
+    expect(line.longestQueueMs).toBeLessThan(700);
+  },
+);
+
+it('a sender regains its rate after the route has become longer', () => {
+  const line = new Line(375);
+  const sender = line.addSender(10);
+  line.clock.advance(10_000);
+  sender.oneWayMs = 400;
+  line.clock.advance(20_000);
+  sender.bytes = 0;
+  line.clock.advance(20_000);
+  expect(sender.bytes / (20_000 * 375)).toBeGreaterThan(0.7);
+});
+
+it('a queue on the way back does not shrink the window', () => {
+  const line = new Line(375);
+  const sender = line.addSender(20, () => (line.clock.now() % 4000 < 500 ? 20 : 300));
+  line.clock.advance(60_000);
+  expect(sender.bytes / (60_000 * 375)).toBeGreaterThan(0.6);
+});
+
+it('an idle sender starts again with the initial window', () => {
+  const line = new Line(100_000);
+  const sender = line.addSender(10);
+  line.clock.advance(1000);
+  sender.isStopped = true;
+  line.clock.advance(4000);
+  expect(sender.window.limit).toBe(512 * 1024);
+  sender.window.onSent(100_000, false);
+  line.clock.advance(2000);
+  expect(sender.window.limit).toBe(16_384);
+  sender.window.onSent(10, true);
+  sender.window.onAck();
+  expect(sender.window.limit).toBe(16_384);
+});
+
+it('a sender requests an ack for each quarter of its window', () => {
+  const window = new CreditWindow(new ManualClock(), { minBytes: 8192 });
+  window.onSent(2048, true);
+  expect([window.needsAck(2047), window.needsAck(2048)]).toEqual([false, true]);
+});

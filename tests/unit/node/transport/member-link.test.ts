@@ -1,0 +1,387 @@
+import { describe, expect, it } from 'vitest';
+import type { Message } from '../../../../src/core/message.ts';
+import { MAX_FRAME_BYTES, type Carrier } from '../../../../src/node/transport/link.ts';
+import { FRAME_VERSIONS } from '../../../../src/node/transport/framing.ts';
+import { createMemoryLink } from '../../../support/memory-carrier.ts';
+import { encodeMessage } from '../../../../src/core/message-codec.ts';
+import { MemberLink } from '../../../../src/node/transport/member-link.ts';
+import type { Stamp } from '../../../../src/instruments/trace/log/tracer.ts';
+import { traceStamps } from '../../../../src/instruments/trace/log/stamps.ts';
+import { id, nameOf } from '../../../support/core-cluster.ts';
+import { framesOf, helloFrame } from '../../../support/frames.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
+
+const CLUSTER = 'cluster-of-tests';
+const HELLO_PERIOD_MS = 250;
+const RETRY_PERIOD_MS = 10;
+
+const ping = (from: string, to: string, nonce = 1): Message => ({
+  type: 'ping',
+  from: id(from),
+  to: id(to),
+  nonce,
+});
+
+/** An append of so many bytes, that is of several frames where there are many. */
+const append = (from: string, to: string, length: number, term = 1): Message => ({
+  type: 'appendRequest',
+  from: id(from),
+  to: id(to),
+  term,
+  prevIndex: 0,
+  prevTerm: 0,
+  entries: [{ index: 1, term: 1, payload: { kind: 'command', command: new Uint8Array(length), timeMs: 0 } }],
+  commitIndex: 0,
+});
+
+function textOf(message: Message): string {
+  if (message.type === 'ping') return `ping ${message.nonce}`;
+  return message.type === 'appendRequest' ? `append ${message.term}` : message.type;
+}
+
+/** A carrier that counts what it is given, and loses it when told so. */
+class LossyCarrier implements Carrier {
+  framesSent = 0;
+  isLosing = false;
+  /** Frames that still fit; a real carrier has a buffer of so many bytes. */
+  room = Number.POSITIVE_INFINITY;
+
+  constructor(private readonly carrier: Carrier) {}
+
+  send(frame: Uint8Array<ArrayBuffer>): boolean {
+    if (this.room === 0) return false;
+    this.room -= 1;
+    this.framesSent += 1;
+    return this.isLosing || this.carrier.send(frame);
+  }
+
+  bufferedBytes = 0;
+
+  close(): void {
+    this.carrier.close();
+  }
+
+  set onOpen(callback: () => void) {
+    this.carrier.onOpen = callback;
+  }
+  set onFrame(callback: (frame: Uint8Array) => void) {
+    this.carrier.onFrame = callback;
+  }
+  set onClose(callback: () => void) {
+    this.carrier.onClose = callback;
+  }
+}
+
+/** A link between two workers, and what each session told its owner. */
+class Scene {
+  readonly clock = new ManualClock();
+  readonly ends = createMemoryLink((callback) => this.clock.soon(callback)).map(
+    (carrier) => new LossyCarrier(carrier),
+  ) as [LossyCarrier, LossyCarrier];
+
+  session(
+    end: 0 | 1,
+    name: string,
+    clusterId = CLUSTER,
+    versions = FRAME_VERSIONS,
+  ): { session: MemberLink<Stamp>; log: string[] } {
+    const log: string[] = [];
+    const session = new MemberLink(
+      this.ends[end],
+      {
+        clusterId,
+        versions,
+        self: id(name),
+        stamps: traceStamps(),
+        clock: this.clock,
+      },
+      {
+        onOpen: (member) => log.push(`open to ${nameOf(member)}`),
+        onMessage: (message) => log.push(textOf(message)),
+        onRejected: (reason) => log.push(`refused: ${reason}`),
+        onClose: () => log.push('closed'),
+      },
+    );
+    return { session, log };
+  }
+
+  /** Both sides introduced, nothing in flight. */
+  introduced(): { a: MemberLink<Stamp>; b: MemberLink<Stamp>; logA: string[]; logB: string[] } {
+    const left = this.session(0, 'A');
+    const right = this.session(1, 'B');
+    this.clock.settle();
+    expect([left.log, right.log]).toEqual([['open to B'], ['open to A']]);
+    left.log.length = 0;
+    right.log.length = 0;
+    return { a: left.session, b: right.session, logA: left.log, logB: right.log };
+  }
+}
+
+describe('the hello', () => {
+  it('opens the link on both sides, once, and names the member', () => {
+    const scene = new Scene();
+    const { a, b } = scene.introduced();
+    expect([a.member, b.member]).toEqual([id('B'), id('A')]);
+  });
+
+  it('stops on both sides once both know that their own has arrived', () => {
+    const scene = new Scene();
+    scene.introduced();
+    const sent = scene.ends.map(({ framesSent }) => framesSent);
+    expect(scene.clock.pendingTimers).toBe(0);
+    scene.clock.advance(10 * HELLO_PERIOD_MS);
+    expect(scene.ends.map(({ framesSent }) => framesSent)).toEqual(sent);
+    expect(Math.max(...sent)).toBeLessThanOrEqual(8);
+  });
+
+  it.each<[string, (0 | 1)[]]>([
+    ['of one side', [0]],
+    ['of the other side', [1]],
+    ['of both', [0, 1]],
+  ])('is repeated while the first ones %s are lost', (_who, losing) => {
+    const scene = new Scene();
+    for (const end of losing) scene.ends[end].isLosing = true;
+    const { log: logA } = scene.session(0, 'A');
+    const { log: logB } = scene.session(1, 'B');
+    scene.clock.advance(3 * HELLO_PERIOD_MS);
+    expect(logA.length + logB.length).toBe(2 - losing.length);
+    for (const end of losing) scene.ends[end].isLosing = false;
+    scene.clock.advance(HELLO_PERIOD_MS);
+    expect([logA, logB]).toEqual([['open to B'], ['open to A']]);
+    expect(scene.clock.pendingTimers).toBe(0);
+  });
+
+  it('is repeated until the other side exists', () => {
+    const scene = new Scene();
+    scene.session(0, 'A');
+    scene.clock.advance(8 * HELLO_PERIOD_MS);
+    expect(scene.ends[0].framesSent).toBeGreaterThanOrEqual(9);
+    const { log } = scene.session(1, 'B');
+    scene.clock.advance(HELLO_PERIOD_MS);
+    expect(log).toEqual(['open to A']);
+  });
+
+  it('ends with the link, acknowledged or not', () => {
+    const scene = new Scene();
+    const { session, log } = scene.session(0, 'A');
+    session.close();
+    session.close();
+    expect(scene.clock.pendingTimers).toBe(0);
+    expect(log).toEqual(['closed']);
+  });
+
+  it('of another cluster is rejected by both, and no link opens', () => {
+    const scene = new Scene();
+    const left = scene.session(0, 'A', 'cluster-one');
+    const right = scene.session(1, 'B', 'cluster-two');
+    scene.clock.settle();
+    expect(new Set(left.log)).toEqual(new Set(['refused: the other tab belongs to another cluster']));
+    expect(new Set(right.log)).toEqual(new Set(['refused: the other tab belongs to another cluster']));
+    expect([left.session.member, right.session.member]).toEqual([null, null]);
+    expect(left.session.send(ping('A', 'B'))).toBe(false);
+  });
+
+  it('of a tab that claims to be this member is rejected', () => {
+    const scene = new Scene();
+    const { log } = scene.session(0, 'A');
+    scene.session(1, 'A');
+    scene.clock.settle();
+    expect(new Set(log)).toEqual(new Set(['refused: the other tab claims to be this member']));
+  });
+
+  it('of another member on an open link is rejected, and the link keeps its member', () => {
+    const scene = new Scene();
+    const { a, logA } = scene.introduced();
+    scene.session(1, 'C');
+    scene.clock.settle();
+    expect(new Set(logA)).toEqual(new Set(['refused: a link never changes its member']));
+    expect(a.member).toBe(id('B'));
+  });
+});
+
+describe('messages', () => {
+  it('arrive in order on both sides, large ones too', () => {
+    const scene = new Scene();
+    const { a, b, logA, logB } = scene.introduced();
+    expect([
+      a.send(ping('A', 'B', 1)),
+      a.send(append('A', 'B', 1024 * 1024)),
+      a.send(ping('A', 'B', 2)),
+    ]).toEqual([true, true, true]);
+    expect(b.send(ping('B', 'A', 3))).toBe(true);
+    scene.clock.settle();
+    expect([logA, logB]).toEqual([['ping 3'], ['ping 1', 'append 1', 'ping 2']]);
+  });
+
+  it('before the hello are not sent, and are rejected when they come', () => {
+    const scene = new Scene();
+    const { session, log } = scene.session(0, 'A');
+    expect(session.send(ping('A', 'B'))).toBe(false);
+    for (const frame of framesOf(Uint8Array.of(0, ...encodeMessage(ping('B', 'A'))), 1))
+      scene.ends[1].send(frame);
+    scene.clock.settle();
+    expect(log).toEqual(['refused: a message comes before the hello']);
+  });
+
+  it('in another member’s name, or to another member, are rejected', () => {
+    const scene = new Scene();
+    const { a, b, logB } = scene.introduced();
+    a.send(ping('C', 'B'));
+    a.send(ping('A', 'C'));
+    a.send(ping('A', 'B'));
+    scene.clock.settle();
+    expect(logB).toEqual([
+      'refused: a message names another sender than the link’s member',
+      'refused: a message is meant for another member',
+      'ping 1',
+    ]);
+    expect(b.member).toBe(id('A'));
+  });
+
+  it('larger than the carrier’s buffer arrive as room becomes free', () => {
+    const scene = new Scene();
+    const { a, logB } = scene.introduced();
+    scene.ends[0].room = 1;
+    expect(a.send(append('A', 'B', 5 * MAX_FRAME_BYTES))).toBe(true);
+    scene.clock.advance(1000);
+    expect(logB).toEqual([]);
+    for (let count = 0; count < 5; count += 1) {
+      scene.ends[0].room = 1;
+      scene.clock.advance(RETRY_PERIOD_MS);
+    }
+    expect(logB).toEqual(['append 1']);
+    expect(scene.clock.pendingTimers).toBe(0);
+  });
+
+  it('overtake entries that wait for room; entries keep their order, whatever their size', () => {
+    const scene = new Scene();
+    const { a, logB } = scene.introduced();
+    scene.ends[0].room = 1;
+    expect(a.send(append('A', 'B', 3 * MAX_FRAME_BYTES, 1))).toBe(true);
+    expect(a.send(ping('A', 'B', 1))).toBe(false);
+    scene.ends[0].room = 1;
+    expect(a.send(append('A', 'B', 2 * MAX_FRAME_BYTES, 2))).toBe(true);
+    expect(a.send(append('A', 'B', 10, 3))).toBe(true);
+    expect(a.send(ping('A', 'B', 2))).toBe(true);
+    scene.ends[0].room = Number.POSITIVE_INFINITY;
+    scene.clock.advance(RETRY_PERIOD_MS);
+    expect(a.send(append('A', 'B', 10, 4))).toBe(true);
+    scene.clock.settle();
+    expect(logB).toEqual(['ping 2', 'append 1', 'append 2', 'append 3', 'append 4']);
+  });
+
+  it('have little in front of them while a carrier sends large amounts of entries', () => {
+    const scene = new Scene();
+    const { a, logB } = scene.introduced();
+    const [carrier] = scene.ends;
+    carrier.bufferedBytes = 1_000_000;
+    for (const term of [1, 2, 3]) expect(a.send(append('A', 'B', 60_000, term))).toBe(true);
+    a.send(ping('A', 'B', 1));
+    scene.clock.advance(10 * RETRY_PERIOD_MS);
+    expect(logB).toEqual(['ping 1']);
+    carrier.bufferedBytes = 100_000;
+    scene.clock.advance(RETRY_PERIOD_MS);
+    expect(logB).toEqual(['ping 1', 'append 1', 'append 2', 'append 3']);
+    expect(scene.clock.pendingTimers).toBe(0);
+  });
+
+  it('are rejected once eight mebibytes wait', () => {
+    const scene = new Scene();
+    const { a, logB } = scene.introduced();
+    scene.ends[0].room = 0;
+    const accepted = [1, 2, 3, 4].map((term) => a.send(append('A', 'B', 3_000_000, term)));
+    expect(accepted).toEqual([true, true, true, false]);
+    scene.ends[0].room = Number.POSITIVE_INFINITY;
+    scene.clock.advance(RETRY_PERIOD_MS);
+    expect(logB).toEqual(['append 1', 'append 2', 'append 3']);
+  });
+
+  it('are dropped with the link, even if they still wait for room', () => {
+    const scene = new Scene();
+    const { a, logB } = scene.introduced();
+    scene.ends[0].room = 1;
+    a.send(append('A', 'B', 3 * MAX_FRAME_BYTES));
+    a.close();
+    expect(scene.clock.pendingTimers).toBe(0);
+    scene.clock.settle();
+    expect(logB).toEqual(['closed']);
+  });
+
+  it('after the end are not sent, and no longer received', () => {
+    const scene = new Scene();
+    const { a, b, logA, logB } = scene.introduced();
+    b.send(ping('B', 'A'));
+    a.close();
+    expect(a.send(ping('A', 'B'))).toBe(false);
+    scene.clock.settle();
+    expect(b.send(ping('B', 'A'))).toBe(false);
+    expect(logA).toEqual(['closed']);
+    expect(logB).toEqual(['closed']);
+  });
+});
+
+describe('releases that read other versions of frames', () => {
+  it.each([
+    [2, 2, 2],
+    [2, 4, 2],
+    [4, 3, 3],
+    [5, 5, 5],
+  ])('up to %i and up to %i use version %i', (left, right, version) => {
+    const scene = new Scene();
+    const a = scene.session(0, 'A', CLUSTER, { oldest: 2, newest: left });
+    const b = scene.session(1, 'B', CLUSTER, { oldest: 2, newest: right });
+    scene.clock.settle();
+    expect([a.log, b.log]).toEqual([['open to B'], ['open to A']]);
+    const versions: (number | undefined)[] = [];
+    const send = scene.ends[0].send.bind(scene.ends[0]);
+    scene.ends[0].send = (frame) => {
+      versions.push(frame[0]);
+      return send(frame);
+    };
+    a.session.send(ping('A', 'B'));
+    a.session.setNewestVersion(right);
+    a.session.send(ping('A', 'B', 2));
+    a.session.send(append('A', 'B', 100_000));
+    scene.clock.settle();
+    // Until the other page has said what it reads, the oldest is certain.
+    expect([versions[0], new Set(versions.slice(1))]).toEqual([2, new Set([version])]);
+    expect(b.log.slice(1)).toEqual(['ping 1', 'ping 2', 'append 1']);
+  });
+});
+
+describe('invalid bytes', () => {
+  it.each<[string, Uint8Array<ArrayBuffer>]>([
+    ['a frame has version 0, and this tab reads 2 to 4', new Uint8Array()],
+    ['a frame has version 77, and this tab reads 2 to 4', Uint8Array.of(77, 1, 2, 3)],
+    ['9 is not a kind of frame', Uint8Array.of(2, 9)],
+    ['200 is not a type of message', Uint8Array.of(2, 1, 0, 200)],
+    ['the data ends too early', Uint8Array.of(2, 1)],
+    ['3 is not a known stamp format', Uint8Array.of(2, 1, 3)],
+    ['the data ends too early', helloFrame(Uint8Array.of(1))],
+    ['90 bytes, but the limit is 64', helloFrame(new Uint8Array(91).fill(90))],
+  ])('are rejected (%s), and the link stays open', (reason, frame) => {
+    const scene = new Scene();
+    const { a, logB } = scene.introduced();
+    scene.ends[0].send(frame);
+    a.send(ping('A', 'B'));
+    scene.clock.settle();
+    expect(logB).toEqual([`refused: ${reason}`, 'ping 1']);
+  });
+
+  it('after a valid hello make it invalid', () => {
+    const scene = new Scene();
+    const { log } = scene.session(1, 'B');
+    const hello = [CLUSTER, id('A')].flatMap((text) => [text.length, ...new TextEncoder().encode(text)]);
+    scene.ends[0].send(helloFrame(Uint8Array.of(...hello, 0, 0, 0)));
+    scene.clock.settle();
+    scene.ends[0].send(helloFrame(Uint8Array.of(...hello, 0, 2)));
+    scene.clock.settle();
+    scene.ends[0].send(helloFrame(Uint8Array.of(...hello, 0, 0)));
+    scene.clock.settle();
+    expect(log).toEqual([
+      'refused: 1 bytes follow the end',
+      'refused: 2 is neither true nor false',
+      'open to A',
+    ]);
+  });
+});

@@ -1,0 +1,106 @@
+import { expect, it } from 'vitest';
+import { LeaseGuard } from '../../../../../src/tab/data/locks/lease-guard.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
+
+/** The test moves each clock alone, as only a faked one can without ending the lease. */
+function rig() {
+  const date = { ms: 0 };
+  const clock = Object.assign(new ManualClock(), { deviceNow: () => date.ms, isFaked: () => true });
+  const questions: number[] = [];
+  const lease = new LeaseGuard(clock, (askedOn) => questions.push(askedOn));
+  const holder = new AbortController();
+  const hold = () => lease.guard(holder.signal, () => holder.abort('lost'));
+  let hasFired = false;
+  holder.signal.addEventListener('abort', () => (hasFired = true));
+  return { questions, date, clock, lease, signal: holder.signal, hold, hasFired: () => hasFired };
+}
+
+it.each(['the monotonic clock', 'the date'])(
+  'a lease ends a second before its term, by %s alone',
+  (which) => {
+    const { date, clock, lease } = rig();
+    const pass = (ms: number) => (which === 'the date' ? (date.ms += ms) : clock.skip(ms));
+    expect(lease.isValid).toBe(false);
+    lease.extend({ leftMs: 5000, endsAt: 5000 });
+    pass(3999);
+    expect(lease.isValid).toBe(true);
+    pass(1);
+    expect(lease.isValid).toBe(false);
+  },
+);
+
+it('the event comes with the second poll that finds the lease invalid', () => {
+  const { clock, lease, hold, hasFired } = rig();
+  lease.extend({ leftMs: 1100, endsAt: 1e9 });
+  hold();
+  clock.advance(200);
+  lease.extend({ leftMs: 1500, endsAt: 1e9 });
+  clock.advance(799);
+  expect(hasFired()).toBe(false);
+  clock.advance(1);
+  expect([hasFired(), clock.pendingTimers]).toEqual([true, 0]);
+});
+
+it('a look at the signal aborts it without waiting for a poll', () => {
+  const { date, lease, signal, hold } = rig();
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  hold();
+  signal.throwIfAborted();
+  date.ms = 4000;
+  expect(() => signal.throwIfAborted()).toThrow('lost');
+});
+
+it('the signal of a released lock stays as it is, and nothing polls', () => {
+  const { date, clock, lease, signal, hold } = rig();
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  const stop = hold();
+  clock.advance(500);
+  stop();
+  date.ms = 9000;
+  expect([signal.aborted, clock.pendingTimers]).toEqual([false, 0]);
+});
+
+it('a page whose date is ahead of its worker’s asks once, and then has the whole term', () => {
+  const { date, lease, questions } = rig();
+  date.ms = 60_000;
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  expect(lease.isValid).toBe(false);
+  lease.compareDates(60_000, 0);
+  date.ms += 2000;
+  lease.extend({ leftMs: 5000, endsAt: 7000 });
+  date.ms += 3999;
+  expect(lease.isValid).toBe(true);
+  date.ms += 1;
+  expect([lease.isValid, questions]).toEqual([false, [60_000]]);
+});
+
+it.each([
+  ['before the question', 60_000, 60_000],
+  ['during the question', 2000, 60_000],
+  ['during the response', 2000, 2000],
+])('a sleep %s ends the lease', (_, askedOn, workerDate) => {
+  const { date, lease, questions } = rig();
+  date.ms = askedOn;
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  date.ms = 60_000;
+  lease.compareDates(askedOn, workerDate);
+  expect([lease.isValid, questions]).toEqual([false, [askedOn]]);
+});
+
+it('a date that is set back during the question does not hide a later sleep', () => {
+  const { date, lease } = rig();
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  lease.compareDates(60_000, 0);
+  date.ms = 4000;
+  expect(lease.isValid).toBe(false);
+});
+
+it('a fake date that returns to the worker’s does not hide a later sleep', () => {
+  const { date, lease } = rig();
+  date.ms = 60_000;
+  lease.compareDates(60_000, 0);
+  date.ms = 0;
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  date.ms = 4000;
+  expect(lease.isValid).toBe(false);
+});

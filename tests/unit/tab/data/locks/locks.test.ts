@@ -1,0 +1,255 @@
+import { describe, expect, it, vi } from 'vitest';
+import { TransferProgress } from '../../../../../src/shared/base/deadline.ts';
+import type { LockOptions } from '../../../../../src/tab/api/types.ts';
+import { NODE_DEFAULTS } from '../../../../../src/shared/config/node-config.ts';
+import { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';
+import { DataCalls } from '../../../../../src/tab/data/calls/data-calls.ts';
+import {
+  originalName,
+  parseLockArguments,
+  storedName,
+} from '../../../../../src/tab/data/locks/lock-arguments.ts';
+import { LongWaits } from '../../../../../src/tab/data/calls/long-waits.ts';
+import { ClusterLocks } from '../../../../../src/tab/data/locks/locks.ts';
+import type { OperationCalls } from '../../../../../src/tab/supervisor/operation-calls.ts';
+import type { PageRequest } from '../../../../../src/node/contract/contract.ts';
+import { settled } from '../../../../support/held-storage.ts';
+import { Holder } from '../../../../support/lock-holder.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
+
+const TROUBLE = { outcome: 'unknown', code: 'timed-out', reason: 'the reason' } as const;
+
+/** The locks of a page whose node is the test. */
+class Rig {
+  readonly clock = Object.assign(new ManualClock(), { deviceNow: () => 0 });
+  readonly waits = new LongWaits(this.clock);
+  readonly calls = new DataCalls(this.clock, NODE_DEFAULTS, this.waits);
+  readonly posted: PageRequest[] = [];
+  readonly node = { post: (request: PageRequest) => this.posted.push(request), call: vi.fn() };
+  readonly locks = new ClusterLocks({
+    waits: this.waits,
+    progress: new TransferProgress(this.clock),
+    clock: this.clock,
+    calls: this.calls,
+    timeoutMs: () => 5000,
+    errorOf: ({ code, outcome, reason }) => new ClusterError(code as ClusterError['code'], outcome, reason),
+  });
+
+  constructor() {
+    this.startNode();
+  }
+
+  startNode(): void {
+    this.calls.setNode(this.node as unknown as OperationCalls, null);
+  }
+
+  endNode(): void {
+    this.calls.setNode(null, null);
+    this.locks.onNodeEnd();
+  }
+
+  hold(options: LockOptions = {}, name = 'job'): Holder {
+    return new Holder(this.locks, options, name);
+  }
+
+  renew(): void {
+    this.locks.onEvent({ type: 'lease', session: 1, term: { leftMs: 1e6, endsAt: 1e6 } });
+  }
+
+  grant(id: number): void {
+    this.renew();
+    this.locks.onEvent({ type: 'granted', id, token: 100 + id });
+  }
+
+  /** What the node has got since the last call. */
+  take(): string[] {
+    return this.posted.splice(0).map((request) => `${request.type} ${'id' in request ? request.id : ''}`);
+  }
+}
+
+async function hasSettled(promise: Promise<unknown>): Promise<boolean> {
+  return Promise.race([promise.then(() => true), settled().then(() => false)]);
+}
+
+describe('a lock request in the page', () => {
+  it('passes its name, wish and timeout to the node, and starts once the lease is known', async () => {
+    const rig = new Rig();
+    const holder = rig.hold({ mode: 'shared' });
+    const wish = { mode: 'shared', ifAvailable: false, steal: false };
+    expect(rig.posted).toEqual([{ type: 'lock', id: 1, name: 'job', wish, timeoutMs: 5000 }]);
+    rig.locks.onEvent({ type: 'granted', id: 1, token: 7 });
+    expect(holder.calls).toEqual([]);
+    rig.renew();
+    rig.renew();
+    expect(holder.calls).toMatchObject([
+      { name: 'job', mode: 'shared', token: 7, signal: { aborted: false } },
+    ]);
+    expect(await hasSettled(holder.ended)).toBe(false);
+  });
+
+  it.each(['the confirmation', 'five seconds', 'the end of the node'])(
+    'resolves after %s, and leaves no timer',
+    async (what) => {
+      const rig = new Rig();
+      const holder = rig.hold();
+      rig.grant(1);
+      expect(await hasSettled(holder.release())).toBe(false);
+      expect(rig.take()).toEqual(['lock 1', 'release 1']);
+      rig.clock.advance(4999);
+      rig.locks.onEvent({ type: 'released', id: 2 });
+      rig.locks.onEvent({ type: 'lost', id: 1, failure: TROUBLE });
+      expect(await hasSettled(holder.ended)).toBe(false);
+      if (what === 'the confirmation') rig.locks.onEvent({ type: 'released', id: 1 });
+      else if (what === 'five seconds') rig.clock.advance(1);
+      else rig.endNode();
+      expect(await hasSettled(holder.ended)).toBe(true);
+      expect([await holder.ended, holder.isAborted, rig.clock.pendingTimers]).toEqual(['released', false, 0]);
+    },
+  );
+
+  it('that loses its place takes the later requests for its lock along, and no others', () => {
+    const rig = new Rig();
+    for (const name of ['job', 'job', 'other', 'job']) rig.hold({}, name);
+    rig.hold({ ifAvailable: true });
+    rig.hold({ mode: 'shared' });
+    rig.grant(6);
+    rig.take();
+    rig.locks.onEvent({ type: 'interrupted', id: 2, failure: TROUBLE });
+    expect(rig.take()).toEqual(['release 2', 'lock 7', 'release 4', 'lock 8']);
+    rig.locks.onEvent({ type: 'interrupted', id: 4, failure: TROUBLE });
+    expect(rig.take()).toEqual([]);
+  });
+
+  it.each([
+    ['failed', {}],
+    ['interrupted', { ifAvailable: true }],
+  ] as const)('that has %s with %j rejects as failed, and frees its place', async (type, options) => {
+    const rig = new Rig();
+    const holder = rig.hold(options);
+    rig.locks.onEvent({ type, id: 1, failure: TROUBLE });
+    expect(await holder.ended).toMatchObject({ code: 'timed-out', outcome: 'failed', message: 'the reason' });
+    expect(rig.take()).toEqual(['lock 1', 'release 1']);
+  });
+
+  it('with ifAvailable waits seven seconds for a silent node, but not once it holds the lock', async () => {
+    const rig = new Rig();
+    const silent = rig.hold({ ifAvailable: true });
+    const granted = rig.hold({ ifAvailable: true });
+    const plain = rig.hold();
+    rig.grant(2);
+    rig.clock.advance(6999);
+    expect(await hasSettled(silent.ended)).toBe(false);
+    rig.clock.advance(1);
+    expect(await silent.ended).toMatchObject({ code: 'timed-out', outcome: 'failed' });
+    expect([granted.isAborted, await hasSettled(plain.ended)]).toEqual([false, false]);
+  });
+
+  it('that is denied runs its callback with null, and is not sent to the next node', async () => {
+    const rig = new Rig();
+    const holder = rig.hold({ ifAvailable: true });
+    rig.locks.onEvent({ type: 'unavailable', id: 1 });
+    rig.endNode();
+    rig.startNode();
+    rig.clock.advance(10_000);
+    expect([holder.calls, rig.take(), await holder.release()]).toEqual([
+      [null],
+      ['lock 1', 'release 1'],
+      'released',
+    ]);
+  });
+
+  it('goes to the next node if it waits, and is aborted if it holds', async () => {
+    const rig = new Rig();
+    const abort = new AbortController();
+    const holder = rig.hold();
+    const waiting = rig.hold();
+    rig.grant(1);
+    rig.take();
+    rig.endNode();
+    const aborted = rig.hold({ signal: abort.signal });
+    abort.abort('no longer');
+    expect(await holder.ended).toMatchObject({
+      name: 'AbortError',
+      message: expect.stringContaining('node has ended') as string,
+    });
+    rig.startNode();
+    rig.locks.onEvent({ type: 'queued', id: 3 });
+    expect([rig.take(), await aborted.ended, rig.clock.pendingTimers]).toEqual([['lock 3'], 'no longer', 0]);
+    rig.grant(3);
+    expect(waiting.calls).toHaveLength(1);
+  });
+
+  it('that is lost aborts its signal with the node’s reason, before the release is sent', async () => {
+    const rig = new Rig();
+    const holder = rig.hold();
+    rig.grant(1);
+    const seen: string[][] = [];
+    (await holder.granted).signal.addEventListener('abort', () => seen.push(rig.take()));
+    rig.locks.onEvent({ type: 'lost', id: 1, failure: TROUBLE });
+    expect([seen, rig.take()]).toEqual([[['lock 1']], ['release 1']]);
+    expect(await holder.release()).toMatchObject({ name: 'AbortError', message: 'the reason' });
+    await settled();
+    expect(rig.take()).toEqual([]);
+  });
+
+  it('whose lease runs out says so', async () => {
+    const rig = new Rig();
+    const holder = rig.hold();
+    rig.grant(1);
+    rig.clock.advance(1e6);
+    expect(await holder.ended).toMatchObject({
+      message: expect.stringContaining('disconnected for too long') as string,
+    });
+  });
+
+  it('rejects at the end of the cluster, and so do later ones', async () => {
+    const rig = new Rig();
+    const holder = rig.hold();
+    const waiting = rig.hold();
+    const error = new Error('the end');
+    rig.grant(1);
+    rig.calls.setNode(null, TROUBLE);
+    rig.locks.end(error);
+    expect([await holder.ended, await waiting.ended, holder.isAborted]).toEqual([error, error, true]);
+    expect(await rig.hold().ended).toMatchObject({ code: 'timed-out', outcome: 'failed' });
+  });
+
+  it('removes its listener from the caller’s signal', () => {
+    const rig = new Rig();
+    const { signal } = new AbortController();
+    const add = vi.spyOn(signal, 'addEventListener');
+    const remove = vi.spyOn(signal, 'removeEventListener');
+    rig.hold({ signal });
+    rig.grant(1);
+    expect(remove.mock.calls).toEqual(add.mock.calls);
+  });
+});
+
+it('a query names holders and waiting requests with their owner, or fails as failed', async () => {
+  const rig = new Rig();
+  const queue = [
+    { mode: 'shared', owner: 4, token: 9 },
+    { mode: 'exclusive', owner: 5, token: null },
+  ];
+  rig.node.call.mockResolvedValueOnce({ outcome: 'ok', queues: [[storedName('\ud800'), queue]] });
+  expect(await rig.locks.query()).toEqual({
+    held: [{ name: '\ud800', mode: 'shared', clientId: '4' }],
+    pending: [{ name: '\ud800', mode: 'exclusive', clientId: '5' }],
+  });
+  expect(rig.node.call).toHaveBeenCalledWith(
+    { method: 'locks' },
+    expect.objectContaining({ idleMs: 5000 }),
+    expect.any(Function),
+  );
+  rig.node.call.mockResolvedValueOnce(TROUBLE);
+  await expect(rig.locks.query()).rejects.toMatchObject({ code: 'timed-out', outcome: 'failed' });
+});
+
+it('a name has up to 65,536 characters, and comes back from the log as it was', () => {
+  const parse = (length: number) => () => parseLockArguments('x'.repeat(length), () => undefined, undefined);
+  expect(parse(65_536)).not.toThrow();
+  expect(parse(65_537)).toThrow('at most 65536');
+  for (const name of ['job', '"job"', 'x"job"', 'a\udc00"', '\uffff"broken'])
+    expect(originalName(storedName(name))).toBe(name);
+  expect(storedName('job 😀')).toBe('job 😀');
+});

@@ -1,0 +1,119 @@
+import { describe, expect, it } from 'vitest';
+import { ControlChannel } from '../../../../../src/tab/mesh/remote/control-channel.ts';
+import type { Path } from '../../../../../src/tab/net/path.ts';
+import type { RemoteContext } from '../../../../../src/tab/mesh/remote/remote-context.ts';
+import { memberOf } from '../../../../support/mesh-pages.ts';
+
+const NOTHING = (): void => undefined;
+
+function createPath() {
+  const sent: string[] = [];
+  return { sent, bufferedBytes: 0, sendControl: (text: string) => sent.push(text) > 0 } as unknown as Path & {
+    sent: string[];
+  };
+}
+
+/** One page's end of the control channel, with its circuit and its connection. */
+function createEnd(name: string) {
+  const received: object[] = [];
+  const rejections: string[] = [];
+  const context = {
+    web: { clock: { now: () => 0 } },
+    memberId: memberOf(name),
+    host: { setCapabilities: NOTHING },
+    onControl: (_page: string, message: { type: string }) =>
+      message.type === 'topic' && received.push(message),
+    onRejected: (_what: string, reason: string) => rejections.push(reason),
+    onOther: (_page: string, message: object) => received.push(message),
+  };
+  const channel = new ControlChannel('other', context as unknown as RemoteContext);
+  return { channel, received, rejections, circuit: createPath(), connection: createPath() };
+}
+
+type End = ReturnType<typeof createEnd>;
+
+function carry(from: End, to: End, path: 'circuit' | 'connection'): void {
+  for (const text of from[path].sent.splice(0)) to.channel.onText(to[path], text);
+}
+
+it.each(['before', 'after'])(
+  'delivers the messages of a connection that replaces a circuit %s the greeting, while that is still open',
+  (order) => {
+    const a = createEnd('a');
+    const b = createEnd('b');
+    for (const { channel, circuit } of [a, b]) channel.greet(circuit, null);
+    if (order === 'after') carry(b, a, 'circuit');
+    a.channel.send(a.circuit, { type: 'first' });
+    a.channel.greet(a.connection, a.circuit);
+    a.channel.send(a.connection, { type: 'second' });
+    carry(b, a, 'circuit');
+
+    carry(a, b, 'circuit');
+    carry(a, b, 'connection');
+    expect(b.received).toEqual([{ type: 'first' }, { type: 'second' }]);
+  },
+);
+
+describe('a large message', () => {
+  const topic = (name: string, body = '') => ({ type: 'topic', topic: name, body, lossy: false });
+  const large = topic('one', `x${'🙂'.repeat(100_000)}`);
+
+  function exchange(a: End, b: End, path: 'circuit' | 'connection'): void {
+    while (a[path].sent.length + b[path].sent.length > 0) {
+      carry(a, b, path);
+      carry(b, a, path);
+    }
+  }
+
+  function connect(): [End, End] {
+    const ends: [End, End] = [createEnd('a'), createEnd('b')];
+    for (const { channel, circuit } of ends) channel.greet(circuit, null);
+    exchange(...ends, 'circuit');
+    return ends;
+  }
+
+  it('waits for acks, and delays only the ordered messages of its own topic', () => {
+    const [a, b] = connect();
+    const overtaking = [topic('other'), { ...topic('one'), unordered: true }, { type: 'goodbye' }];
+    for (const message of [large, topic('one'), ...overtaking]) a.channel.send(a.circuit, message);
+    expect(Buffer.byteLength(a.circuit.sent.join(''))).toBeLessThan(50_000);
+    exchange(a, b, 'circuit');
+    expect(b.received).toEqual([...overtaking, large, topic('one')]);
+  });
+
+  it('arrives once if its path is replaced halfway, and waits until the other end of the new path is open', () => {
+    const [a, b] = connect();
+    a.channel.send(a.circuit, large);
+    a.channel.greet(a.connection, a.circuit);
+    a.channel.send(a.connection, topic('one'));
+    exchange(a, b, 'circuit');
+    exchange(a, b, 'connection');
+    b.channel.greet(b.connection, b.circuit);
+    exchange(a, b, 'circuit');
+    exchange(a, b, 'connection');
+    expect([b.received, b.rejections]).toEqual([[large, topic('one')], []]);
+  });
+
+  it('needs no acks from a page of 0.6.0', () => {
+    const { channel, circuit } = createEnd('a');
+    channel.greet(circuit, null);
+    channel.onText(
+      circuit,
+      JSON.stringify({ type: 'hello', memberId: memberOf('b'), reads: ['part', 'topic'] }),
+    );
+    channel.send(circuit, large);
+    expect(circuit.sent.at(-1)).toContain('"isLast":true');
+    expect(circuit.sent.join('')).not.toContain('ack-request');
+  });
+
+  it('is rejected once 8 MiB wait', () => {
+    const [a] = connect();
+    const huge = topic('one', 'x'.repeat(3_000_000));
+    expect([huge, huge, huge].map((message) => a.channel.send(a.circuit, message))).toEqual([
+      true,
+      true,
+      false,
+    ]);
+    expect(a.rejections).toEqual([expect.stringContaining('too slow')]);
+  });
+});

@@ -1,0 +1,127 @@
+import { describe, expect, it } from 'vitest';
+import { fragmentOf, fragmentWithOffer, offerIn, parseFragment } from '../../../../src/tab/net/fragment.ts';
+
+const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
+
+describe('a member’s link', () => {
+  it('is read back', () => {
+    expect(parseFragment(fragmentOf(SECRET))).toEqual({ kind: 'secret', secret: SECRET });
+  });
+
+  it('carries an offer beside the secret', () => {
+    const hash = fragmentWithOffer(SECRET, 'an-offer_1');
+    expect(parseFragment(hash)).toEqual({ kind: 'secret', secret: SECRET });
+    for (const changed of [hash, `${hash}.`, encodeURIComponent(hash), hash.replace('&', '&amp;')])
+      expect(offerIn(changed)).toBe('an-offer_1');
+    expect(offerIn(fragmentOf(SECRET))).toBeNull();
+  });
+
+  it.each([
+    ['other things beside it', `#x=1&c=${SECRET}&y`],
+    ['a slash behind #', `#/c=${SECRET}`],
+    ['a slash at its end', `#c=${SECRET}/`],
+    ['a capital C', `#C=${SECRET}`],
+    ['an encoded =', `#c%3D${SECRET}`],
+    ['all of it encoded', encodeURIComponent(`#c=${SECRET}`)],
+    ['all of it encoded twice', encodeURIComponent(encodeURIComponent(`#c=${SECRET}`))],
+    ['the whole address encoded', encodeURIComponent(`https://example.test/#c=${SECRET}`)],
+    ['an encoded &', `#x=1&amp;c=${SECRET}`],
+    ['a space before it', `# c=${SECRET}`],
+    ['a "%" that encodes nothing', `#c=${SECRET}%`],
+    ...['.', ',', ')', '>', '”', '**', '_', '!?', '\u200B', '%20', '=='].map((end) => [
+      `"${end}" at its end`,
+      `#c=${SECRET}${end}`,
+    ]),
+  ])('joins with %s', (_what, hash) => {
+    expect(parseFragment(hash)).toEqual({ kind: 'secret', secret: SECRET });
+  });
+
+  it.each([
+    ['nothing behind #c=', '#c='],
+    ['a letter too few', '#c=AAECAwQFBgcICQoLDA0OD'],
+    ['a letter too many', `#c=${SECRET}A`],
+    ['a length that base64 cannot have', `#c=${SECRET}AAA`],
+    ['a letter of the other base64', '#c=AAECAwQFBgcICQoLDA0O/w'],
+    ['a space in the middle', '#c=AAECAwQFBgcICQoLDA0O%20w'],
+    ['small letters alone', '#c=AAECAwQFBgcICQoLDA0OAA'.toLowerCase()],
+    ['capital letters alone', fragmentOf(SECRET).toUpperCase()],
+    ['a word at its end', `#c=${SECRET}. See you`],
+  ])('is damaged with %s', (_what, hash) => {
+    expect(parseFragment(hash)).toEqual({ kind: 'invalid' });
+  });
+
+  it('is decoded three times at most', () => {
+    const encoded = (times: number) => `#c%${'25'.repeat(times - 1)}3D${SECRET}`;
+    expect([3, 4].map((times) => parseFragment(encoded(times)).kind)).toEqual(['secret', 'foreign']);
+  });
+
+  it.each(['#top', '#x=1', '#/list?c=5', '#abc=5', `#${SECRET}`])('does not look like "%s"', (hash) => {
+    expect(parseFragment(hash)).toEqual({ kind: 'foreign' });
+  });
+
+  it.each(['', '#', '#%20'])('is absent only where nothing stands: "%s"', (hash) => {
+    expect(parseFragment(hash)).toEqual({ kind: 'absent' });
+  });
+});
+
+describe('a fragment that the app also uses', () => {
+  const OTHER = 'DwECAwQFBgcICQoLDA0ODw';
+  const CUT = SECRET.slice(0, -2);
+  const ROUTES = [
+    '#/',
+    '#!/board/7',
+    '#/shop?c=shoes',
+    '#/shop?page=2&c=shoes',
+    '#/shop?page=2&c=',
+    '#page=2&c=5',
+    '#/shop/c=Shoes',
+    '#/shop?page=2&c=running-shoes-for-men',
+    '#/chat?c=Xk3mP9qLz2Rt7VbN4wYs',
+    '#/sale/50%',
+  ];
+  const ENDS = ['', '#token=abc', '&token=abc', '?from=mail', '/board/7', ';tab=2', '#/shop?page=2&c=shoes'];
+
+  it.each(ROUTES)('has no invitation in %s', (route) => {
+    expect(parseFragment(route)).toEqual({ kind: 'foreign' });
+  });
+
+  it.each(['', ...ROUTES])('yields a whole invitation after "%s"', (route) => {
+    for (const start of ['#c=', '?c=', '&c=', '/c=', ';c=', '?next=%2F%23c%3D'])
+      for (const end of ENDS) {
+        const hash = route + start + SECRET + end;
+        expect(parseFragment(hash), hash).toEqual({ kind: 'secret', secret: SECRET });
+      }
+  });
+
+  it.each(['', ...ROUTES, `#/list?c=${OTHER}`, `#c=${OTHER}`])(
+    'reports a damaged invitation after "%s"',
+    (route) => {
+      for (const value of ['', 'AAE', CUT, `${SECRET}A`])
+        for (const end of ENDS) {
+          const hash = `${route}#c=${value}${end}`;
+          expect(parseFragment(hash), hash).toEqual({ kind: 'invalid' });
+        }
+    },
+  );
+
+  it.each([
+    `#/c=AAE`,
+    `#x=1&c=${CUT}`,
+    `#/board/c=${CUT}`,
+    `#/board?x=1&c=${SECRET}A`,
+    `#x=1&c=${SECRET.toUpperCase()}`,
+  ])('reports the damage in %s', (hash) => {
+    expect(parseFragment(hash)).toEqual({ kind: 'invalid' });
+  });
+
+  it.each([`#c=${OTHER}#c=${SECRET}`, `#/list?c=${OTHER}#c=${SECRET}`, `#c=${SECRET}#/list?c=${OTHER}`])(
+    'prefers the last #c= in %s',
+    (hash) => {
+      expect(parseFragment(hash)).toEqual({ kind: 'secret', secret: SECRET });
+    },
+  );
+
+  it.each(ENDS)('yields an offer before "%s"', (end) => {
+    expect(offerIn(`#/board${fragmentWithOffer(SECRET, 'an-offer')}${end}`)).toBe('an-offer');
+  });
+});
