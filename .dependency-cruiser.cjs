@@ -1,5 +1,5 @@
-// Who may import whom, from the bottom up: core, then one part each (runtime, storage, transport, faults, trace, check),
-// then one node, the library around it, the lab on the library, and the tools on top.
+// The rules for imports. The cluster is core, shared, node and tab. The instruments and the room library each plug into
+// it, and the simulator, the test kits, the lab and the commands are built on those.
 
 /** A folder of src imports itself, packages, and of the project only what is named here. */
 const only = (folder, allowed, comment) => ({
@@ -19,7 +19,7 @@ const seam = (name, users, comment) => ({
   comment,
   severity: 'error',
   from: { path: '^(src|bench|exercise|explore|mutate|scripts)/', pathNot: users },
-  to: { path: `^src/cluster/${name}\\.ts$` },
+  to: { path: `^src/library/${name}\\.ts$` },
 });
 
 /**
@@ -29,16 +29,14 @@ const seam = (name, users, comment) => ({
  */
 const LAYERS = {
   signaling: 'protocol requests options redis server site',
-  'src/actions': 'common caller executor',
-  'src/bindings': 'react',
-  'src/check': 'history formats search store traces',
-  'src/cluster':
-    'net mesh supervisor browser status api topics successors data member seam guests recovery app open',
-  'src/cluster/data': 'calls locks reads writes transactions presence',
-  'src/cluster/guests': 'network protocol cache client server',
-  'src/cluster/guests/server': 'session',
-  'src/cluster/mesh': 'messages paths remote topology',
+  src: 'core shared node tab instruments library sim test-kits lab cli',
+  'src/cli': 'common drive keeper keeper-commands commands',
+  'src/cli/commands': 'home',
+  'src/cli/keeper': 'browser page',
   'src/core': 'common kv raft abd session',
+  'src/instruments': 'proxy trace check',
+  'src/instruments/check': 'history formats search store traces',
+  'src/instruments/trace': 'events log merging recording story',
   'src/lab': [
     'translation', // only a translated page has it
     'node', // the node's extension
@@ -65,33 +63,49 @@ const LAYERS = {
   'src/lab/start': 'texts',
   'src/lab/stories': 'texts common plots',
   'src/lab/use': 'texts',
-  'src/node': 'replica space contract platform operations copies network room',
-  'src/runtime': 'round-trips driver session calls departures rest',
+  'src/library': [
+    'contract rollbacks worker', // the node's extension, and what it shares with the page
+    'common browser status api topics successors data member seam guests recovery app open', // the page
+    'actions bindings', // the add-ons
+  ].join(' '),
+  'src/library/actions': 'common caller executor',
+  'src/library/bindings': 'react',
+  'src/library/data': 'views transactions presence',
+  'src/library/guests': 'network protocol cache client server',
+  'src/library/guests/server': 'session',
+  'src/library/worker': 'platform backups copies voters idle',
+  'src/node':
+    'storage transport round-trips driver session calls replica space contract platform operations network',
+  'src/node/storage': 'common indexeddb wal',
+  'src/shared': 'base text config',
   'src/sim':
     'common disk nodes invariants platform workload tab-checks actions coordination world scenarios mutants steered',
   'src/sim/platform': 'device web',
   'src/sim/scenarios': 'tabs days copies guests waits advice rest uplink',
-  'src/storage': 'common indexeddb wal',
-  'src/testing': 'contract history page conductor playwright simulated',
-  'src/tools': 'common drive keep keep-commands cli',
-  'src/tools/cli': 'home',
-  'src/tools/keep': 'browser page',
-  'src/trace': 'events log merging recording story',
+  'src/tab': 'net webrtc mesh supervisor browser api data',
+  'src/tab/data': 'calls locks reads writes',
+  'src/tab/mesh': 'messages paths remote topology',
+  'src/tab/webrtc': 'shims',
+  'src/test-kits': 'contract history page conductor playwright simulated',
 };
+
+/** They import the library's entries, which are files of their parent. Their own rules below are stricter. */
+const ADD_ONS = '^src/library/(actions|bindings)/';
 
 const layered = (folder, children) =>
   children.map((child, at) => ({
     name: `layer ${folder}/${child}`,
     severity: 'error',
-    from: { path: `^${folder}/${child}/` },
+    from: { path: `^${folder}/${child}/`, ...(folder === 'src/library' && { pathNot: ADD_ONS }) },
     to: { path: `^${folder}/`, pathNot: `^${folder}/(${children.slice(0, at + 1).join('|')})/` },
   }));
 
 const CORE = '^src/core/';
-const CONFIG = '^src/config/(node-config|option-names|parse-url|ticks)\\.ts$';
-const TEXT = '^src/text/';
+const CONFIG = '^src/shared/config/(node-config|option-names|parse-url|ticks)\\.ts$';
+const FAULT_RULE = '^src/shared/config/fault-rule\\.ts$';
+const TEXT = '^src/shared/text/';
 const TEXTS = '^src/lab/[^/]+/texts/';
-const BASE = '^src/base/';
+const BASE = '^src/shared/base/';
 const PROTOCOL = '^signaling/protocol/';
 
 module.exports = {
@@ -103,89 +117,86 @@ module.exports = {
       from: { path: CORE },
       to: { pathNot: [CORE, '^node_modules/fflate/'] },
     },
-    only('config', [CORE, '^src/faults/rule\\.ts$'], 'The schema names message types and fault rules.'),
-    only('text', [], 'Reads text files of people, for the page, the server and the tools.'),
-    only('peer-shims', [], 'Replaces the Node modules that simple-peer imports.'),
-    only('base', [CORE], 'Small parts that the page and the worker share.'),
-    only('storage', [CORE], 'An implementation of its own interface.'),
-    only('transport', [CORE, BASE], 'An implementation of its own interface.'),
-    only('runtime', [CORE, BASE, '^src/storage/common/storage\\.ts$'], 'Drives a core through interfaces.'),
-    only('faults', [CORE, '^src/base/clock\\.ts$'], 'Disturbs messages on their way.'),
-    only(
-      'trace',
-      [CORE, BASE, '^src/storage/common/private-files\\.ts$', '^src/transport/stamps\\.ts$'],
-      'Reads what the core says.',
-    ),
-    only('check', [CORE, TEXT, '^src/trace/'], 'Judges histories and traces.'),
+    only('shared/config', [CORE], 'The schema names message types.'),
+    only('shared/text', [], 'Reads text files, for the page, the server and the commands.'),
     only(
       'node',
-      [CORE, BASE, CONFIG, TEXT, '^src/(runtime|storage|transport)/'],
-      'An app ships it: without faults, traces and tests, which the lab plugs in.',
+      [CORE, BASE, CONFIG],
+      'An app ships it, so it has no faults, traces or configuration schema.',
+    ),
+    only('node/storage', [CORE], 'An implementation of its own interface.'),
+    only('node/transport', [CORE, BASE], 'An implementation of its own interface.'),
+    only(
+      'node/(round-trips|driver|session|calls)',
+      [CORE, BASE, '^src/node/storage/common/storage\\.ts$'],
+      'Drives a core through interfaces.',
+    ),
+    only('tab', [CORE, BASE, CONFIG, '^src/node/', PROTOCOL], 'An app ships it, like the node.'),
+    only('tab/webrtc/shims', [], 'Replaces the Node modules that simple-peer imports.'),
+    only('instruments', [CORE, BASE, TEXT, FAULT_RULE, '^src/node/'], 'Plugs faults and traces into a node.'),
+    only(
+      'instruments/proxy',
+      [CORE, FAULT_RULE, '^src/shared/base/clock\\.ts$'],
+      'Drops and delays messages.',
     ),
     only(
-      'cluster',
-      [CORE, BASE, CONFIG, '^src/(node|runtime|transport)/', '^src/storage/opfs\\.ts$', PROTOCOL],
-      'The library: it knows neither the lab nor the tools.',
+      'instruments/trace',
+      [CORE, BASE, '^src/node/storage/common/private-files\\.ts$', '^src/node/transport/stamps\\.ts$'],
+      'Records what the core does.',
+    ),
+    only('instruments/check', [CORE, TEXT, '^src/instruments/trace/'], 'Checks histories and traces.'),
+    only(
+      'library',
+      [CORE, BASE, CONFIG, TEXT, '^src/(node|tab)/', PROTOCOL, '^signaling/index\\.ts$'],
+      'An app ships it, so it has no instruments.',
     ),
     only(
-      'actions',
-      ['^src/cluster/(index|guest|addon)\\.ts$'],
+      'library/worker',
+      [CORE, BASE, CONFIG, TEXT, '^src/node/', '^src/library/(contract|rollbacks)/'],
+      'A worker has no page.',
+    ),
+    only(
+      'library/actions',
+      ['^src/library/(index|guest|addon)\\.ts$'],
       'An add-on uses the public entry and the seam.',
     ),
     only(
-      'instruments',
-      [CORE, BASE, '^src/(faults|node|runtime|storage|trace)/'],
-      'Plugs faults and traces into a node, for the lab, the simulator and the test kits.',
-    ),
-    only(
-      'sim',
-      [
-        CORE,
-        '^src/(actions|base|check|cluster|config|faults|instruments|node|runtime|storage|trace|transport)/',
-        PROTOCOL,
-      ],
-      'The simulator knows none of its users.',
-    ),
-    only(
-      'testing',
-      [CORE, '^src/(base|check|cluster|config|faults|instruments|node|runtime|trace)/', '^src/sim/platform/'],
-      'The test kits of apps. They know neither the lab nor the tools.',
-    ),
-    only(
-      'bindings',
-      ['^src/(cluster|actions)/index\\.ts$', '^src/cluster/(guest|binding)\\.ts$', '^signaling/index\\.ts$'],
+      'library/bindings',
+      ['^src/library/(index|guest|binding|actions/index)\\.ts$', '^signaling/index\\.ts$'],
       'Adapters use only what apps can use, and what binding.ts exports.',
+    ),
+    only(
+      'test-kits',
+      ['^src/(core|shared|node|instruments|library)/', '^src/sim/platform/'],
+      'The test kits of apps need only the simulated browser, and none of the scenarios.',
+    ),
+    only(
+      'lab',
+      ['^src/(core|shared|node|instruments|sim)/', '^src/tab/index\\.ts$', PROTOCOL],
+      'The lab runs a plain cluster, without rooms.',
     ),
     {
       name: 'one-seam',
       comment:
-        'Code on top of the library uses its public entries and its four seams. Only mutants reach inside.',
+        'Code on top of the library uses its entries, its seams and its worker. Only mutants reach inside.',
       severity: 'error',
       from: {
         path: '^(src|bench|exercise|explore|mutate|scripts)/',
-        pathNot: ['^src/cluster/', '^src/sim/scenarios/[a-z]+/(action-|mesh-)?mutants\\.ts$'],
+        pathNot: ['^src/(tab|library|lab)/', '^src/sim/scenarios/[a-z]+/(action-|mesh-)?mutants\\.ts$'],
       },
       to: {
-        path: '^src/cluster/',
-        pathNot: '^src/cluster/(index|guest|binding|addon|platform|lab|keep)\\.ts$',
+        path: '^src/(tab|library)/',
+        pathNot: ['^src/library/[a-z]+\\.ts$', '^src/library/(contract|rollbacks|worker)/', ADD_ONS],
       },
     },
     seam(
       'addon',
-      '^src/(actions|sim|testing)/',
+      '^src/(library/actions|sim|test-kits)/',
       'The simulator and the test kits also know the keys of actions.',
     ),
-    seam('platform', '^src/(sim|testing)/', 'Only they replace the browser.'),
-    seam('keep', '^src/tools/keep/', 'Only the command makes a keeper of a page that has not asked for it.'),
-    seam('lab', '^src/lab/', 'It has internals that no app may rely on.'),
+    seam('platform', '^src/(sim|test-kits)/', 'Only they replace the browser.'),
+    seam('keep', '^src/cli/keeper/', 'Only the command makes a keeper of a page that has not asked for it.'),
     ...Object.entries(LAYERS).flatMap(([folder, children]) => layered(folder, children.split(' '))),
-    {
-      name: 'lab-imports',
-      comment: 'The lab stands on the library. It knows no tools.',
-      severity: 'error',
-      from: { path: '^src/lab/' },
-      to: { path: '^(src/tools|signaling|tests|scripts)/', pathNot: PROTOCOL },
-    },
     {
       name: 'texts-are-only-texts',
       comment: 'A translation copies the texts. A move or a change of the code must not break that copy.',
@@ -199,7 +210,10 @@ module.exports = {
         'The signaling server knows the configuration schema, how to read its file, the backoff helper, and nothing else of the project.',
       severity: 'error',
       from: { path: '^signaling/' },
-      to: { path: '^(src|scripts|tests)/', pathNot: ['^src/config/', TEXT, '^src/base/backoff\\.ts$'] },
+      to: {
+        path: '^(src|scripts|tests)/',
+        pathNot: ['^src/shared/config/', TEXT, '^src/shared/base/backoff\\.ts$'],
+      },
     },
     {
       name: 'protocol-is-for-both-ends',
@@ -211,7 +225,7 @@ module.exports = {
     {
       name: 'page-sees-only-the-protocol',
       severity: 'error',
-      from: { path: '^src/', pathNot: ['^src/tools/', '^src/bindings/vite'] },
+      from: { path: '^src/', pathNot: ['^src/cli/', '^src/library/bindings/vite'] },
       to: { path: '^signaling/', pathNot: PROTOCOL },
     },
     {
@@ -220,10 +234,10 @@ module.exports = {
       from: {
         path: ['^src/', PROTOCOL],
         pathNot: [
-          '^src/tools/',
-          '^src/bindings/vite',
-          '^src/testing/simulated/',
-          '^src/testing/playwright/(index|evidence|digest)\\.ts$',
+          '^src/cli/',
+          '^src/library/bindings/vite',
+          '^src/test-kits/simulated/',
+          '^src/test-kits/playwright/(index|evidence|digest)\\.ts$',
         ],
       },
       to: { dependencyTypes: ['core'] },
@@ -253,7 +267,7 @@ module.exports = {
       name: 'no-development-packages-in-the-server',
       comment: 'lib/ imports what the server imports, so it must be in `dependencies`. The page is bundled.',
       severity: 'error',
-      from: { path: ['^signaling/', '^src/config/', TEXT] },
+      from: { path: ['^signaling/', '^src/shared/config/', TEXT] },
       to: {
         dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
         dependencyTypesNot: ['type-only'],

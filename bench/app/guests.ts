@@ -1,6 +1,5 @@
-import type { LiveView } from '../../src/tab/api/types.ts';
 import { openGuest, type Guest } from '../../src/library/guest.ts';
-import { openCluster, type Cluster } from '../../src/library/index.ts';
+import { openCluster, type Cluster, type LiveView } from '../../src/library/index.ts';
 import { createId } from '../../src/shared/base/base64url.ts';
 
 /** Guests may read this prefix. It has a key that is written, and one that is not. */

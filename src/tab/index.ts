@@ -1,6 +1,6 @@
 /**
- * What the lab imports from the library. It opens a tab with its own configuration and worker, and sends its own messages
- * between pages (docs/decisions/library.md). The package does not export this module.
+ * What the lab imports from the page side of the cluster. It opens a tab with its own configuration and worker, and sends
+ * its own messages between pages (docs/decisions/library.md). The package does not export this module.
  */
 
 // Opening a tab
@@ -19,6 +19,7 @@ export { phaseOf, whyNotStartAnew } from './supervisor/phase.ts';
 
 // Keys and locks
 export { ClusterError } from './api/cluster-error.ts';
+export type * from './api/types.ts';
 export { TEXT } from './api/codec.ts';
 export { consistencyOf, timeoutOf } from './data/calls/call-options.ts';
 export type { DataCalls } from './data/calls/data-calls.ts';

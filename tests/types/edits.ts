@@ -10,9 +10,8 @@ import {
   type ActionsOptions,
 } from '../../src/library/actions/index.ts';
 import { createHooks, useField } from '../../src/library/bindings/react.ts';
-import type { Entry } from '../../src/tab/api/types.ts';
 import type { AnyRoom, Guest } from '../../src/library/guest.ts';
-import type { Advice, Cluster, Json, KeyUnder } from '../../src/library/index.ts';
+import type { Advice, Cluster, Json, KeyUnder, Entry } from '../../src/library/index.ts';
 
 const card = z.object({
   title: z.string(),

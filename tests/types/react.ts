@@ -5,9 +5,8 @@ import { z } from 'zod';
 import { withActions } from '../../src/library/actions/index.ts';
 import * as forGuests from '../../src/library/bindings/guest-react.ts';
 import { ClusterProvider, createHooks, useChannel, useKey } from '../../src/library/bindings/react.ts';
-import type { Entry } from '../../src/tab/api/types.ts';
 import type { Guest, GuestStatus } from '../../src/library/guest.ts';
-import type { Cluster, ClusterStatus, Json } from '../../src/library/index.ts';
+import type { Cluster, ClusterStatus, Json, Entry } from '../../src/library/index.ts';
 
 const schemas = { lot: z.object({ price: z.number() }), 'bid/': z.number(), 'people/': z.string() };
 const hooks = createHooks({

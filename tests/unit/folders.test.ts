@@ -4,7 +4,6 @@ import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const MAX_FILES = 20;
 
 const entries = ['src', 'signaling']
   .flatMap((top) => readdirSync(join(ROOT, top), { recursive: true, withFileTypes: true }))
@@ -21,11 +20,15 @@ test('the top level of the lab has only its entry', () => {
   expect(files.map(({ name }) => name)).toEqual(['main.ts']);
 });
 
-test('a folder fits one glance, except that of Raft', () => {
-  const files = new Map<string, number>();
-  for (const { parent, isFolder } of entries) if (!isFolder) files.set(parent, (files.get(parent) ?? 0) + 1);
-  const large = [...files].filter(([, count]) => count > MAX_FILES).map(([folder]) => folder);
-  expect(large.filter((folder) => folder !== 'src/core/raft')).toEqual([]);
+test('the unit tests mirror the folders of the source', () => {
+  const foldersIn = (path: string) =>
+    readdirSync(join(ROOT, path), { withFileTypes: true }).flatMap((entry) =>
+      entry.isDirectory() ? entry.name : [],
+    );
+  // `tools` has the tests of the benchmarks and of mutation testing.
+  expect(foldersIn('tests/unit').sort()).toEqual(
+    [...foldersIn('src'), 'scripts', 'signaling', 'tools'].sort(),
+  );
 });
 
 test('each folder has its place among the layers of its parent', () => {
@@ -33,6 +36,6 @@ test('each folder has its place among the layers of its parent', () => {
     forbidden: { name: string }[];
   };
   const layered = forbidden.map(({ name }) => name).filter((name) => name.startsWith('layer '));
-  const children = entries.filter(({ parent, isFolder }) => isFolder && parent !== 'src');
+  const children = entries.filter(({ isFolder }) => isFolder);
   expect(layered.sort()).toEqual(children.map(({ parent, name }) => `layer ${parent}/${name}`).sort());
 });

@@ -1,7 +1,6 @@
 /** The public types of `window.tabraft` (docs/lab-api.md). The package exports them as `tabraft/lab`. */
 
-import type { Shared } from '../../tab/api/types.ts';
-import type { LinkChannel, PathKind } from '../../tab/index.ts';
+import type { LinkChannel, PathKind, Shared } from '../../tab/index.ts';
 import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { FaultCounters, FaultRule } from '../../shared/config/fault-rule.ts';
 import type { Role } from '../../node/contract/contract.ts';

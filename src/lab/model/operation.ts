@@ -1,4 +1,4 @@
-import type { Written } from '../../tab/api/types.ts';
+import type { Written } from '../../tab/index.ts';
 import type { TraceStory } from '../../instruments/trace/story/telling.ts';
 import type { Algorithm, Consistency, LabInstruction, ReadResult, WriteResult } from './api.ts';
 

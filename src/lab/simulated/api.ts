@@ -1,4 +1,4 @@
-import { ClusterError } from '../../library/index.ts';
+import { ClusterError } from '../../tab/index.ts';
 import type { PageConfig } from '../../shared/config/schema.ts';
 import type { OperationResponse, OperationCall } from '../../node/contract/contract.ts';
 import { findNode } from '../../sim/steered/actor.ts';

@@ -1,8 +1,8 @@
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
+import type { LeaveResult } from '../contract/room-contract.ts';
 import { Rollbacks, type Rollback } from '../rollbacks/rollbacks.ts';
-import type { LeaveResult } from '../worker/voters/hand-over.ts';
 import { closed, ClusterError } from '../../tab/api/cluster-error.ts';
 import { AppHandle } from '../member/app-handle.ts';
 import { type RoomSetup, type RoomTab, openRoomTab } from '../member/room-tab.ts';

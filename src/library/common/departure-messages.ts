@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { DEPARTURE_INTENTS } from '../worker/voters/placement.ts';
+import { DEPARTURE_INTENTS } from '../contract/room-contract.ts';
 import { Id, MAX_PAGES } from '../../tab/mesh/messages/messages.ts';
 import type { PageMesh } from '../../tab/supervisor/platform.ts';
 import type { LogView } from './votes.ts';

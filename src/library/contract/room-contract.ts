@@ -1,7 +1,5 @@
 import type { NodeConfig } from '../../shared/config/node-config.ts';
 import type { VotingPolicy } from '../../core/session/voting.ts';
-import type { LeaveResult } from '../worker/voters/hand-over.ts';
-import type { TabAnnouncement } from '../worker/voters/roster.ts';
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import type { Ancestor } from './ancestors.ts';
 import type { MemberView, NodeApi, NodeStatus, SeenWrite } from '../../node/contract/contract.ts';
@@ -49,6 +47,29 @@ export interface CopiesStatus {
   readonly lacksWrites: boolean;
   /** The links to the copies that can replace this one, best first. In a fork, those of the other side. */
   readonly sources: readonly string[];
+}
+
+/** `yield`: the tab closes, or stands in for a closed one. `leave`: it gives up its membership. */
+export const DEPARTURE_INTENTS = ['stay', 'yield', 'leave'] as const;
+export type DepartureIntent = (typeof DEPARTURE_INTENTS)[number];
+
+/**
+ * `removed`: the cluster has removed this member. `alone`: it is the last one, and keeps the cluster. `failed`: it is
+ * still a member. `unknown`: its removal was requested, and may still be committed.
+ */
+export type LeaveResult = 'removed' | 'alone' | 'failed' | 'unknown';
+
+/** What a tab announces about itself and its browser. */
+export interface TabAnnouncement {
+  readonly wish: DepartureIntent;
+  /** For how long the tab has been open. */
+  readonly ageMs: number;
+  /** The members that its browser stores. */
+  readonly stored: readonly string[];
+  /** The stored members that no tab runs. */
+  readonly closed: readonly string[];
+  /** The tab has the option `keeper`. */
+  readonly isKeeper?: boolean | undefined;
 }
 
 export type Voter = Pick<MemberView, 'id' | 'name'> & { readonly isKeeper?: boolean | undefined };

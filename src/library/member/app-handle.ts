@@ -1,6 +1,5 @@
 import { parseAncestors } from '../contract/ancestors.ts';
-import type { RoomApi, RoomConfig, RoomHint, RoomStatus } from '../contract/room-contract.ts';
-import type { LeaveResult } from '../worker/voters/hand-over.ts';
+import type { RoomApi, RoomConfig, RoomHint, RoomStatus, LeaveResult } from '../contract/room-contract.ts';
 import type { PageMessages } from '../../tab/supervisor/connections.ts';
 import type { PageMesh } from '../../tab/supervisor/platform.ts';
 import { Lineage, type Successor } from '../successors/lineage.ts';

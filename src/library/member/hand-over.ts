@@ -1,8 +1,8 @@
 import type { Clock } from '../../shared/base/clock.ts';
-import type { LeaveResult } from '../worker/voters/hand-over.ts';
 import { nullIfGone } from '../../tab/supervisor/operation-calls.ts';
 import type { RoomRun } from '../common/room-run.ts';
 import { electionTimeoutOf, roundTripOf } from '../common/votes.ts';
+import type { LeaveResult } from '../contract/room-contract.ts';
 
 /** A node stays this many election timeouts for its hand-over, so a slow network gets more time. */
 const HAND_OVER_TIMEOUTS = 2;

@@ -1,5 +1,5 @@
 import { BACKED_UP_PREFIX, EXECUTOR_KEY, RECEIPTS_PREFIX, TRANSIENT_PREFIX } from '../../library/addon.ts';
-import type { Entry } from '../../tab/api/types.ts';
+import type { Entry } from '../../library/index.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Referee } from '../workload/referee.ts';
 import { decide, FAILING_TIMER, readsOf, RULED, type RuleDecision, type RuleCall } from './rules.ts';

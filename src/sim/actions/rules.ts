@@ -1,5 +1,5 @@
 import type { ActionScope } from '../../library/actions/index.ts';
-import type { Entry } from '../../tab/api/types.ts';
+import type { Entry } from '../../library/index.ts';
 
 /** The rules of the workload's app. Actions and transactions run them on the cluster, and the ledger on its model. */
 

@@ -1,6 +1,5 @@
-import type { Shared } from '../../tab/api/types.ts';
 import { OperationCalls, SharedData, TEXT } from '../../library/platform.ts';
-import { ClusterError, type ErrorCode } from '../../library/index.ts';
+import { ClusterError, type ErrorCode, type Shared } from '../../library/index.ts';
 import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { NodeOperations } from '../../node/operations/node-operations.ts';
 import { serveOperations } from '../../node/operations/operation-port.ts';

@@ -1,5 +1,4 @@
-import type { Shared } from '../../tab/api/types.ts';
-import { ClusterError, type ErrorCode } from '../../library/index.ts';
+import { ClusterError, type ErrorCode, type Shared } from '../../library/index.ts';
 import { nextFraction } from '../../core/common/random.ts';
 import type { Thread } from '../platform/device/thread.ts';
 import type { DurationRange } from '../platform/device/virtual-time.ts';

@@ -1,5 +1,4 @@
-import type { Entry } from '../../tab/api/types.ts';
-import { ClusterError, type Cluster } from '../../library/index.ts';
+import { ClusterError, type Cluster, type Entry } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { PresenceClient } from './presence-client.ts';
 import { checkViewStart } from './view-start.ts';

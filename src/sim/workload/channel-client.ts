@@ -1,5 +1,4 @@
-import type { Channel } from '../../tab/api/types.ts';
-import type { Cluster } from '../../library/index.ts';
+import type { Cluster, Channel } from '../../library/index.ts';
 import type { App } from './app.ts';
 
 /** Several such values fill the window of a path. */

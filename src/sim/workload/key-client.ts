@@ -1,5 +1,4 @@
-import type { Change, TransactionResult } from '../../tab/api/types.ts';
-import { ClusterError } from '../../library/index.ts';
+import { ClusterError, type Change, type TransactionResult } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { describeKeys, type Version } from './oracle.ts';
 

@@ -1,5 +1,4 @@
-import type { Lock, LockOptions } from '../../tab/api/types.ts';
-import { ClusterError } from '../../library/index.ts';
+import { ClusterError, type Lock, type LockOptions } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { STOLEN, type Tokens } from './tokens.ts';
 

@@ -1,6 +1,5 @@
-import type { Presence } from '../../tab/api/types.ts';
 import type { Guest } from '../../library/guest.ts';
-import type { Cluster } from '../../library/index.ts';
+import type { Cluster, Presence } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { describeKeys } from './oracle.ts';
 import type { Invariant } from './referee.ts';

@@ -1,4 +1,4 @@
-import type { Lock } from '../../tab/api/types.ts';
+import type { Lock } from '../../library/index.ts';
 
 /** Only this lock is ever stolen. Its holder may hear of that after the thief, so it is not checked for a second holder. */
 export const STOLEN = 'stolen';

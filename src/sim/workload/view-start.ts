@@ -1,4 +1,4 @@
-import type { LiveView } from '../../tab/api/types.ts';
+import type { LiveView } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { describeKeys } from './oracle.ts';
 

@@ -1,5 +1,5 @@
 import { EXECUTOR_KEY } from '../../library/addon.ts';
-import type { Lock, LockOptions } from '../../tab/api/types.ts';
+import type { Lock, LockOptions } from '../../library/index.ts';
 import type { SharedData } from '../../library/platform.ts';
 import type { WriteResult } from '../../shared/base/results.ts';
 import type { Answer, Call } from '../contract/contract.ts';

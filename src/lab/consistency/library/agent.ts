@@ -1,5 +1,4 @@
-import type { Lock, Shared, Transaction, WatchBatch } from '../../../tab/api/types.ts';
-import type { ClusterError } from '../../../library/index.ts';
+import type { ClusterError, Lock, Shared, Transaction, WatchBatch } from '../../../tab/index.ts';
 import type { ReadResult } from '../../model/api.ts';
 
 /** Unused locks and watches expire, so that an abandoned test does not leak them. */

@@ -1,4 +1,4 @@
-import type { Entry, KeyChange } from '../../../tab/api/types.ts';
+import type { Entry, KeyChange } from '../../../tab/index.ts';
 import { nextInteger } from '../../../core/common/random.ts';
 import type { Caller } from './caller.ts';
 

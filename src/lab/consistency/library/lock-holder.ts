@@ -1,4 +1,4 @@
-import type { Lock } from '../../../tab/api/types.ts';
+import type { Lock } from '../../../tab/index.ts';
 import type { Caller } from './caller.ts';
 
 const PROBE_MS = 250;

@@ -1,4 +1,4 @@
-import type { WatchBatch } from '../../../tab/api/types.ts';
+import type { WatchBatch } from '../../../tab/index.ts';
 import { TestFailure } from '../common/test-run.ts';
 import { balanceOf, describeChanges, TOTAL, type Bank } from './bank.ts';
 import type { Caller } from './caller.ts';

@@ -1,5 +1,5 @@
 import type { ClusterError, GuestSeam, KeyScope, MemberSeam, ScopeIndex, ViewParts } from '../../addon.ts';
-import type { LiveOptions } from '../../../tab/api/types.ts';
+import type { LiveOptions } from '../../index.ts';
 import type { ActionContext } from '../common/context.ts';
 import { failed } from '../common/errors.ts';
 import type { ActionView } from '../common/types.ts';

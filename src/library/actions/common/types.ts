@@ -1,11 +1,4 @@
 import type {
-  LiveOptions,
-  PredictedEntry,
-  PredictedSnapshot,
-  PredictingView,
-  TransactionScope,
-} from '../../../tab/api/types.ts';
-import type {
   EntryKey,
   Json,
   NoSchemas,
@@ -14,6 +7,11 @@ import type {
   ValueAt,
   ValueUnder,
   Writable,
+  LiveOptions,
+  PredictedEntry,
+  PredictedSnapshot,
+  PredictingView,
+  TransactionScope,
 } from '../../index.ts';
 
 export interface Timer {

@@ -4,7 +4,7 @@
  */
 
 import type { Write } from '../../addon.ts';
-import type { Entry, TransactionScope } from '../../../tab/api/types.ts';
+import type { Entry, TransactionScope } from '../../index.ts';
 
 type Reads = Pick<TransactionScope<unknown>, 'get' | 'entries'>;
 

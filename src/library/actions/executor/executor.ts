@@ -11,7 +11,7 @@ import {
   type Instruction,
   type Write,
 } from '../../addon.ts';
-import type { TransactionResult } from '../../../tab/api/types.ts';
+import type { TransactionResult } from '../../index.ts';
 import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
 import { failed, isLasting, storedError } from '../common/errors.ts';
 import type { ExecutorRecord } from '../common/stored-state.ts';

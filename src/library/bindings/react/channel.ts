@@ -1,6 +1,13 @@
 import { useEffect, useMemo } from 'react';
-import type { Channel, ChannelMessage } from '../../../tab/api/types.ts';
-import type { Cluster, ClusterError, Json, Schema, SchemaResult } from '../../index.ts';
+import type {
+  Cluster,
+  ClusterError,
+  Json,
+  Schema,
+  SchemaResult,
+  Channel,
+  ChannelMessage,
+} from '../../index.ts';
 import { isGuest, useClient } from './context.ts';
 import { useLatest } from './latest.ts';
 import { useRefusal } from './refusal.ts';

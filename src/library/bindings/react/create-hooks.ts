@@ -1,6 +1,5 @@
 import { createElement, type ReactNode } from 'react';
 import type { Actions, ActionSnapshot, ArgumentsOf, ResultOf } from '../../actions/index.ts';
-import type { ChannelMessage, LiveScope, Snapshot } from '../../../tab/api/types.ts';
 import type {
   Cluster,
   ClusterOptions,
@@ -14,6 +13,9 @@ import type {
   ValueAt,
   ValueUnder,
   Writable,
+  ChannelMessage,
+  LiveScope,
+  Snapshot,
 } from '../../index.ts';
 import { useAction, useActions, type ActionState } from './actions.ts';
 import { useCheckedChannel, type Send } from './channel.ts';

@@ -1,7 +1,14 @@
 import { useContext, useEffect, useMemo, useState, useSyncExternalStore } from 'react';
 import type { Actions } from '../../actions/index.ts';
-import type { LiveScope, PredictedSnapshot, Presence, Snapshot } from '../../../tab/api/types.ts';
-import type { Cluster, InvitationsSnapshot, Json } from '../../index.ts';
+import type {
+  Cluster,
+  InvitationsSnapshot,
+  Json,
+  LiveScope,
+  PredictedSnapshot,
+  Presence,
+  Snapshot,
+} from '../../index.ts';
 import { ActionsContext, useClient, useCluster, type Client } from './context.ts';
 import { useRefusal } from './refusal.ts';
 

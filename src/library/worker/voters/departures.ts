@@ -1,10 +1,9 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import { allMembers, electorates, findMember, isVoter } from '../../../core/raft/configuration.ts';
-import type { DepartureIntent } from './placement.ts';
 import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../../../core/raft/state.ts';
 import type { VotingPolicy } from '../../../core/session/voting.ts';
 import { EndedLeases } from './ended-leases.ts';
-import { HandOver, type LeaveResult } from './hand-over.ts';
+import { HandOver } from './hand-over.ts';
 import { Keepers } from './keepers.ts';
 import { Roster } from './roster.ts';
 import { VotePlacer } from './vote-placer.ts';
@@ -12,7 +11,12 @@ import type { Pinger } from '../../../node/round-trips/pinger.ts';
 import { writeRoundTripMs } from '../../../node/round-trips/round-trips.ts';
 import type { Request } from '../../../node/session/session.ts';
 import type { NodeNotice } from '../../../node/contract/contract.ts';
-import type { DepartureHint, VotingStatus } from '../../contract/room-contract.ts';
+import type {
+  DepartureHint,
+  VotingStatus,
+  DepartureIntent,
+  LeaveResult,
+} from '../../contract/room-contract.ts';
 import type { OwnHistory } from '../copies/own-history.ts';
 import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../../../node/platform/platform.ts';

@@ -1,6 +1,7 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import type { Member } from '../../../core/raft/log-entry.ts';
 import { allMembers, electorates, isQuorum, isVoter } from '../../../core/raft/configuration.ts';
+import type { LeaveResult } from '../../contract/room-contract.ts';
 import { nextStep, wantedVoters } from './placement.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
 import { sleep } from '../../../shared/base/clock.ts';
@@ -9,12 +10,6 @@ import { placesVotes, type PlacerDeps, type VotePlacer } from './vote-placer.ts'
 const POLL_MS = 10;
 /** A leader rejects a removal while another change is in progress. */
 const RETRY_MS = 100;
-
-/**
- * `removed`: the cluster has removed this member. `alone`: it is the last one, and keeps the cluster. `failed`: it is
- * still a member. `unknown`: its removal was requested, and may still be committed.
- */
-export type LeaveResult = 'removed' | 'alone' | 'failed' | 'unknown';
 
 /**
  * Keeps a departing tab's node running until the leader has moved its vote, so that the others keep their quorum. The

@@ -1,6 +1,7 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import type { VotingPolicy } from '../../../core/session/voting.ts';
 import type { ConfigurationChange, LeaderOperation } from '../../../core/raft/message.ts';
+import type { DepartureIntent } from '../../contract/room-contract.ts';
 
 /**
  * Decides which tabs should vote, and the next step towards that (docs/decisions/voters.md). The tabs of one browser often
@@ -10,10 +11,6 @@ import type { ConfigurationChange, LeaderOperation } from '../../../core/raft/me
  * The inputs are hints. A step is an ordinary change of the configuration or a transfer of leadership, so wrong hints
  * cost availability, never safety.
  */
-
-/** `yield`: the tab closes, or stands in for a closed one. `leave`: it gives up its membership. */
-export const DEPARTURE_INTENTS = ['stay', 'yield', 'leave'] as const;
-export type DepartureIntent = (typeof DEPARTURE_INTENTS)[number];
 
 export interface PlacedMember {
   readonly id: MemberId;

@@ -1,19 +1,6 @@
 import type { MemberId } from '../../../core/common/ids.ts';
-import type { DepartureIntent } from './placement.ts';
 import type { Clock } from '../../../shared/base/clock.ts';
-
-/** What a tab announces about itself and its browser. */
-export interface TabAnnouncement {
-  readonly wish: DepartureIntent;
-  /** For how long the tab has been open. */
-  readonly ageMs: number;
-  /** The members that its browser stores. */
-  readonly stored: readonly string[];
-  /** The stored members that no tab runs. */
-  readonly closed: readonly string[];
-  /** The tab has the option `keeper`. */
-  readonly isKeeper?: boolean | undefined;
-}
+import type { DepartureIntent, TabAnnouncement } from '../../contract/room-contract.ts';
 
 interface MemberRecord {
   /** Null: the member's current tab has announced nothing, or that tab is gone. */

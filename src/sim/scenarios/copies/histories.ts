@@ -1,4 +1,4 @@
-import type { Entry, LiveView } from '../../../tab/api/types.ts';
+import type { Entry, LiveView } from '../../../library/index.ts';
 import type { DayPerson, DayRoom, Visit } from '../days/room.ts';
 
 /**

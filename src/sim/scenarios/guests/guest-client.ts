@@ -1,7 +1,6 @@
 import { withActions } from '../../../library/actions/index.ts';
-import type { Channel, Entry, LiveView, Range } from '../../../tab/api/types.ts';
 import type { Guest } from '../../../library/guest.ts';
-import { ClusterError } from '../../../library/index.ts';
+import { ClusterError, type Channel, type Entry, type LiveView, type Range } from '../../../library/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { TABS_BUSY_MS } from '../../common/schedule.ts';
 import type { App, ErrorCauses } from '../../workload/app.ts';

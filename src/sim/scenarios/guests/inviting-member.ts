@@ -1,6 +1,5 @@
 import { withActions } from '../../../library/actions/index.ts';
-import type { Channel } from '../../../tab/api/types.ts';
-import { ClusterError, type Cluster, type Rights } from '../../../library/index.ts';
+import { ClusterError, type Cluster, type Rights, type Channel } from '../../../library/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { MemberPerson } from '../tabs/member.ts';
 import type { SimTab } from '../../platform/tab.ts';

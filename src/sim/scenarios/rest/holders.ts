@@ -1,4 +1,4 @@
-import type { Lock } from '../../../tab/api/types.ts';
+import type { Lock } from '../../../library/index.ts';
 import type { RestRoom, RestVisit } from './room.ts';
 
 /** All holders wait for this lock. Each also has a lock with the name of its tab. */
