@@ -20,7 +20,7 @@ const IN_USE = new Set(['EBUSY', 'EPERM']);
 /** A file that was written this recently may not be complete. */
 const SETTLED_MS = 100;
 /** How long a request waits for a file that is being written. */
-const PATIENCE_MS = 3000;
+const MAX_WAIT_MS = 3000;
 /** A browser that finds no page asks again after this time. */
 const REFRESH_SECONDS = 2;
 
@@ -68,7 +68,7 @@ export class PageFiles {
   }
 
   async #read(file: string): Promise<Copy | 'missing' | 'changing'> {
-    const deadlineMs = performance.now() + PATIENCE_MS;
+    const deadlineMs = performance.now() + MAX_WAIT_MS;
     for (;;) {
       const copy = await this.#readOnce(file);
       if (copy !== 'changing' || performance.now() > deadlineMs) return copy;

@@ -13,11 +13,11 @@ interface Probe {
    * The message belongs to a round of a quiescent room, and `nonce` numbers that round. Only nodes that announce
    * `rests` get this.
    */
-  readonly rest?: RestNote;
+  readonly rest?: IdleNote;
 }
 
 /** The payload of a ping or pong in a quiescent room (docs/decisions/idle-rooms.md). */
-export interface RestNote {
+export interface IdleNote {
   /** The term of the leader that sends the pings. */
   readonly term: number;
   /** In a ping: the last log index, at which the room is quiescent. 0 in the preparation round. */

@@ -17,7 +17,7 @@ interface Watched {
   outcome: RegisterResult['outcome'] | null;
 }
 
-export interface RegisterSight {
+export interface RegisterObserver {
   /** The registers that were written last, the newest last. */
   readonly held: readonly Register[];
   readonly hasMore: boolean;
@@ -25,7 +25,7 @@ export interface RegisterSight {
 }
 
 /** Follows a replica's newest registers, and the phases of its newest operation. */
-export class RegisterWatch implements RegisterSight {
+export class RegisterWatch implements RegisterObserver {
   held: Register[] = [];
   hasMore = false;
   operation: Watched | null = null;

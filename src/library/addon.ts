@@ -37,4 +37,9 @@ export type { ScopeIndex } from '../node/contract/scope-index.ts';
 export type { Claim } from '../tab/data/calls/claims.ts';
 export type { Mirror, MirrorTable } from './data/views/mirror.ts';
 export type { ReadSet } from './data/transactions/read-set.ts';
-export { inRangeOrder, type Layer, type Source, type Write } from './data/transactions/write-overlay.ts';
+export {
+  inRangeOrder,
+  type WriteOverlay,
+  type Source,
+  type Write,
+} from './data/transactions/write-overlay.ts';

@@ -18,7 +18,7 @@ import type {
   NodeReport,
 } from './contract/contract.ts';
 import { serveOperations } from './operations/operation-port.ts';
-import { foundCluster } from './replica/options.ts';
+import { bootstrapCluster } from './replica/options.ts';
 import { type BootstrapState, BackupError } from './replica/bootstrap-state.ts';
 import type { QuotaState } from './space/space.ts';
 import type { StoredIdentity } from './platform/stores.ts';
@@ -54,7 +54,7 @@ export interface HostedParts<
   readonly config: C;
   readonly storage: Storage;
   /** This start has created the cluster. */
-  readonly isFounder?: boolean;
+  readonly isCreator?: boolean;
   readonly shownIndex?: number;
   readonly links: MessagePort;
   readonly onChange: () => void;
@@ -210,13 +210,19 @@ export class WorkerMain<
     });
     this.#storage = storage;
     if (bootstrap)
-      await foundCluster(storage, identity.memberId, config, initialState, this.kind.firstPayloads?.(config));
+      await bootstrapCluster(
+        storage,
+        identity.memberId,
+        config,
+        initialState,
+        this.kind.firstPayloads?.(config),
+      );
     this.#node = await this.kind.start({
       ...identity,
       platform: this.platform,
       config,
       storage,
-      isFounder: bootstrap,
+      isCreator: bootstrap,
       shownIndex,
       links: ports.links,
       onChange: () => {
@@ -316,7 +322,7 @@ export class WorkerMain<
 /** The parts of a status that every page acts on. */
 export function statusKeyOf(status: NodeStatus): unknown[] {
   const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
-  const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving } = status;
+  const { level, joinRefusal, isFull, parent, counters, quota, fullMembers, arriving } = status;
   const links = status.links.map(({ link, memberId }) => [link, memberId]);
   const urgentStatusKey = [
     name,
@@ -330,5 +336,5 @@ export function statusKeyOf(status: NodeStatus): unknown[] {
     removed,
     stoppedReason,
   ];
-  return [...urgentStatusKey, level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving];
+  return [...urgentStatusKey, level, joinRefusal, isFull, parent, counters, quota, fullMembers, arriving];
 }

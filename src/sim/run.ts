@@ -3,7 +3,7 @@ import { runCopies } from './scenarios/copies/run.ts';
 import { runDays } from './scenarios/days/run.ts';
 import { runGuests } from './scenarios/guests/run.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
-import { runRest } from './scenarios/rest/run.ts';
+import { runIdle } from './scenarios/rest/run.ts';
 import { runTabs } from './scenarios/tabs/run.ts';
 import { runUplink } from './scenarios/uplink/run.ts';
 import { runWaits } from './scenarios/waits/run.ts';
@@ -20,7 +20,7 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   if (algorithm === 'advice') return runAdvice(options);
   if (algorithm === 'guests') return runGuests(options);
   if (algorithm === 'waits') return runWaits(options);
-  if (algorithm === 'rest') return runRest(options);
+  if (algorithm === 'rest') return runIdle(options);
   if (algorithm === 'uplink') return runUplink(options);
   const world = createWorld({ ...options, algorithm });
   // The result and its hash are those of the part that a link to the seed replays.

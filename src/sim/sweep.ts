@@ -1,4 +1,4 @@
-import { MUST_HAPPEN_AT_REST } from './scenarios/rest/run.ts';
+import { MUST_HAPPEN_WHEN_IDLE } from './scenarios/rest/run.ts';
 import { MUST_HAPPEN_WITH_ADVICE } from './scenarios/advice/run.ts';
 import { MUST_HAPPEN_TO_COPIES } from './scenarios/copies/run.ts';
 import { MUST_HAPPEN_IN_DAYS } from './scenarios/days/run.ts';
@@ -68,7 +68,7 @@ const MIN_OPERATIONS_PER_SEED = 50;
 /** In a run of days or waits, each tab makes only a call or two after each event. */
 const MIN_OPERATIONS_AFTER_EVENTS = 20;
 /** The `rest` workload makes few calls, because each one wakes the room. */
-const MIN_OPERATIONS_AT_REST = 2;
+const MIN_IDLE_OPERATIONS = 2;
 /** What must happen in every sweep, besides all kinds of faults. */
 const MUST_HAPPEN = [
   'late-delivery',
@@ -135,7 +135,7 @@ function mustHappen({ algorithm, profile }: SweepOptions): readonly string[] {
   if (algorithm === 'advice') return MUST_HAPPEN_WITH_ADVICE;
   if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
   if (algorithm === 'waits') return MUST_HAPPEN_IN_WAITS;
-  if (algorithm === 'rest') return MUST_HAPPEN_AT_REST;
+  if (algorithm === 'rest') return MUST_HAPPEN_WHEN_IDLE;
   if (algorithm === 'uplink') return MUST_HAPPEN_ON_UPLINKS;
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   const events = [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
@@ -199,7 +199,7 @@ function sorted(counters: ReadonlyMap<string, number>): Record<string, number> {
 }
 
 function minOperations(algorithm: SimAlgorithm | null): number {
-  if (algorithm === 'rest') return MIN_OPERATIONS_AT_REST;
+  if (algorithm === 'rest') return MIN_IDLE_OPERATIONS;
   return isScripted(algorithm) ? MIN_OPERATIONS_AFTER_EVENTS : MIN_OPERATIONS_PER_SEED;
 }
 

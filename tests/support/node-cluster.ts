@@ -19,7 +19,7 @@ import type { LabStatus } from '../../src/lab/node/contract.ts';
 import { LabNode } from '../../src/lab/node/lab-node.ts';
 import { liveRole } from '../../src/lab/node/live-role.ts';
 import type { ItemsResult } from '../../src/node/contract/contract.ts';
-import { foundCluster } from '../../src/node/replica/options.ts';
+import { bootstrapCluster } from '../../src/node/replica/options.ts';
 import { readyView } from '../ui/fake-controller.ts';
 import { BROWSER_WORKER } from '../../src/node/platform/browser-platform.ts';
 
@@ -77,7 +77,7 @@ export class NodeCluster implements ClusterPort {
   static async start(seat = 0): Promise<NodeCluster> {
     const cluster = new NodeCluster(seat);
     const [first] = cluster.#seats;
-    if (first !== undefined) await foundCluster(first.storage, first.id, cluster.config);
+    if (first !== undefined) await bootstrapCluster(first.storage, first.id, cluster.config);
     for (const each of cluster.#seats) {
       await cluster.#start(each);
       const count = cluster.#seats.filter(({ node }) => node !== null).length;

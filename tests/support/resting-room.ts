@@ -9,7 +9,7 @@ export function replicaOf({ tab }: { readonly tab: SimTab }) {
   return replica;
 }
 
-export const isResting = (each: { readonly tab: SimTab }): boolean => replicaOf(each).driver.isResting;
+export const isQuiescent = (each: { readonly tab: SimTab }): boolean => replicaOf(each).driver.isQuiescent;
 
 /** Returns how long that took. */
 export async function timeUntil(tabs: SimTabs, holds: () => boolean): Promise<number> {
@@ -19,14 +19,14 @@ export async function timeUntil(tabs: SimTabs, holds: () => boolean): Promise<nu
 }
 
 export function untilResting(tabs: SimTabs, all: readonly OpenTab[]): Promise<number> {
-  return timeUntil(tabs, () => all.every(isResting));
+  return timeUntil(tabs, () => all.every(isQuiescent));
 }
 
 /** Whether the tab rests at any moment of that time. */
 export async function restsWithin(tabs: SimTabs, ms: number, one: OpenTab): Promise<boolean> {
   const end = tabs.time.now + ms;
-  await tabs.until(() => isResting(one) || tabs.time.now > end);
-  return isResting(one);
+  await tabs.until(() => isQuiescent(one) || tabs.time.now > end);
+  return isQuiescent(one);
 }
 
 /** The page and its worker stop, and their connections stay open. */

@@ -4,7 +4,7 @@ import { jsonError } from '../../shared/text/json.ts';
 import { LineSplitter } from '../../shared/text/lines.ts';
 import { countOf, runOf, RUN_LENGTH } from '../../instruments/trace/events/event.ts';
 import { toJson } from '../../instruments/trace/recording/plain.ts';
-import type { RecordedRest } from '../../instruments/trace/recording/recording.ts';
+import type { RecordedIdle } from '../../instruments/trace/recording/recording.ts';
 import {
   parseRecording,
   Replay,
@@ -55,7 +55,7 @@ interface Outcome {
   /** The step at which `--until` stopped the replay. Null: the replay reached the end. */
   readonly stoppedAt: number | null;
   /** The parts of the run that were not recorded. */
-  readonly rests: readonly RecordedRest[];
+  readonly rests: readonly RecordedIdle[];
 }
 
 function main(): Promise<number> {

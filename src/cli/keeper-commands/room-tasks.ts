@@ -8,7 +8,7 @@ import { causeOf, withoutSecrets } from '../keeper/room-state.ts';
 import type { RoomPage } from '../keeper/room-page.ts';
 import {
   finishTask,
-  FOUNDING,
+  CREATING,
   linkOf,
   obstacleToLeaving,
   takeLeaveStep,
@@ -185,7 +185,7 @@ async function restoreRoom(
       return roomIdOf(secret);
     };
     const room = await keeper
-      .exclusively(FOUNDING, () => withLendingPage(keeper, link, found))
+      .exclusively(CREATING, () => withLendingPage(keeper, link, found))
       .catch(async (error: unknown) => {
         // A write can fail after it has taken effect.
         if ((await journal.read(id))?.step === 'unlist') throw error;

@@ -9,7 +9,7 @@ import { causeOf, stateOf, withoutSecrets } from '../keeper/room-state.ts';
 // resume.
 
 /** Only one restore creates a room at a time, so that undoing it cannot delete another restore's room. */
-export const FOUNDING = 'founding';
+export const CREATING = 'founding';
 /** A release gives up after leaving this many times. Deploys leave a profile with only a few replicas of a room. */
 const MAX_LEAVES = 8;
 
@@ -136,7 +136,7 @@ async function erase(keeper: Keeper, link: RoomLink, stored: readonly string[] |
     for (const secret of current)
       if (!stored.includes(secret) && !listed.includes(roomIdOf(secret))) await page.erase(secret);
   };
-  return keeper.exclusively(FOUNDING, () => withLendingPage(keeper, link, undo));
+  return keeper.exclusively(CREATING, () => withLendingPage(keeper, link, undo));
 }
 
 /** Runs `task` in a page that opens no room, and only provides the app's options. */

@@ -16,7 +16,7 @@ import { silentTicks } from './server-placement.ts';
 /** When the leader upgrades the cluster version, and which servers it keeps out (docs/internals/compatibility.md). */
 
 /** How long a member may be silent and still block an upgrade, if lost voters are never replaced. */
-const PATIENCE_MS = 60_000;
+const MAX_SILENCE_MS = 60_000;
 
 /** How many servers' versions this server remembers: all members, and some that want to join. */
 const MAX_KNOWN = 2 * MAX_MEMBERS;
@@ -52,9 +52,9 @@ export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks)
   if (options.level <= current || log.termAt(raft.commitIndex) !== raft.term) return null;
   // A transfer's target needs the whole log. One more entry could make it lose the election.
   if (isTransferring(raft)) return null;
-  const patienceTicks = options.replaceVoterTicks ?? PATIENCE_MS / options.tickMs;
+  const leaderTimeoutTicks = options.replaceVoterTicks ?? MAX_SILENCE_MS / options.tickMs;
   const there = allMembers(configurationInForce(raft).configuration).filter(
-    ({ id }) => id === raft.id || silentTicks(leadership, id, at) <= patienceTicks,
+    ({ id }) => id === raft.id || silentTicks(leadership, id, at) <= leaderTimeoutTicks,
   );
   const read = there.map(({ id }) => (id === raft.id ? options.level : versionOf(raft, id)));
   const next = Math.min(options.level, raft.rules.commonVersion(read));

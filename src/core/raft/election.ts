@@ -3,7 +3,7 @@ import { electorates, isQuorum, voters } from './configuration.ts';
 import { dismissStranger, repeatJoinRequest } from './membership.ts';
 import type { PreVoteRequest, PreVoteResponse, VoteRequest, VoteResponse } from './message.ts';
 import { becomeLeader, broadcastHeartbeat, hearsQuorum, tellCommitIndexToAll } from './replication.ts';
-import { patienceTicks } from './pace.ts';
+import { leaderTimeoutTicks } from './pace.ts';
 import { heartbeatTicks } from './idle.ts';
 import {
   becomeFollower,
@@ -32,7 +32,7 @@ export function tick(raft: Raft): void {
   }
   raft.election.elapsedTicks += 1;
   if (raft.leader === null && mayCampaign(raft) && isAlone(raft)) campaignAlone(raft);
-  else if (raft.election.elapsedTicks >= patienceTicks(raft)) onElectionTimeout(raft);
+  else if (raft.election.elapsedTicks >= leaderTimeoutTicks(raft)) onElectionTimeout(raft);
   else campaignEarly(raft);
 }
 

@@ -1,7 +1,7 @@
 import { haveChildrenToWait } from './children.ts';
 import { allMembers } from './configuration.ts';
 import { nextVersion } from './cluster-versions.ts';
-import { learnerQuietTicks, idleHeartbeatTicks, patienceTicks } from './pace.ts';
+import { learnerQuietTicks, idleHeartbeatTicks, leaderTimeoutTicks } from './pace.ts';
 import { configurationInForce, ownKind, type Leadership, type Parent, type Raft } from './state.ts';
 import { dueChanges, isAway } from './server-placement.ts';
 
@@ -36,7 +36,7 @@ export function uneventfulTicks(raft: Raft): number {
 
 function ticksToElection(raft: Raft): number {
   if (raft.role !== 'follower' || raft.leader === null || ownKind(raft) === null) return 0;
-  return Math.max(0, patienceTicks(raft) - raft.election.elapsedTicks - 1);
+  return Math.max(0, leaderTimeoutTicks(raft) - raft.election.elapsedTicks - 1);
 }
 
 /** An observer asks its parent again from time to time, and gives up one that is silent. */

@@ -86,7 +86,7 @@ export function headStartTicks({ options }: Raft, configuration: Configuration, 
 }
 
 /** After how many ticks without a message from its leader this server considers it gone. */
-export function patienceTicks(raft: Raft): number {
+export function leaderTimeoutTicks(raft: Raft): number {
   const { configuration } = configurationInForce(raft);
   const isOneOfMany = learnerPosition(configuration, raft.id) !== null;
   return isOneOfMany ? LEARNER_TIMEOUT_FACTOR * raft.election.timeoutTicks : raft.election.timeoutTicks;

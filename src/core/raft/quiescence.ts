@@ -31,7 +31,7 @@ export function isSettled({ log, appliedIndex, requests, reads, transfer }: Raft
  * server does not lead, or must keep watching a member. Observers keep asking their parents, so a full room stays
  * awake.
  */
-export function membersToRest(raft: Raft): MemberId[] | null {
+export function membersToQuiesce(raft: Raft): MemberId[] | null {
   const { leadership, ticks, options } = raft;
   const { configuration } = configurationInForce(raft);
   if (leadership === null || configuration.outgoing !== null || isFull(raft)) return null;
@@ -85,7 +85,7 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
  * The log time since this server's last quiescent response, if its log has not changed since. No later round of that
  * quiescent period can have completed without this server, and any later period with a lease starts with a new entry.
  */
-export function msSinceRest({ lastRest, log, ticks, options }: Raft): number {
+export function msSinceQuiescence({ lastRest, log, ticks, options }: Raft): number {
   if (lastRest?.index !== log.lastIndex) return 0;
   return Math.min((ticks - lastRest.tick) * options.tickMs, MAX_ADDED_MS);
 }

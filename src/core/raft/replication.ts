@@ -16,7 +16,7 @@ import type {
 import { headStartTicks, quietTicks } from './pace.ts';
 import * as progressOf from './progress.ts';
 import { createProgress, type Progress } from './progress.ts';
-import { msSinceRest } from './quiescence.ts';
+import { msSinceQuiescence } from './quiescence.ts';
 import { retryTick } from './retry.ts';
 import { advanceSnapshot, offerSnapshot, resumeSnapshot, sendSnapshot } from './snapshot-sender.ts';
 import {
@@ -86,7 +86,8 @@ export function becomeLeader(raft: Raft): void {
   setRole(raft, 'leader');
   setLeader(raft, raft.id);
   raft.heartbeatElapsedTicks = 0;
-  raft.logTimeMs = raft.rules.logTimeOfLeader(raft.logTimeMs, newestCommandTime(raft)) + msSinceRest(raft);
+  raft.logTimeMs =
+    raft.rules.logTimeOfLeader(raft.logTimeMs, newestCommandTime(raft)) + msSinceQuiescence(raft);
   for (const { id } of allMembers(configurationInForce(raft).configuration)) {
     // The first entry of this term is the first probe.
     if (id !== raft.id) raft.leadership.progress.set(id, createProgress(raft.log.lastIndex + 1, raft.ticks));

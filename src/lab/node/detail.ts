@@ -3,7 +3,7 @@ import type { MemberId } from '../../core/common/ids.ts';
 import { electorates, findMember } from '../../core/raft/configuration.ts';
 import type { RaftLog } from '../../core/raft/log.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/state.ts';
-import type { RegisterSight } from '../../instruments/register-watch.ts';
+import type { RegisterObserver } from '../../instruments/register-watch.ts';
 import type { LogSummary, NodeDetail, RegisterDetail, Tagged, Voters } from './contract.ts';
 import { MAX_TEXT_LENGTH } from './shorten.ts';
 
@@ -45,7 +45,7 @@ export function votersOf(raft: Raft, nameOf: (id: MemberId) => string): Voters {
 }
 
 /** An ABD replica's state, for the diagram. */
-export function registersOf({ held, hasMore, operation }: RegisterSight, nameOf: NameOf): RegisterDetail {
+export function registersOf({ held, hasMore, operation }: RegisterObserver, nameOf: NameOf): RegisterDetail {
   const named = (id: MemberId): string => nameOf(id) ?? id;
   const tagged = ({ tag, value }: Found): Tagged => ({
     value: value?.slice(0, MAX_TEXT_LENGTH) ?? null,

@@ -60,7 +60,7 @@ export class LabNode implements HostedReplica<LabStatus> {
     const plug = new Plug(parts, stored);
     const node = await NetworkedReplica.start(parts, plug);
     plug.instruments.registers.add(stored.registers);
-    const disk = parts.isFounder === true ? null : new RestoredDisk(node.core.raft, stored.registers.length);
+    const disk = parts.isCreator === true ? null : new RestoredDisk(node.core.raft, stored.registers.length);
     return new LabNode(parts, plug, node, disk);
   }
 

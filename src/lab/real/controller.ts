@@ -19,7 +19,7 @@ import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
 import { forgetInputs } from '../model/forget-inputs.ts';
 import { LabCallLog } from './call-log.ts';
-import { foundNext, takeFounding } from './viewers/founding.ts';
+import { foundNext, takeCreation } from './viewers/founding.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
 import { InterruptedTest } from '../consistency/interrupted-test.ts';
 import { Tests } from '../consistency/page-tests.ts';
@@ -83,7 +83,7 @@ export class LabController implements PageController {
     const fragment = parseFragment(location.hash);
     if (fragment.kind === 'invalid' || fragment.kind === 'foreign') throw new Error(DAMAGED_LINK);
     const secret = fragment.kind === 'secret' ? fragment.secret : null;
-    const bootstrap = secret !== null && takeFounding(secret);
+    const bootstrap = secret !== null && takeCreation(secret);
     const setup = {
       platform,
       config,
@@ -153,7 +153,7 @@ export class LabController implements PageController {
   }
 
   async newCluster(): Promise<void> {
-    await this.tab.supervisor.foundAnother();
+    await this.tab.supervisor.createAnother();
   }
 
   reloadAll(): void {
@@ -266,7 +266,7 @@ export class LabController implements PageController {
       status: () => statusOf(this.#member, this.tab.supervisor.keys.clusterId),
       view: () => this.#buildView(),
       startedAt: () => this.tab.supervisor.startedAt,
-      isFounding: () => this.tab.supervisor.isFounding,
+      isCreating: () => this.tab.supervisor.isCreating,
       restart: (wipe) => this.tab.supervisor.restart(wipe),
       startAnew: () => this.tab.supervisor.startAnew(),
       isTesting: () => this.#isScripted,

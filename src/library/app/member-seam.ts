@@ -14,11 +14,11 @@ import { electionTimeoutOf } from '../common/votes.ts';
 import type { Topics } from '../../tab/supervisor/topics.ts';
 
 /**
- * The executor's page gets this many election timeouts to respond, but at least `MIN_PATIENCE_MS`. The margin is added.
+ * The executor's page gets this many election timeouts to respond, but at least `MIN_SILENCE_MS`. The margin is added.
  */
-const PATIENCE_TIMEOUTS = 1.5;
-const MIN_PATIENCE_MS = 3000;
-const PATIENCE_MARGIN_MS = 1000;
+const SILENCE_TIMEOUTS = 1.5;
+const MIN_SILENCE_MS = 3000;
+const SILENCE_MARGIN_MS = 1000;
 /** A woken room stays awake for longer than this, so further actions within this time need not wake it. */
 const AWAKE_MS = 1000;
 
@@ -65,7 +65,7 @@ export function createMemberSeam<V>(
     /** A page that is silent for longer is blocked. A crashed one would have become unreachable by then. */
     patienceMs() {
       const electionTimeoutMs = electionTimeoutOf(supervisor.run?.status ?? null);
-      return Math.max(MIN_PATIENCE_MS, PATIENCE_TIMEOUTS * electionTimeoutMs) + PATIENCE_MARGIN_MS;
+      return Math.max(MIN_SILENCE_MS, SILENCE_TIMEOUTS * electionTimeoutMs) + SILENCE_MARGIN_MS;
     },
 
     // The executor runs actions as transactions. After a conflict, it takes a *claim*, which asks the other tabs to

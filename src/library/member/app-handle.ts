@@ -15,7 +15,7 @@ import { NodeHandle, type HandleOptions, type NetworkTiming } from '../../tab/su
 import { electionTimeoutOf, type LogView, roundTripOf } from '../common/votes.ts';
 import { TabProgress } from './tab-progress.ts';
 
-const ROOM_OPTIONS = { isReplaceable: true, features: { comparesCopies: true, canRest: true } } as const;
+const ROOM_OPTIONS = { isReplaceable: true, features: { comparesCopies: true, canQuiesce: true } } as const;
 const STOP_MS = 5000;
 /**
  * How many election timeouts a closing page waits for the others to disconnect. Disconnecting first could lose its

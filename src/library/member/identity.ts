@@ -71,7 +71,7 @@ export class Identity {
     // A stored offset gives only a *guess*, because the device's date may have changed. The creator's date defines the
     // time.
     if (this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0, this.#stepBack);
-    else if (tab.bootstrap) this.clock.found();
+    else if (tab.bootstrap) this.clock.bootstrap();
     this.#store();
     tab.listeners.add(() => this.#onChange());
   }

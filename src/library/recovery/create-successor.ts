@@ -28,7 +28,7 @@ const NOT_RECORDED =
  * Creates a successor from the newest reachable replica, and resolves with null (docs/decisions/recovery.md). If
  * `mayJoin` is set and another side responds, it creates nothing and resolves with that cluster or `other-copy`.
  */
-export async function foundSuccessor<V>(
+export async function createSuccessor<V>(
   deps: RecoveryDeps<V>,
   mayJoin: boolean,
 ): Promise<Successor | 'other-copy' | null> {
@@ -42,7 +42,7 @@ export async function foundSuccessor<V>(
     const kind = mayJoin ? run.survivors?.forks.otherSide?.kind : undefined;
     if (kind === 'copied-browser') return 'other-copy';
     if (kind === 'restored-backup') throw invalid(NO_LINK);
-    await found(deps, agreed);
+    await createFrom(deps, agreed);
     return null;
   } finally {
     run.survivors?.election.giveUp();
@@ -90,7 +90,7 @@ async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<v
   }
 }
 
-async function found<V>(deps: RecoveryDeps<V>, agreed: BootstrapState | null): Promise<void> {
+async function createFrom<V>(deps: RecoveryDeps<V>, agreed: BootstrapState | null): Promise<void> {
   const { tab, run, standIns } = deps;
   const { supervisor, catalog } = tab;
   const { platform } = tab.setup;
@@ -114,7 +114,7 @@ async function found<V>(deps: RecoveryDeps<V>, agreed: BootstrapState | null): P
         await last.stopNode();
         await saveOwnWrites(last);
       },
-      onFounded: (keys) => noteMove(deps, { former, keys, base, inherited: run.lineage.allPredecessors }),
+      onCreated: (keys) => noteMove(deps, { former, keys, base, inherited: run.lineage.allPredecessors }),
     });
     if (supervisor.keys.secret === former) return;
     await new Rollbacks(platform.rollbacks, clusterId).carryTo(supervisor.keys.clusterId);

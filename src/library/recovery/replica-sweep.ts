@@ -7,7 +7,7 @@ import type { ExaminedReplica } from '../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 
 /** How long to wait for a replica whose worker is starting or ending. */
-const PATIENCE_MS = 5000;
+const MAX_WAIT_MS = 5000;
 const POLL_MS = 100;
 
 /**
@@ -71,7 +71,7 @@ export class ReplicaSweep {
 
   async #examineOther(run: AppHandle, member: string, terms: DiscardTerms): Promise<DiscardResult | null> {
     const { clock } = this.platform;
-    const deadline = clock.now() + PATIENCE_MS;
+    const deadline = clock.now() + MAX_WAIT_MS;
     for (;;) {
       const result = await run.node.discardClosed(member, terms);
       if (result === null) this.#running.add(member);

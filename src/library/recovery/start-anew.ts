@@ -3,7 +3,7 @@ import { ClusterError, invalid } from '../../tab/api/cluster-error.ts';
 import type { StartAnewOptions } from '../api/types.ts';
 import type { Successor } from '../successors/lineage.ts';
 import { changeCopy } from './change-copy.ts';
-import { foundSuccessor } from './create-successor.ts';
+import { createSuccessor } from './create-successor.ts';
 import { joinCluster } from './join-cluster.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
 
@@ -41,7 +41,7 @@ export async function startAnew<V>(deps: RecoveryDeps<V>, choice: SuccessorChoic
     if (!wasBehind) return joinCluster(deps, known, dropsWrites);
     if (await joinUnlessBehind(deps, known)) return;
   }
-  const found = await foundSuccessor(deps, true);
+  const found = await createSuccessor(deps, true);
   if (found === 'other-copy') await changeCopy(deps, dropsWrites);
   else if (found !== null) await joinCluster(deps, found, dropsWrites);
 }
@@ -73,5 +73,5 @@ async function ignoreOtherSide<V>(deps: RecoveryDeps<V>): Promise<void> {
     if (status?.hasQuorum === true) replica.checkSpace(await node.dropOtherSide(replica.target));
     survivors?.forks.end();
   } else if (isClosed && lineage.hasEndedFork) throw invalid(HAS_ENDED);
-  else await foundSuccessor(deps, false);
+  else await createSuccessor(deps, false);
 }

@@ -10,7 +10,7 @@ import { PredictedItems } from '../data/views/predicted-items.ts';
 import type { ReadableData } from '../../tab/data/reads/readable-data.ts';
 import { ViewEntries } from '../data/views/view-entries.ts';
 import { createViewStore } from '../data/views/view-store.ts';
-import { Layer } from '../data/transactions/write-overlay.ts';
+import { WriteOverlay } from '../data/transactions/write-overlay.ts';
 import { openScope } from '../data/transactions/transaction-scope.ts';
 import type { SharedClock } from '../topics/shared-clock.ts';
 import type { PeerTopics } from '../../tab/supervisor/topics.ts';
@@ -67,7 +67,7 @@ export function createCommonSeam(
     replaceSchemas: (schemas) => data.replaceSchemas(parseSchemas(schemas)),
     onSchemas: (listener) => void data.schemaListeners.add(listener),
 
-    layer: (below, writes) => new Layer(below, writes),
+    layer: (below, writes) => new WriteOverlay(below, writes),
     openScope: (source) => openScope(data, source),
     toJson,
     checkText: (text, maxBytes = valueBytes) =>

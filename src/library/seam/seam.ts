@@ -25,7 +25,7 @@ import type { PredictedItems } from '../data/views/predicted-items.ts';
 import type { ViewCache } from '../data/views/view-cache.ts';
 import type { ViewEntries } from '../data/views/view-entries.ts';
 import type { ViewStore } from '../data/views/view-store.ts';
-import type { Layer, Source, Write } from '../data/transactions/write-overlay.ts';
+import type { WriteOverlay, Source, Write } from '../data/transactions/write-overlay.ts';
 import type { ReadSet } from '../data/transactions/read-set.ts';
 import type { OpenScope } from '../data/transactions/transaction-scope.ts';
 import type { PendingWrites } from '../../tab/data/writes/pending-writes.ts';
@@ -97,7 +97,7 @@ export interface CommonSeam {
   onSchemas(listener: () => void): void;
 
   /** Puts uncommitted writes on top of a source. */
-  layer(below: Source, writes?: Map<string, Write>): Layer;
+  layer(below: Source, writes?: Map<string, Write>): WriteOverlay;
   /** A `tx` with the app's codec and schemas, as `runTransaction` has it. */
   openScope(source: Source): OpenScope<unknown>;
   /** Throws for a value that JSON would change. */
@@ -130,6 +130,7 @@ export interface MemberSeam extends CommonSeam {
   /** The name of the page's member. Null if the page is unreachable or is not a member. */
   nameOf(page: string): string | null;
   /** How long a page may be silent before it counts as blocked. A crashed node is reported as unreachable by then. */
+  // The add-ons of earlier releases call it by this name.
   patienceMs(): number;
 
   /** Creates a `ReadSet`, which collects a transaction's reads as commit conditions. */

@@ -1,7 +1,7 @@
 import type { Clock } from '../../shared/base/clock.ts';
 import type { PeerView } from '../../tab/mesh/mesh.ts';
 
-const PATIENCE_MS = 10_000;
+const GRACE_MS = 10_000;
 
 const ADVICE =
   'The signaling server shows a peer, but neither WebRTC nor the relay connects to it. The relay needs tabraft 0.3 in the ' +
@@ -34,7 +34,7 @@ export class FailedConnections {
       if (!this.#pages.has(page))
         this.#pages.set(
           page,
-          this.clock.after(PATIENCE_MS, () => this.#fail(page)),
+          this.clock.after(GRACE_MS, () => this.#fail(page)),
         );
   }
 

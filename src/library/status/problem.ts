@@ -187,8 +187,8 @@ function whyUnconnected({ permission, failedConnections }: StatusSources): strin
   return failedConnections > 0 ? NO_CONNECTION : null;
 }
 
-function spaceMessage({ room = 'ample', fullMembers }: RoomStatus): string | null {
-  if (room === 'short' || fullMembers === undefined) return QUOTA_MESSAGES[room];
+function spaceMessage({ quota = 'ample', fullMembers }: RoomStatus): string | null {
+  if (quota === 'short' || fullMembers === undefined) return QUOTA_MESSAGES[quota];
   return `The browser of tab ${fullMembers.join(', ')} is almost out of storage space for this site, so nothing can be added. Delete data that is no longer needed, free space on that device, or close that tab.`;
 }
 

@@ -21,8 +21,8 @@ const SURVEY_ROUND_TRIPS = 2;
  * How long to wait for the successor that another tab is creating, before asking again. Its announcer must connect
  * first.
  */
-const FOUNDER_MS = 20_000;
-const FOUNDER_ROUND_TRIPS = 20;
+const CREATOR_MS = 20_000;
+const CREATOR_ROUND_TRIPS = 20;
 
 type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
 
@@ -31,12 +31,12 @@ type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
  * of them to create the successor. A tab surveys the others for their last log entries. Unless another tab goes first,
  * it fetches the newest replica and creates the successor from it (docs/decisions/recovery.md).
  */
-export class FounderElection {
+export class CreatorElection {
   /** When this tab lost the majority, or else when it started. Infinity: it reaches one, or has been removed. */
   #majorityMissingSince: number;
-  #stage: 'idle' | 'asking' | 'founding' = 'idle';
+  #stage: 'idle' | 'asking' | 'creating' = 'idle';
   /** Another tab may be creating the successor until this time. */
-  #foundingElsewhereUntil = 0;
+  #creatingElsewhereUntil = 0;
   readonly #responses = new Map<string, MessageOf<'survivor'>>();
 
   constructor(
@@ -59,8 +59,8 @@ export class FounderElection {
   }
 
   /** Makes this tab wait long enough for another tab to create and announce the successor. */
-  #deferToOtherFounder(): void {
-    this.#foundingElsewhereUntil = this.#now + FOUNDER_MS + FOUNDER_ROUND_TRIPS * this.#roundTripMs;
+  #deferToOtherCreator(): void {
+    this.#creatingElsewhereUntil = this.#now + CREATOR_MS + CREATOR_ROUND_TRIPS * this.#roundTripMs;
   }
 
   /** Runs when the tab's status or connections change. Tracks since when the majority has been missing, for `agree`. */
@@ -105,11 +105,11 @@ export class FounderElection {
     const searchEndsAt = this.#now + SEARCH_MS;
     while (found() === null && this.#now < searchEndsAt && shouldKeepWaiting()) await wait(SEARCH_POLL_MS);
     for (;;) {
-      await wait(mayJoin ? this.#foundingElsewhereUntil - this.#now : 0);
+      await wait(mayJoin ? this.#creatingElsewhereUntil - this.#now : 0);
       if (found() !== null) return found();
       // Another tab's survey has extended the wait meanwhile.
-      if (mayJoin && this.#now < this.#foundingElsewhereUntil) continue;
-      const state = await this.#tryToFound(mayJoin);
+      if (mayJoin && this.#now < this.#creatingElsewhereUntil) continue;
+      const state = await this.#tryToCreate(mayJoin);
       // This does not wait. It throws if the majority has returned during the attempt.
       await wait(0);
       if (state !== 'later' && found() === null) return state;
@@ -136,13 +136,13 @@ export class FounderElection {
    * Surveys the connected tabs once, and resolves with the successor's initial state. Throws if one of them has a
    * quorum. `later`: another tab goes first, or the tab with the newest copy has left. Null: as for `#newestCopy`.
    */
-  async #tryToFound(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
+  async #tryToCreate(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
     this.#stage = 'asking';
     const responses = await this.#survey(this.deps.mesh.connectedPages());
     if (responses.some(([, { hasQuorum }]) => hasQuorum))
       throw invalid('Another tab reaches a majority of the voters, so the cluster is still available.');
-    if (responses.some(([, { isAhead }]) => isAhead)) this.#deferToOtherFounder();
-    this.#stage = !mayJoin || this.#now >= this.#foundingElsewhereUntil ? 'founding' : 'idle';
+    if (responses.some(([, { isAhead }]) => isAhead)) this.#deferToOtherCreator();
+    this.#stage = !mayJoin || this.#now >= this.#creatingElsewhereUntil ? 'creating' : 'idle';
     return this.#stage === 'idle' ? 'later' : this.#newestCopy(responses);
   }
 
@@ -159,7 +159,7 @@ export class FounderElection {
     await run.refresh();
     const isDone = (page: string): boolean =>
       this.#responses.has(page) || !mesh.connectedPages().includes(page);
-    const timeoutMs = Math.min(SURVEY_MS + SURVEY_ROUND_TRIPS * this.#roundTripMs, FOUNDER_MS);
+    const timeoutMs = Math.min(SURVEY_MS + SURVEY_ROUND_TRIPS * this.#roundTripMs, CREATOR_MS);
     await waitWhileRunning(run, timeoutMs, () => asked.every(isDone));
     return [...this.#responses];
   }
@@ -184,8 +184,8 @@ export class FounderElection {
    */
   async #respond(page: string): Promise<void> {
     const { run, mesh } = this.deps;
-    const isAhead = this.#stage === 'founding' || (this.#stage === 'asking' && mesh.self < page);
-    if (!isAhead) this.#deferToOtherFounder();
+    const isAhead = this.#stage === 'creating' || (this.#stage === 'asking' && mesh.self < page);
+    if (!isAhead) this.#deferToOtherCreator();
     await run.refresh();
     const hasQuorum = run.status?.hasQuorum ?? false;
     tell(mesh, page, { type: 'survivor', ...logEndOf(run.status), hasQuorum, isAhead });

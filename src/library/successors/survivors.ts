@@ -1,7 +1,7 @@
 import type { DepartureMessage } from '../common/departure-messages.ts';
 import { CopyTransfer } from './copy-transfer.ts';
 import { Forks } from './forks.ts';
-import { FounderElection } from './creator-election.ts';
+import { CreatorElection } from './creator-election.ts';
 import { LineageGossip } from './lineage-gossip.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
@@ -11,14 +11,14 @@ import type { SurvivorDeps } from './surviving-run.ts';
  * part.
  */
 export class Survivors {
-  readonly election: FounderElection;
+  readonly election: CreatorElection;
   readonly gossip: LineageGossip;
   readonly forks: Forks;
   readonly transfer: CopyTransfer;
 
   constructor(deps: SurvivorDeps) {
     this.transfer = new CopyTransfer(deps);
-    this.election = new FounderElection(deps, this.transfer);
+    this.election = new CreatorElection(deps, this.transfer);
     this.forks = new Forks(deps);
     this.gossip = new LineageGossip(deps, this.forks);
   }

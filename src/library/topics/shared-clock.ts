@@ -113,7 +113,7 @@ export class SharedClock {
   }
 
   /** Starts a new cluster's time at the creator's date. */
-  found(): void {
+  bootstrap(): void {
     this.set(0);
     this.#guessUntil = 0;
   }

@@ -5,7 +5,7 @@ import type { RoomHint, RoomStatus } from '../contract/room-contract.ts';
 import { CopyGuard } from './copies/copy-guard.ts';
 import { StoredCopies } from './copies/stored-copies.ts';
 import { Departures } from './voters/departures.ts';
-import { Rest } from './idle/quiescence.ts';
+import { Quiescence } from './idle/quiescence.ts';
 import type { ExtendedNode, ExtensionHooks } from '../../node/network/extensions.ts';
 import type { RunningParts } from '../../node/network/networked-replica.ts';
 
@@ -14,7 +14,7 @@ export class RoomHooks implements ExtensionHooks {
   readonly guard: CopyGuard;
   readonly copies: StoredCopies;
   readonly departures: Departures;
-  readonly #rest: Rest;
+  readonly #quiescence: Quiescence;
 
   constructor(
     private readonly parts: RunningParts,
@@ -31,12 +31,12 @@ export class RoomHooks implements ExtensionHooks {
       copies: this.copies,
       history: this.guard.own,
     });
-    this.#rest = new Rest({
+    this.#quiescence = new Quiescence({
       ...core,
       clock,
       pinger,
       send,
-      canRest: (member) => links.capabilitiesOf(member)?.rests === true,
+      canQuiesce: (member) => links.capabilitiesOf(member)?.rests === true,
       isNeeded: () => isBusy() || this.departures.isFlaky,
     });
   }
@@ -58,7 +58,7 @@ export class RoomHooks implements ExtensionHooks {
       removedWhileAway: status.removed,
       voting: departures.status(),
       ...(guard.status !== null && { copies: guard.status }),
-      ...departures.partedSiblings,
+      ...departures.divergedSiblings,
       ...(guard.own.hasLostWrite && { hasLostWrite: true }),
     };
   }
@@ -72,11 +72,11 @@ export class RoomHooks implements ExtensionHooks {
   }
 
   intercept(message: Message): boolean {
-    return this.#rest.receive(message);
+    return this.#quiescence.receive(message);
   }
 
   onNetworkChange(): void {
-    this.#rest.wake();
+    this.#quiescence.wake();
   }
 
   onLinks(linked: readonly MemberId[]): void {
@@ -85,7 +85,7 @@ export class RoomHooks implements ExtensionHooks {
 
   onHint(hint: RoomHint): void {
     if (hint.type !== 'seen') {
-      this.#rest.wake();
+      this.#quiescence.wake();
       this.departures.onHint(hint);
     } else if (hint.member === this.parts.memberId) {
       this.guard.own.setSeen(hint);
@@ -96,11 +96,11 @@ export class RoomHooks implements ExtensionHooks {
 
   onTurn(): void {
     this.departures.onTurn();
-    this.#rest.onTurn();
+    this.#quiescence.onTurn();
   }
 
   close(): void {
-    this.#rest.close();
+    this.#quiescence.close();
     this.departures.close();
   }
 }

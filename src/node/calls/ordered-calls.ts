@@ -54,7 +54,7 @@ export class OrderedCalls {
 
   read(timeout: Timeout, done: OnRead): void {
     const start = (left: Timeout): boolean => {
-      if (this.#isFounding) return false;
+      if (this.#isCreating) return false;
       this.deps.reads.read(left, done);
       return true;
     };
@@ -77,7 +77,7 @@ export class OrderedCalls {
   }
 
   #start(write: WriteCall, call: QueuedCall, left: Timeout): boolean {
-    if (this.#isFounding) return false;
+    if (this.#isCreating) return false;
     const tooNew = rejectTooNew(this.deps.raft, write.bytes);
     if (tooNew !== null) {
       if (!this.#knowsClusterVersion()) return false;
@@ -94,7 +94,7 @@ export class OrderedCalls {
   }
 
   /** A new cluster enables revisions shortly after it starts, which would renumber any earlier writes. */
-  get #isFounding(): boolean {
+  get #isCreating(): boolean {
     const { raft, values } = this.deps;
     if (values.hasRevisions || raft.options.level < COORDINATION_VERSION) return false;
     const members = allMembers(configurationInForce(raft).configuration);

@@ -131,7 +131,7 @@ export interface NodeStatus {
   /** The node has stopped for a transient reason. The next node on the same storage has all durable data. */
   readonly canRestart: boolean;
   /** The space that the browser has left for this site. Absent: not known yet. */
-  readonly room?: QuotaState;
+  readonly quota?: QuotaState;
   /** The names of other members whose browsers have no space left. Absent: there are none. */
   readonly fullMembers?: readonly string[];
   /** The cluster version in force. */

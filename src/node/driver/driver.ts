@@ -277,8 +277,8 @@ export class Driver {
     return this.#inputs.length === 0 && !this.#isPaused && this.#stopped === null;
   }
 
-  /** Stops the ticks. `wake` is called before the next input, and must call `noteRested`. */
-  rest(wake: () => void): void {
+  /** Stops the ticks. `wake` is called before the next input, and must call `noteQuiescence`. */
+  quiesce(wake: () => void): void {
     this.#wake = wake;
     this.#ticker.stop();
   }
@@ -288,7 +288,7 @@ export class Driver {
   }
 
   /** Tells the core how long it went without ticks. Ticks resume unless the room stays quiescent. */
-  noteRested(ms: number, outcome: Extract<Input, { type: 'rested' }>['outcome']): void {
+  noteQuiescence(ms: number, outcome: Extract<Input, { type: 'rested' }>['outcome']): void {
     this.#push({ type: 'rested', ms, outcome });
     if (outcome === 'complete') return;
     this.#wake = null;
@@ -327,7 +327,7 @@ export class Driver {
     return this.#commitIndexWriter.storedIndex;
   }
 
-  get isResting(): boolean {
+  get isQuiescent(): boolean {
     return this.#wake !== null;
   }
 

@@ -54,7 +54,7 @@ export function raftOptions(
  * an `initialState` also the state that the cluster starts from. All of it is committed, because the only voter is a
  * quorum. Without an `initialState`, the `firstPayloads` follow the configuration.
  */
-export async function foundCluster(
+export async function bootstrapCluster(
   storage: Storage,
   memberId: MemberId,
   { servers }: Pick<NodeConfig, 'servers'>,

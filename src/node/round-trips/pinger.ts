@@ -208,7 +208,7 @@ export class Pinger {
   }
 
   /** Sends no pings until `wake`. The rounds of the quiescent room show that the members are still there. */
-  rest(): void {
+  quiesce(): void {
     this.#cancel();
     for (const [id, peer] of this.#peers) if (this.isReachable(id)) peer.heardAt = Infinity;
   }

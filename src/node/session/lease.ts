@@ -134,7 +134,7 @@ export class Lease {
    * Writes no renewal until `wake`. No renewal may be in flight. The rounds of the quiescent room confirm the lease
    * terms.
    */
-  rest(): void {
+  quiesce(): void {
     this.#held?.cancel?.();
   }
 

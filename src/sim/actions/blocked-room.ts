@@ -60,15 +60,15 @@ export class BlockedRoom {
 
   async #play(): Promise<void> {
     const { time } = this.network;
-    const founder = this.network.openTab();
-    if (time.draw([0, 2]) === 0) this.#keeper = founder.browser;
-    await this.#open(founder);
+    const creator = this.network.openTab();
+    if (time.draw([0, 2]) === 0) this.#keeper = creator.browser;
+    await this.#open(creator);
     for (let left = time.draw([0, 3]); left > 0; left -= 1) await this.#open(this.network.openTab());
     await time.sleep(SETTLING_MS);
 
     const healthy = Array.from({ length: time.draw([0, 5]) }, (_, at) => `healthy ${at}`);
     const ids = healthy.toSpliced(time.draw([0, healthy.length]), 0, LOOP);
-    await this.#members.get(founder)?.actions.run('set', ids, time.draw([0, 1]) * time.draw([1, 2000]));
+    await this.#members.get(creator)?.actions.run('set', ids, time.draw([0, 1]) * time.draw([1, 2000]));
     if (time.draw([0, 1]) === 0) time.after(time.draw([0, 12_000]), () => this.#crash());
     await time.sleep(TROUBLE_MS);
     await this.#check(healthy);

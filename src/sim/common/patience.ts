@@ -2,11 +2,11 @@ import type { Scheduler } from './scheduler.ts';
 
 /**
  * Sends a request to a node that may die before it responds. Calls `done` once: with the node's response, or with
- * `unknown` after `patienceMs`.
+ * `unknown` after `timeoutMs`.
  */
-export function askWithPatience<R>(
+export function askWithTimeout<R>(
   scheduler: Scheduler,
-  patienceMs: number,
+  timeoutMs: number,
   ask: (done: (result: R | typeof NO_RESPONSE) => void) => void,
   done: (result: R | typeof NO_RESPONSE) => void,
 ): void {
@@ -16,7 +16,7 @@ export function askWithPatience<R>(
     isDone = true;
     done(result);
   };
-  scheduler.at(scheduler.now + patienceMs, () => finish(NO_RESPONSE));
+  scheduler.at(scheduler.now + timeoutMs, () => finish(NO_RESPONSE));
   ask(finish);
 }
 

@@ -137,7 +137,7 @@ export class SimDisk {
   }
 
   /** Stores the initial state of a member that creates the cluster. */
-  found(batch: WriteBatch): void {
+  bootstrap(batch: WriteBatch): void {
     this.#apply(batch);
   }
 

@@ -5,7 +5,7 @@ import { ADVICE_MUTANTS } from '../scenarios/advice/mutants.ts';
 import { COPY_MUTANTS } from '../scenarios/copies/mutants.ts';
 import { DAY_MUTANTS } from '../scenarios/days/mutants.ts';
 import { GUEST_MUTANTS } from '../scenarios/guests/mutants.ts';
-import { REST_MUTANTS } from '../scenarios/rest/mutants.ts';
+import { IDLE_MUTANTS } from '../scenarios/rest/mutants.ts';
 import { TAB_MUTANTS } from '../scenarios/tabs/mutants.ts';
 import { UPLINK_MUTANTS } from '../scenarios/uplink/mutants.ts';
 import { WAIT_MUTANTS } from '../scenarios/waits/mutants.ts';
@@ -19,7 +19,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...WAIT_MUTANTS,
   ...COPY_MUTANTS,
   ...ADVICE_MUTANTS,
-  ...REST_MUTANTS,
+  ...IDLE_MUTANTS,
   ...UPLINK_MUTANTS,
 ];
 

@@ -6,7 +6,7 @@ import { ClientSession, encodeInSession, openingRequest } from '../../core/sessi
 import { decodeReply } from '../../core/session/envelope.ts';
 import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { SimNode } from './node.ts';
-import { askWithPatience } from '../common/patience.ts';
+import { askWithTimeout } from '../common/patience.ts';
 import { Recorder } from '../../instruments/check/history/recorder.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 
@@ -211,7 +211,7 @@ export class SimClient {
       scheduler.at(scheduler.now + ATTEMPT_MS, () => done(result, null));
       return;
     }
-    askWithPatience<OperationResult>(
+    askWithTimeout<OperationResult>(
       scheduler,
       2 * ATTEMPT_MS,
       (finish) => node.process.run(() => ask(node, finish)),

@@ -3,7 +3,7 @@ import type { RegisterOperation, RegisterResult } from '../../core/abd/interface
 import type { Tag } from '../../core/abd/register.ts';
 import { drawOne, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import type { SimNode } from './node.ts';
-import { askWithPatience } from '../common/patience.ts';
+import { askWithTimeout } from '../common/patience.ts';
 import { Recorder, type RecordedRequest } from '../../instruments/check/history/recorder.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 
@@ -76,7 +76,7 @@ export class RegisterClient {
   /** The node may die, so the client has a slightly longer timeout of its own. */
   #ask(node: SimNode, operation: RegisterOperation, done: (result: RegisterResult) => void): void {
     const { scheduler } = this.parts;
-    askWithPatience<RegisterResult>(
+    askWithTimeout<RegisterResult>(
       scheduler,
       2 * TIMEOUT_MS,
       (finish) => node.process.run(() => node.registers?.request(operation, TIMEOUT_MS, finish)),

@@ -1,6 +1,6 @@
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import type { Operation, OperationResult } from '../../core/raft/message.ts';
-import { patienceTicks } from '../../core/raft/pace.ts';
+import { leaderTimeoutTicks } from '../../core/raft/pace.ts';
 import { ownKind } from '../../core/raft/state.ts';
 import { encodeEnvelope } from '../../core/session/envelope.ts';
 import type { FaultRule } from '../../shared/config/fault-rule.ts';
@@ -166,7 +166,7 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
       if (act[0] === 'campaign' || world.isPlain) driver.campaign();
       else if (raft.leadership === null)
         driver.skipTicks(
-          Math.max(1, patienceTicks(raft) - raft.election.elapsedTicks - driver.deferredTicks),
+          Math.max(1, leaderTimeoutTicks(raft) - raft.election.elapsedTicks - driver.deferredTicks),
         );
       break;
     case 'pause':

@@ -107,7 +107,7 @@ function resourcesOfTab(
     ...workers.map(({ thread, replica }) => ({
       what: 'timers of a worker',
       now: thread.timers,
-      idle: idle.workerTimers - Number(replica?.driver.isResting === true),
+      idle: idle.workerTimers - Number(replica?.driver.isQuiescent === true),
     })),
   ];
 }

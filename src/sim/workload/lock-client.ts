@@ -37,9 +37,9 @@ export class LockClient {
     if (app.chance(0.2)) return { ifAvailable: true };
     if (app.chance(0.2)) return { mode: 'shared' };
     if (app.chance(0.75)) return {};
-    const patience = new AbortController();
-    void app.pause(app.chance(0.5) ? [0, 40] : [40, 3000]).then(() => patience.abort());
-    return { signal: patience.signal };
+    const controller = new AbortController();
+    void app.pause(app.chance(0.5) ? [0, 40] : [40, 3000]).then(() => controller.abort());
+    return { signal: controller.signal };
   }
 
   async #request(): Promise<void> {
@@ -136,13 +136,13 @@ export class LockClient {
     const { cluster, referee } = this.app;
     const name = this.app.uniqueName();
     const calledAt = referee.time.now;
-    const patience = new AbortController();
+    const controller = new AbortController();
     const counts = [this.#count(name)];
     const requests = [cluster.locks.request(name, () => Promise.all(counts))];
     counts.push(this.#count(name));
-    requests.push(cluster.locks.request(name, { signal: patience.signal }, () => []));
+    requests.push(cluster.locks.request(name, { signal: controller.signal }, () => []));
     counts.push(this.#count(name));
-    patience.abort();
+    controller.abort();
     counts.push(this.#count(name));
     await Promise.allSettled(requests);
     const found = (await Promise.all([...counts, this.#count(name)])).join();

@@ -134,7 +134,7 @@ export class World {
     );
     this.coordination = mix.algorithm === 'coordination' ? this.#coordinate() : null;
     this.#voterLinks = mix.learners === 0 ? null : this.#linkVoters();
-    this.#found();
+    this.#create();
     for (let count = 1; count <= mix.clients; count += 1) this.#addClient(`c${count}`);
     this.#bursts = mix.hasBursts ? this.#addBurstClient() : null;
   }
@@ -209,7 +209,7 @@ export class World {
     });
   }
 
-  #found(): void {
+  #create(): void {
     const { mix } = this.options;
     const members: Member[] = Array.from({ length: mix.nodes }, (_, position) => {
       return { id: memberId(position), name: nameOf(memberId(position)), kind: 'voter' };
@@ -223,7 +223,7 @@ export class World {
     else this.#voterLinks.review();
   }
 
-  #addNode(founding: Configuration | null): void {
+  #addNode(firstConfiguration: Configuration | null): void {
     const { mix, mutant } = this.options;
     const id = memberId(this.#nextMember);
     this.#nextMember += 1;
@@ -236,13 +236,15 @@ export class World {
       ...(mutant?.pieces && { createChunks: mutant.pieces }),
       onBreach: (error) => this.invariants.violate('contract of the store', String(error)),
     });
-    if (founding !== null) {
-      disk.found({
+    if (firstConfiguration !== null) {
+      disk.bootstrap({
         hardState: { term: 1, votedFor: null, commitIndex: 0 },
         snapshot: null,
         compactTo: null,
         truncateFrom: null,
-        entries: [{ index: 1, term: 1, payload: { kind: 'configuration', configuration: founding } }],
+        entries: [
+          { index: 1, term: 1, payload: { kind: 'configuration', configuration: firstConfiguration } },
+        ],
       });
     }
     const node = new SimNode({

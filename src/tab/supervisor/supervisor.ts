@@ -34,7 +34,7 @@ interface StartAnewHooks<R> {
   /** Called before the former run ends. If it throws, the tab stays in its cluster. */
   readonly leave?: (former: R) => Promise<void>;
   /** Called as soon as the new member is stored. */
-  readonly onFounded?: (keys: ClusterKeys) => void;
+  readonly onCreated?: (keys: ClusterKeys) => void;
 }
 
 /**
@@ -47,7 +47,7 @@ export class Supervisor<R extends Supervised> {
   /** When the newest run began (`clock.now`). */
   startedAt = 0;
   /** This tab is creating a cluster that is not in the catalog yet, so another tab would create a second one. */
-  isFounding = false;
+  isCreating = false;
   #remembering: Promise<void> | null = null;
   #obsolete: R | null = null;
   #removedMembers: readonly string[] = [];
@@ -83,11 +83,11 @@ export class Supervisor<R extends Supervised> {
   }
 
   /** False: the node cannot run. */
-  async #start(isSameMember: boolean, onFounded?: (keys: ClusterKeys) => void): Promise<boolean> {
+  async #start(isSameMember: boolean, onCreated?: (keys: ClusterKeys) => void): Promise<boolean> {
     const { keys, deps } = this;
     const bootstrap = this.bootstrap;
     const { initialState } = this;
-    this.isFounding = bootstrap;
+    this.isCreating = bootstrap;
     if (!bootstrap) deps.onNamed(keys.secret);
     this.startedAt = this.deps.platform.clock.now();
     const run: R = deps.createRun({
@@ -114,9 +114,9 @@ export class Supervisor<R extends Supervised> {
     if (!bootstrap) return true;
     this.bootstrap = false;
     this.initialState = null;
-    onFounded?.(keys);
+    onCreated?.(keys);
     deps.onNamed(keys.secret);
-    await this.#remember().finally(() => (this.isFounding = false));
+    await this.#remember().finally(() => (this.isCreating = false));
     return true;
   }
 
@@ -155,11 +155,11 @@ export class Supervisor<R extends Supervised> {
   }
 
   /** Leaves this cluster, and creates another one. */
-  async foundAnother(): Promise<void> {
+  async createAnother(): Promise<void> {
     this.#recovery.cancel();
     await this.#change(async () => {
       await this.run?.end(false);
-      await this.#found(null);
+      await this.#create(null);
     });
   }
 
@@ -170,7 +170,7 @@ export class Supervisor<R extends Supervised> {
    */
   async startAnew(
     state: BootstrapState | null = null,
-    { leave, onFounded }: StartAnewHooks<R> = {},
+    { leave, onCreated }: StartAnewHooks<R> = {},
   ): Promise<void> {
     this.#recovery.cancel();
     const { keys } = this;
@@ -187,7 +187,7 @@ export class Supervisor<R extends Supervised> {
       });
       await former.end(false);
       this.#canReturn = true;
-      if (await this.#found(initialState, onFounded).finally(() => (this.#canReturn = false))) return;
+      if (await this.#create(initialState, onCreated).finally(() => (this.#canReturn = false))) return;
       const reason = this.run?.stoppedReason ?? 'its node did not start.';
       await this.run?.end(true);
       this.keys = keys;
@@ -222,9 +222,9 @@ export class Supervisor<R extends Supervised> {
   }
 
   /** False: the new cluster's first member cannot run. */
-  async #found(
+  async #create(
     initialState: BootstrapState | null,
-    onFounded?: (keys: ClusterKeys) => void,
+    onCreated?: (keys: ClusterKeys) => void,
   ): Promise<boolean> {
     const { platform, app } = this.deps;
     this.keys = await platform.deriveKeys(platform.createSecret(), app);
@@ -232,7 +232,7 @@ export class Supervisor<R extends Supervised> {
     this.initialState = initialState;
     this.#remembering = null;
     this.#forgetMember();
-    return this.#start(false, onFounded);
+    return this.#start(false, onCreated);
   }
 
   /**

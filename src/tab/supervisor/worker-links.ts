@@ -3,7 +3,7 @@ import { relay } from '../../node/transport/port.ts';
 import { WITHOUT_NODE, type LinkHost } from '../mesh/remote/remote-context.ts';
 
 /** The capabilities that an extension adds to the node. The page announces them to other tabs. */
-export type LinkFeatures = Pick<LinkHost, 'comparesCopies' | 'canRest'>;
+export type LinkFeatures = Pick<LinkHost, 'comparesCopies' | 'canQuiesce'>;
 
 interface WorkerLinksDeps {
   readonly features: LinkFeatures | undefined;

@@ -12,7 +12,7 @@ import type * as T from '../contract/types.ts';
 
 const POLL_MS = 20;
 /** How long `leader` and `ready` wait. */
-const PATIENCE_MS = 60_000;
+const MAX_WAIT_MS = 60_000;
 
 /** Fails to compile unless the kits have a method for every fault kind. */
 type RuleMethods<H> = Pick<T.Faults<H>, FaultKind>;
@@ -315,7 +315,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     find: () => Promise<R | undefined>,
   ): Promise<R> {
     const { session } = this;
-    const deadline = session.deps.now() + PATIENCE_MS;
+    const deadline = session.deps.now() + MAX_WAIT_MS;
     while (session.deps.now() < deadline) {
       const found = await find();
       if (found !== undefined) return found;
@@ -326,7 +326,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
       const messages = statuses.map(({ message }) => message ?? 'It reports no trouble.');
       return `  ${tab.name}: ${messages.join(' ') || 'It has no open cluster.'}`;
     });
-    throw new Error([`${failure} within ${PATIENCE_MS / 1000} s.`, ...(await Promise.all(lines))].join('\n'));
+    throw new Error([`${failure} within ${MAX_WAIT_MS / 1000} s.`, ...(await Promise.all(lines))].join('\n'));
   }
 }
 

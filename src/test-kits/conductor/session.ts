@@ -90,7 +90,7 @@ export class TestSession {
       report: (report) => {
         if (report.type === 'hit') this.book.onHit(report.rule);
         else if (report.type === 'founded') {
-          this.log.onFounded(report.cluster, report.items);
+          this.log.onCreated(report.cluster, report.items);
           this.log.onDigest(report.cluster, this.deps.digestOf(report.cluster));
         } else if (report.type === 'trace') this.traces.get(report.member)?.append(report.chunk);
         else {

@@ -35,7 +35,7 @@ export class CallLog {
   readonly #ids = new Map<string, string>();
   #order = 0;
 
-  onFounded(cluster: string, items: readonly InitialItem[]): void {
+  onCreated(cluster: string, items: readonly InitialItem[]): void {
     if (!this.founded.has(cluster)) this.founded.set(cluster, items);
   }
 

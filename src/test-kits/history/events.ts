@@ -11,16 +11,16 @@ interface Step {
 /**
  * Merges the calls and responses of all pages into one history. `errorMs` is the maximum clock skew between pages.
  * Where the skew makes the order ambiguous, calls move earlier and responses later, so that the operations count as
- * concurrent. `founding` creates the initial state, and comes first.
+ * concurrent. `initial` creates the initial state, and comes first.
  */
 export function eventsOf(
-  founding: readonly TimedOperation[],
+  initial: readonly TimedOperation[],
   operations: readonly TimedOperation[],
   errorMs: number,
 ): HistoryEvent[] {
   const later = widened(stepsOf(operations), errorMs);
   const originMs = later[0]?.at.atMs ?? 0;
-  const first = founding.flatMap(stepsOfOne).map((step) => ({ ...step, at: { ...step.at, atMs: originMs } }));
+  const first = initial.flatMap(stepsOfOne).map((step) => ({ ...step, at: { ...step.at, atMs: originMs } }));
   const processes = new Processes();
   const events: HistoryEvent[] = [];
   for (const { operation, isCall, at } of [...first, ...later]) {

@@ -51,7 +51,7 @@ export function operationsOfCalls(
 }
 
 /** Returns synthetic writes that produce a cluster's initial state. */
-export function operationsOfFounding(items: readonly InitialItem[], keys: KnownKeys): TimedOperation[] {
+export function initialOperations(items: readonly InitialItem[], keys: KnownKeys): TimedOperation[] {
   const client = 'initial state';
   const observed = items.filter(({ key }) => keys.isObserved(key)).sort((a, b) => a.revision - b.revision);
   const write = (some: readonly InitialItem[], answer = {}): TimedOperation => ({

@@ -4,7 +4,7 @@ import { checkOperations, type CheckResult } from '../../instruments/check/linea
 import type { CallLog } from './call-log.ts';
 import { eventsOf } from './events.ts';
 import { KnownKeys } from './keys.ts';
-import { operationsOfCalls, operationsOfFounding } from './operations.ts';
+import { operationsOfCalls, initialOperations } from './operations.ts';
 import { problemOfRanges } from './ranges.ts';
 import { problemOfResults, problemOfRevisions } from './reads.ts';
 
@@ -27,7 +27,7 @@ export function checkHistories(log: CallLog, errorMs: number, now: () => number)
     const outside = log.pendingOutside(cluster);
     const operations = operationsOfCalls(calls, outside, keys);
     if (!operations.some(({ ending }) => ending?.type === 'ok')) return [];
-    const events = eventsOf(operationsOfFounding(initial ?? [], keys), operations, errorMs);
+    const events = eventsOf(initialOperations(initial ?? [], keys), operations, errorMs);
     if (initial === undefined) return [{ events, result: null }];
     const parsed = operationsOf(events);
     if (!parsed.ok) throw new Error(`Event ${parsed.line} of the recorded history: ${parsed.reason}.`);

@@ -74,7 +74,7 @@ export class TestedNode implements NodeControl {
     const node = await RoomNode.start(parts, plug);
     this.#running = { core: node.core, plug, tracer };
     plug.setRules(this.#view.rules);
-    if (parts.isFounder) uplink.report({ type: 'founded', cluster, items: itemsOf(node.core) });
+    if (parts.isCreator) uplink.report({ type: 'founded', cluster, items: itemsOf(node.core) });
     return node;
   }
 }

@@ -118,7 +118,7 @@ describe('a worker', () => {
     expect(rig.main.status()).toBeNull();
     expect(() => rig.main.node).toThrow('still starting');
     expect(await rig.start()).toEqual({ outcome: 'started', storage: 'opfs', isFirstStored: true });
-    expect(rig.parts).toMatchObject({ clusterId: 'c', memberId: id('A'), isFounder: false });
+    expect(rig.parts).toMatchObject({ clusterId: 'c', memberId: id('A'), isCreator: false });
     await expect(rig.start()).rejects.toThrow('each once');
   });
 
@@ -228,7 +228,7 @@ describe('the reports of a worker', () => {
     const news: Partial<NodeStatus>[] = [
       { term: 2 },
       { hasQuorum: false },
-      { room: 'short' },
+      { quota: 'short' },
       { links: [link] },
     ];
     expect(news.map((changes) => rig.delayOf(changes))).toEqual([200, 200, 200, 200]);

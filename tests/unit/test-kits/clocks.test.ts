@@ -15,7 +15,7 @@ const EMPTY_READ: [Call, Answer] = [
 /** A write of page 1 ends at 100 ms. Then a page reads nothing. The clocks of pages may differ by 2 ms. */
 function problemOfRead(page: number, atMs: number, isFounded = true): string | null {
   const log = new CallLog();
-  if (isFounded) log.onFounded('cluster', []);
+  if (isFounded) log.onCreated('cluster', []);
   const add = (id: number, from: number, [call, answer]: [Call, Answer], startMs: number, endMs: number) => {
     log.add(`tab ${from}`, from, { id, cluster: 'cluster', atMs: startMs, type: 'call', call });
     log.add(`tab ${from}`, from, { id, cluster: 'cluster', atMs: endMs, type: 'answer', answer });

@@ -13,7 +13,7 @@ const set = (key: string, val: string | null, answer: Answer): Write => [{ op: '
 function problemAfter(...between: Write[]): string | null {
   const range = { op: 'ASSERT_RANGE', key: '', from: 'a/', to: 'a0', count: 1, revision: 1 } as const;
   const log = new CallLog();
-  log.onFounded('cluster', []);
+  log.onCreated('cluster', []);
   const writes: Write[] = [set('a/1', 'x', applied(1)), ...between, [range, applied(9)]];
   for (const [id, [instruction, answer]] of writes.entries()) {
     const stamp = { id, cluster: 'cluster', atMs: id };

@@ -40,7 +40,7 @@ function logOf(steps: readonly Step[]): CallLog {
 
 function check(steps: readonly Step[], { initial = [], errorMs = 0 }: Setting = {}): CheckedHistory[] {
   const log = logOf(steps);
-  log.onFounded('c', initial);
+  log.onCreated('c', initial);
   return checkHistories(log, errorMs, () => 0);
 }
 
@@ -208,7 +208,7 @@ describe('the revision of a read', () => {
 
   it('may come from an unanswered write that began before a recovery', () => {
     const log = logOf([readAt(5), readAt(9)]);
-    log.onFounded('c', [{ ...item('k', 'a', 5), isEphemeral: false }]);
+    log.onCreated('c', [{ ...item('k', 'a', 5), isEphemeral: false }]);
     log.add('tab 9', 9, { id: 1, cluster: 'former', atMs: 0, type: 'call', call: second.call });
     expect(checkHistories(log, 0, () => 0).map(problemOf)).toEqual([null]);
   });
@@ -231,7 +231,7 @@ describe('a lock', () => {
   const verdictWith = (first: Step, second: Step): string | undefined => {
     const log = logOf([{ ...first, isReleased: false }, second]);
     log.add('tab 1', 1, { id: 0, cluster: 'c', atMs: 5000, type: 'released' });
-    log.onFounded('c', []);
+    log.onCreated('c', []);
     return checkHistories(log, 0, () => 0)[0]?.result?.verdict;
   };
 
@@ -260,7 +260,7 @@ describe('a lock', () => {
   ])('with two holders and a steal that %s gets its verdict', (_, steal, verdict) => {
     const log = logOf([steal, { ...acquire(5), isReleased: false }, acquire(6)]);
     log.add('tab 2', 2, { id: 1, cluster: 'c', atMs: 5000, type: 'held' });
-    log.onFounded('c', []);
+    log.onCreated('c', []);
     expect(checkHistories(log, 0, () => 0)[0]?.result?.verdict).toBe(verdict);
   });
 
@@ -298,8 +298,8 @@ describe('the initial state', () => {
 
   it('is the first that a node has reported', () => {
     const log = new CallLog();
-    log.onFounded('c', initial);
-    log.onFounded('c', []);
+    log.onCreated('c', initial);
+    log.onCreated('c', []);
     expect(log.founded.get('c')).toBe(initial);
   });
 

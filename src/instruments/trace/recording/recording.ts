@@ -37,7 +37,7 @@ export interface RecordedStep {
 }
 
 /** The recording of a core stopped here, because its inputs came too fast. */
-export interface RecordedRest {
+export interface RecordedIdle {
   readonly type: 'rest';
   readonly core: 'raft' | 'abd';
   /** Milliseconds since 1970. */
@@ -142,7 +142,7 @@ class CoreRecording {
     for (const { steps } of this.#segments)
       for (const step of stepsIn(new Reader(steps.finish()), core)) yield toJson(step);
     if (this.#rest === null) return;
-    const rest: RecordedRest = { type: 'rest', core, since: this.#rest.since };
+    const rest: RecordedIdle = { type: 'rest', core, since: this.#rest.since };
     yield toJson(rest);
   }
 

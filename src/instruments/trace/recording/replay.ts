@@ -13,7 +13,7 @@ import { effectDigest } from './effect-digest.ts';
 import { fromJson } from './plain.ts';
 import {
   RECORDING_VERSION,
-  type RecordedRest,
+  type RecordedIdle,
   type RecordedStep,
   type RecordingHeader,
 } from './recording.ts';
@@ -25,7 +25,7 @@ export interface ParsedRecording {
   /** Null: the node has no registers. */
   readonly registers: RegistersImage | null;
   readonly steps: readonly RecordedStep[];
-  readonly rests: readonly RecordedRest[];
+  readonly rests: readonly RecordedIdle[];
 }
 
 export type ParseOutcome =
@@ -71,7 +71,7 @@ export function parseRecording(text: string): ParseOutcome {
   let header: RecordingHeader | null = null;
   const states = new Map<RecordedStep['core'], unknown>();
   const steps: RecordedStep[] = [];
-  const rests: RecordedRest[] = [];
+  const rests: RecordedIdle[] = [];
   const lines = text.split(LINE_END);
   for (const [at, line] of lines.entries()) {
     if (line === '') continue;

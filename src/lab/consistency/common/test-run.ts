@@ -92,7 +92,7 @@ export class TestRun {
   /** The names of the members whose tabs are open. */
   members: readonly string[] = [];
   voters: readonly string[] = [];
-  /** The first failure of `checkBeside`. */
+  /** The first failure of `checkInBackground`. */
   sideFailure: TestFailure | null = null;
   readonly #clients: TestClient[] = [];
   readonly #keys = new Set<string>();
@@ -203,7 +203,7 @@ export class TestRun {
   }
 
   /** Runs a secondary check. Its failure may only be a symptom, so the checker's verdict takes precedence. */
-  async checkBeside(check: () => Promise<void> | undefined): Promise<void> {
+  async checkInBackground(check: () => Promise<void> | undefined): Promise<void> {
     try {
       await check();
     } catch (error) {

@@ -39,7 +39,7 @@ export async function nemesis(run: TestRun): Promise<void> {
   try {
     await strikeAll(run, kinds, seen, count);
   } finally {
-    await workload.stop().finally(() => run.checkBeside(() => library?.stop()));
+    await workload.stop().finally(() => run.checkInBackground(() => library?.stop()));
   }
   const completedUnderFaults = run.completed;
   await run.clearRules();
@@ -47,7 +47,7 @@ export async function nemesis(run: TestRun): Promise<void> {
   run.step('all faults have ended, and all members are back');
   await workload.readAll();
   run.step(`faults: ${seen.describe()}`);
-  if (run.sideFailure === null) await run.checkBeside(() => library?.finish());
+  if (run.sideFailure === null) await run.checkInBackground(() => library?.finish());
   const rate = run.options.faults.length === 0 ? MIN_COMPLETED_PER_SECOND : MIN_UNDER_CHOSEN_FAULTS;
   const wanted = Math.ceil((run.options.durationMs / 1000) * rate);
   run.need(

@@ -13,7 +13,7 @@ import { createOperations } from './operations.ts';
 import { DEFAULT_READY_TIMEOUT_MS, untilReady, type ReadyDeps } from './ready.ts';
 import { createTrace } from './trace.ts';
 
-export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'isFounding' | 'onChange'> {
+export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'isCreating' | 'onChange'> {
   readonly config: PageConfig;
   /** Null: no member was started yet. */
   member(): LabHandle | null;

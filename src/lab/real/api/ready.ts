@@ -13,7 +13,7 @@ export interface ReadyDeps {
   status(): Promise<Status>;
   /** When this tab's member was started (`performance.now`). */
   startedAt(): number;
-  isFounding(): boolean;
+  isCreating(): boolean;
   /** Calls `listener` after each change. Returns an unsubscribe function. */
   onChange(listener: () => void): () => void;
 }
@@ -65,7 +65,7 @@ function willVote(members: Status['members'], targetVoters: number): boolean {
 
 function isReady(deps: ReadyDeps): boolean {
   const { phase, status, targetVoters } = deps.view();
-  if (deps.isFounding() || (phase !== 'ready' && phase !== 'alone')) return false;
+  if (deps.isCreating() || (phase !== 'ready' && phase !== 'alone')) return false;
   if (status.role === 'learner' && willVote(status.members, targetVoters)) return false;
   const isSettling = status.peers.some((peer) => peer.state === 'connecting');
   return !isSettling || performance.now() - deps.startedAt() > LINK_GRACE_MS;

@@ -63,7 +63,7 @@ type ReportedPaths = Pick<RemoteNodeReport, 'paths' | 'direct'>;
 const WATCH_TIMEOUT_MS = 1000;
 const EXCERPT_TIMEOUT_MS = 5000;
 /** With a shorter heartbeat interval, the events would not fit in the responses at the idle polling rate. */
-const MIN_HEARTBEAT_AT_REST_MS = 100;
+const MIN_IDLE_HEARTBEAT_MS = 100;
 
 export const NO_NODE = 'This tab has no running node.';
 
@@ -304,9 +304,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
 
   #needsQuickPace(): boolean {
     const isWanted = this.handlers.showsHeartbeats() || this.handlers.runningTest() !== null;
-    return (
-      this.#isOutOfTouch || isWanted || this.options.config.timing.heartbeatMs < MIN_HEARTBEAT_AT_REST_MS
-    );
+    return this.#isOutOfTouch || isWanted || this.options.config.timing.heartbeatMs < MIN_IDLE_HEARTBEAT_MS;
   }
 
   #createMessages(): PageMessages {

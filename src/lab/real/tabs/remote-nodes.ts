@@ -11,7 +11,7 @@ import { NO_TRAFFIC } from '../../node/traffic.ts';
 /** The time between two requests for reports. */
 const ASK_PERIOD_MS = 1000;
 /** While the cluster is idle, reports are requested only once in this many periods. */
-const PERIODS_AT_REST = 5;
+const IDLE_PERIODS = 5;
 /** How long a caller who needs reports now waits for tabs that may be frozen. */
 const REPORT_TIMEOUT_MS = 1000;
 /** A restart may have to wait for a worker that hangs. */
@@ -99,7 +99,7 @@ export class RemoteNodes {
   /** Polls for counters, which are not urgent. State changes are pushed without polling. */
   #askSome(): void {
     this.#periods += 1;
-    if (this.deps.isResting() && this.#periods % PERIODS_AT_REST !== 0) return;
+    if (this.deps.isResting() && this.#periods % IDLE_PERIODS !== 0) return;
     void this.deps.refresh();
     this.#ask(this.#turns.take(this.deps.connectedPages()));
   }

@@ -11,7 +11,7 @@ export function foundNext(secret: string): void {
 }
 
 /** Whether this page must create the cluster. Reading the flag clears it. */
-export function takeFounding(secret: string): boolean {
+export function takeCreation(secret: string): boolean {
   const isIt = sessionStorage.getItem(KEY) === secret;
   sessionStorage.removeItem(KEY);
   return isIt;

@@ -3,7 +3,7 @@ import {
   type Instruction,
   type Invocation,
   type InvitationAt,
-  type Layer,
+  type WriteOverlay,
   type ReadSet,
   type Write,
 } from '../../addon.ts';
@@ -92,7 +92,7 @@ export class ActionBatch {
   readonly #reader: BatchReader;
   readonly #reads: ReadSet;
   /** Reads see this batch's writes, then those in flight, and then the tab's copy. */
-  readonly #layer: Layer;
+  readonly #layer: WriteOverlay;
   /** The batch keeps these writes after their commits, because its reader may have cached older values. */
   readonly #inFlight: Map<string, Write>;
   readonly #numbers: BatchNumbers;

@@ -1,7 +1,7 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { isWithin, keyAfter, type Bounds, type KeyRange } from '../../../core/kv/range.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
-import { Layer, type Source, type Write } from './write-overlay.ts';
+import { WriteOverlay, type Source, type Write } from './write-overlay.ts';
 
 /**
  * Reads for a transaction, and collects the conditions under which everything that it has read is still true.
@@ -20,7 +20,7 @@ export class ReadSet implements Source {
     copy: Source,
     private readonly inFlight = new Map<string, Write>(),
   ) {
-    this.#copy = new Layer(copy, inFlight);
+    this.#copy = new WriteOverlay(copy, inFlight);
   }
 
   item(key: string): Promise<ItemView | undefined> {

@@ -6,7 +6,7 @@ import type { Change, Entry, Range, TransactionScope } from '../../../tab/api/ty
 import { instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
 import { keyRangeOf } from '../../../tab/data/reads/key-range.ts';
 import { EditedValue } from './edited-value.ts';
-import { Layer, type Source, type Write } from './write-overlay.ts';
+import { WriteOverlay, type Source, type Write } from './write-overlay.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 
 /** A callback that reads in an endless loop would never yield to a timer. */
@@ -25,7 +25,7 @@ export interface OpenScope<V> {
 
 export function openScope<V>(data: ReadableData<V>, source: Source): OpenScope<V> {
   const { codec, config } = data.deps;
-  const layer = new Layer(source);
+  const layer = new WriteOverlay(source);
   /** The last value that the callback has read of each key. */
   const values = new Map<string, EditedValue<V>>();
   let isOver = false;

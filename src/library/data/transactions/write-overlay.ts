@@ -12,7 +12,7 @@ export interface Source {
 export type Write = Instruction & { readonly val: string | null };
 
 /** Writes that are not committed yet, on top of a source. Reads see them with revision 0. */
-export class Layer implements Source {
+export class WriteOverlay implements Source {
   constructor(
     private readonly below: Source,
     readonly writes = new Map<string, Write>(),

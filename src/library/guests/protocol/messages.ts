@@ -15,7 +15,7 @@ export const MAX_PRESENCE_BYTES = 4096;
 /** The entry of a presence is written at most this often. A member slows down a guest that sends more. */
 export const PRESENCE_INTERVAL_MS = 100;
 /** The maximum number of additional scopes. Only one of a guest's watches may have any. */
-export const MAX_FURTHER_SCOPES = 128;
+export const MAX_EXTRA_SCOPES = 128;
 /** A request for actions has up to 192 KB of arguments. They are JSON, so quoting them again may double them. */
 export const MAX_REQUEST_CHARS = 512 * 1024;
 /** The maximum number of requests that a member buffers after a `hello`, while it checks the invitation. */

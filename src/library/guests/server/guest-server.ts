@@ -340,8 +340,8 @@ export class GuestServer<V> implements ServingMember<V> {
   #tick(): void {
     this.#nextTickAt = null;
     this.#ticksWithoutQuorum = this.#hasQuorum ? 0 : this.#ticksWithoutQuorum + 1;
-    const patienceMs = NO_QUORUM_TIMEOUTS * electionTimeoutOf(this.tab.supervisor.run?.status ?? null);
-    if (this.#ticksWithoutQuorum * TICK_MS >= patienceMs) this.#admission.dismissAll('no-quorum');
+    const timeoutMs = NO_QUORUM_TIMEOUTS * electionTimeoutOf(this.tab.supervisor.run?.status ?? null);
+    if (this.#ticksWithoutQuorum * TICK_MS >= timeoutMs) this.#admission.dismissAll('no-quorum');
     for (const session of this.#sessions)
       if (this.#belongsToOtherSide(session.grant)) session.end('other-copy');
     this.#admission.tick();

@@ -2,7 +2,7 @@ import type { MemberId } from '../../../core/common/ids.ts';
 import { electorates, isQuorum } from '../../../core/raft/configuration.ts';
 import { storedConfigurations } from '../../../core/raft/state.ts';
 import { createState } from '../../../node/replica/replica.ts';
-import { differenceOf, haveParted, type CopyHistory } from './comparison.ts';
+import { differenceOf, haveDiverged, type CopyHistory } from './comparison.ts';
 import type { CopyGuard } from './copy-guard.ts';
 import type { LogCopy } from './log-copy.ts';
 import { shortId } from './marks.ts';
@@ -89,6 +89,6 @@ export class Adoption {
   }
 
   #isOtherSide(history: CopyHistory): boolean {
-    return haveParted(history, this.adopted.history, differenceOf(history, this.adopted.history));
+    return haveDiverged(history, this.adopted.history, differenceOf(history, this.adopted.history));
   }
 }

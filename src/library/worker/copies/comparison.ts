@@ -51,7 +51,7 @@ export function differenceOf(one: CopyHistory, other: CopyHistory): MarkDifferen
  * Whether the copies contradict a safety property of Raft (Figure 3). Those hold across time, so the two histories may
  * be from different moments. Uncommitted ends may differ without that, unless a term has had two leaders.
  */
-export function haveParted(one: CopyHistory, other: CopyHistory, difference: MarkDifference): boolean {
+export function haveDiverged(one: CopyHistory, other: CopyHistory, difference: MarkDifference): boolean {
   const { index, hasTwoLeaders } = difference;
   // One log ends before the difference, so it may only be lagging.
   if (index > Math.min(one.lastIndex, other.lastIndex)) return false;
@@ -115,7 +115,7 @@ export function judgeCopy(
   isSameMember: boolean,
 ): CopyVerdict {
   if (other.isAbandoned) return 'prevails';
-  if (haveParted(own, other, difference)) {
+  if (haveDiverged(own, other, difference)) {
     if (hasWrittenSince(own, difference)) return hasWrittenSince(other, difference) ? 'forked' : 'prevails';
     // If neither has writes, the longer log prevails: lock tokens are log indexes, and must keep rising. `run` breaks a
     // tie.

@@ -65,7 +65,7 @@ export function createCopyCalls(
     dropOtherSide: async (target) => {
       const terms = { ...target, survivor: await fingerprinter.take(applied()), ownWrites: 'save' } as const;
       const results: DiscardResult[] = [];
-      await stored.forEachParted(guard.own, async (member, { state }) => {
+      await stored.forEachDiverged(guard.own, async (member, { state }) => {
         results.push(await discarder.discard(state, terms, () => stored.delete(member)));
       });
       return results;
@@ -84,7 +84,7 @@ export function createCopyCalls(
       ];
       // A closed replica of the side that the user has left would bring the fork back.
       if (guard.wasRejectedByUser)
-        await stored.forEachParted(adoption.adopted.history, async (member, { state, history }) => {
+        await stored.forEachDiverged(adoption.adopted.history, async (member, { state, history }) => {
           results.push(await discarder.discard(state, terms, () => adoption.replace(member, history)));
         });
       return results;

@@ -4,7 +4,7 @@ import type { Message } from '../../../core/message.ts';
 import type { CopiesStatus } from '../../contract/room-contract.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
 import { ComparedLink } from './compared-link.ts';
-import { compareEnds, hasWrittenSince, haveParted, judgeCopy, type CopySummary } from './comparison.ts';
+import { compareEnds, hasWrittenSince, haveDiverged, judgeCopy, type CopySummary } from './comparison.ts';
 import { OwnHistory } from './own-history.ts';
 import { decodeSummary } from './summary-codec.ts';
 
@@ -261,7 +261,7 @@ export class CopyGuard {
     if (summary.isAbandoned) return false;
     // A copy that is not abandoned has sources too: the user may yet choose the other side.
     if (this.#reason === null || this.wasRejectedByUser) return link.verdict === 'forked';
-    if (haveParted(this.own, summary, link.differenceFrom(summary))) return link.verdict === 'parted';
+    if (haveDiverged(this.own, summary, link.differenceFrom(summary))) return link.verdict === 'parted';
     return this.#reason === 'behind' && compareEnds(summary, this.own) >= 0;
   }
 }

@@ -5,7 +5,7 @@ import { memberLock } from '../../../node/platform/claim.ts';
 import type { WorkerPlatform } from '../../../node/platform/platform.ts';
 import { loadState, type Loaded } from '../../../node/replica/load-state.ts';
 import { createState } from '../../../node/replica/replica.ts';
-import { differenceOf, haveParted, type CopyHistory } from './comparison.ts';
+import { differenceOf, haveDiverged, type CopyHistory } from './comparison.ts';
 import type { LogCopy } from './log-copy.ts';
 import { marksInState } from './marks.ts';
 import { stateOfStored, type ReplicaState } from './replica-state.ts';
@@ -74,7 +74,7 @@ export class StoredCopies {
   }
 
   /** Runs `work` for each intact closed copy that contradicts `history`, under its lock. */
-  async forEachParted(
+  async forEachDiverged(
     history: CopyHistory,
     work: (member: MemberId, closed: ReadCopy) => Promise<void>,
   ): Promise<void> {
@@ -83,7 +83,7 @@ export class StoredCopies {
         const closed = await this.readIfIntact(member);
         if (
           typeof closed !== 'string' &&
-          haveParted(closed.history, history, differenceOf(closed.history, history))
+          haveDiverged(closed.history, history, differenceOf(closed.history, history))
         )
           await work(member, closed);
       });

@@ -1,16 +1,16 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 import type { KeyValueMachine } from '../../../core/kv/machine.ts';
-import type { PingMessage, RestNote } from '../../../core/message.ts';
+import type { PingMessage, IdleNote } from '../../../core/message.ts';
 import type { Raft } from '../../../core/raft/state.ts';
 import type { SessionMachine } from '../../../core/session/machine.ts';
 import type { Driver } from '../../../node/driver/driver.ts';
 import type { Pinger } from '../../../node/round-trips/pinger.ts';
 import type { Lease } from '../../../node/session/lease.ts';
 
-export type RestMessage = PingMessage & { readonly rest: RestNote };
+export type IdleMessage = PingMessage & { readonly rest: IdleNote };
 
 /** The parts of a node that quiescence involves. */
-export interface RestDeps {
+export interface IdleDeps {
   readonly clock: Clock;
   readonly raft: Raft;
   readonly driver: Driver;

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import { isSettled } from '../../../core/raft/quiescence.ts';
 import { RENEW_MS, type ConfirmTerm } from '../../../node/session/lease.ts';
-import type { RestDeps, RestMessage } from './idle-deps.ts';
+import type { IdleDeps, IdleMessage } from './idle-deps.ts';
 
 /** A member holds its pong back for this long. So a round renews a lease as often as the log would. */
 export const ROUND_MS = RENEW_MS;
@@ -22,7 +22,7 @@ interface Responded {
 }
 
 /** One node's side of quiescence (docs/decisions/idle-rooms.md). The leader runs it too, and receives its own pings. */
-export class RestingNode {
+export class IdleNode {
   #responded: Responded | null = null;
   /**
    * When the node wakes, log time resumes from this moment: the leader's last ping, or a follower's last pong while
@@ -33,11 +33,11 @@ export class RestingNode {
   #cancel = (): void => undefined;
 
   constructor(
-    private readonly deps: RestDeps,
+    private readonly deps: IdleDeps,
     private readonly onWake: () => void,
   ) {}
 
-  onPing(ping: RestMessage): void {
+  onPing(ping: IdleMessage): void {
     if (!this.isFromLeader(ping)) return;
     if (ping.rest.index === 0) {
       this.wake();
@@ -46,7 +46,7 @@ export class RestingNode {
       // pong arrives before the first round.
       void this.deps.pinger.ping(ping.from, GRACE_MS);
       this.deps.lease.renewNow(() => this.#respond(ping));
-    } else if (this.mayRest(ping)) this.#rest(ping);
+    } else if (this.mayQuiesce(ping)) this.#quiesce(ping);
     else {
       this.wake();
       // The leader is quiescent, so no heartbeat would come.
@@ -55,28 +55,28 @@ export class RestingNode {
     }
   }
 
-  isFromLeader({ from, rest }: RestMessage): boolean {
+  isFromLeader({ from, rest }: IdleMessage): boolean {
     const { raft } = this.deps;
     return rest.term === raft.term && from === raft.leader;
   }
 
   /** This node has responded to the round before, and has done nothing since. */
-  mayRest({ nonce, rest }: RestMessage): boolean {
+  mayQuiesce({ nonce, rest }: IdleMessage): boolean {
     const { raft, driver } = this.deps;
     const isNext = this.#responded?.term === rest.term && this.#responded.round + 1 === nonce;
-    const isIdle = driver.isResting || (driver.isBetweenTurns && isSettled(raft));
+    const isIdle = driver.isQuiescent || (driver.isBetweenTurns && isSettled(raft));
     return isNext && isIdle && raft.appliedIndex === rest.index;
   }
 
-  #rest(ping: RestMessage): void {
+  #quiesce(ping: IdleMessage): void {
     const { clock, raft, driver, pinger, lease } = this.deps;
     const isLeader = raft.leadership !== null;
-    if (isLeader || !driver.isResting) this.#logTimeFrom = clock.now();
-    if (driver.isResting) this.#responded?.confirmEarlier?.(this.leaseMs());
+    if (isLeader || !driver.isQuiescent) this.#logTimeFrom = clock.now();
+    if (driver.isQuiescent) this.#responded?.confirmEarlier?.(this.leaseMs());
     else {
-      driver.rest(() => this.wake());
-      pinger.rest();
-      lease.rest();
+      driver.quiesce(() => this.wake());
+      pinger.quiesce();
+      lease.quiesce();
     }
     this.#setTimer(this.pauseMs(), () => {
       if (!isLeader) this.#logTimeFrom = clock.now();
@@ -98,7 +98,7 @@ export class RestingNode {
     return ROUND_MS + machine.leftMsOf(lease.id ?? 0);
   }
 
-  #respond({ from, nonce, rest }: RestMessage): void {
+  #respond({ from, nonce, rest }: IdleMessage): void {
     const { raft, lease, send } = this.deps;
     const confirmEarlier = this.#responded?.confirm ?? null;
     this.#responded = {
@@ -111,15 +111,15 @@ export class RestingNode {
   }
 
   /** The log time that the core has missed. A tab that has slept makes up for no more than a round. */
-  restedMs(): number {
+  idleMs(): number {
     return Math.floor(Math.min(this.deps.clock.now() - this.#logTimeFrom, ROUND_MS + GRACE_MS));
   }
 
   wake(outcome: 'unanswered' | 'woken' = 'woken'): void {
     const { raft, driver, pinger, lease } = this.deps;
-    if (!driver.isResting) return;
+    if (!driver.isQuiescent) return;
     const isOverdue = outcome === 'unanswered' && raft.leadership === null;
-    driver.noteRested(isOverdue ? GRACE_MS : this.restedMs(), outcome);
+    driver.noteQuiescence(isOverdue ? GRACE_MS : this.idleMs(), outcome);
     this.#responded = null;
     pinger.wake();
     lease.wake();
@@ -135,7 +135,7 @@ export class RestingNode {
 
   /** Call it after a message that the leader sends to all members, and that wakes them. */
   onLeaderHeard(): void {
-    if (!this.deps.driver.isResting) this.#cancel();
+    if (!this.deps.driver.isQuiescent) this.#cancel();
   }
 
   close(): void {

@@ -1,6 +1,6 @@
 import type { MemberId } from '../../../core/common/ids.ts';
-import { hasWholeLog, isSettled, membersToRest } from '../../../core/raft/quiescence.ts';
-import type { RestDeps, RestMessage } from './idle-deps.ts';
+import { hasWholeLog, isSettled, membersToQuiesce } from '../../../core/raft/quiescence.ts';
+import type { IdleDeps, IdleMessage } from './idle-deps.ts';
 
 /** A room becomes quiescent after this long without work. */
 export const QUIET_MS = 5000;
@@ -9,9 +9,9 @@ const PREPARE_MS = 1500;
 /** A room with a slower member stays awake. Its elections take so long that a lease has no time to spare. */
 const MAX_ROUND_TRIP_MS = 300;
 
-export interface RoundsDeps extends RestDeps {
+export interface RoundsDeps extends IdleDeps {
   /** Whether the member's release supports quiescence. */
-  canRest(member: MemberId): boolean;
+  canQuiesce(member: MemberId): boolean;
   /** Whether other parts of the node need the room awake. */
   isNeeded(): boolean;
 }
@@ -27,7 +27,7 @@ interface Round {
 }
 
 /** The leader's ping rounds, which start and maintain quiescence (docs/decisions/idle-rooms.md). */
-export class RestRounds {
+export class IdleRounds {
   #round: Round | null = null;
   /** The number of the newest round. */
   #number = 0;
@@ -64,7 +64,7 @@ export class RestRounds {
     this.#workCount = workCount;
   }
 
-  onPong({ from, nonce, rest }: RestMessage): void {
+  onPong({ from, nonce, rest }: IdleMessage): void {
     const round = this.#round;
     if (round?.term !== rest.term || nonce !== this.#number || !this.includes(from)) return;
     round.leases.set(from, rest.lease);
@@ -72,7 +72,7 @@ export class RestRounds {
   }
 
   #prepare(): void {
-    const members = this.#membersToRest();
+    const members = this.#membersToQuiesce();
     if (members !== null) this.#start(0, members);
   }
 
@@ -80,11 +80,11 @@ export class RestRounds {
   #continue(round: Round): void {
     const { raft, driver, clock } = this.deps;
     if (!this.isComplete(round)) return;
-    const isResting = round.index > 0;
-    if (this.#mayContinue(round) && (isResting || clock.now() - round.startedAt <= PREPARE_MS)) {
-      if (isResting) driver.noteRested(Math.floor(clock.now() - round.startedAt), 'complete');
+    const isQuiescent = round.index > 0;
+    if (this.#mayContinue(round) && (isQuiescent || clock.now() - round.startedAt <= PREPARE_MS)) {
+      if (isQuiescent) driver.noteQuiescence(Math.floor(clock.now() - round.startedAt), 'complete');
       this.#start(raft.log.lastIndex, round.members);
-    } else if (isResting) this.wake();
+    } else if (isQuiescent) this.wake();
   }
 
   isComplete({ members, leases }: Round): boolean {
@@ -97,7 +97,7 @@ export class RestRounds {
       driver.isBetweenTurns &&
       isSettled(raft) &&
       round.term === raft.term &&
-      this.#membersToRest()?.join() === round.members.join() &&
+      this.#membersToQuiesce()?.join() === round.members.join() &&
       round.members.every((member) => hasWholeLog(raft, member)) &&
       this.hasEachOwnerResponded(round)
     );
@@ -110,9 +110,9 @@ export class RestRounds {
   }
 
   /** Returns null if the room must stay awake. Every reachable tab must take part. */
-  #membersToRest(): MemberId[] | null {
+  #membersToQuiesce(): MemberId[] | null {
     const { raft, pinger } = this.deps;
-    const members = this.deps.isNeeded() ? null : membersToRest(raft);
+    const members = this.deps.isNeeded() ? null : membersToQuiesce(raft);
     if (members === null) return null;
     const heard = raft.membership.linked.filter((id) => pinger.isReachable(id));
     const areAllFit = heard.every((id) => members.includes(id) && this.isFit(id));
@@ -120,7 +120,7 @@ export class RestRounds {
   }
 
   isFit(member: MemberId): boolean {
-    return this.deps.canRest(member) && this.deps.pinger.typicalMs(member) <= MAX_ROUND_TRIP_MS;
+    return this.deps.canQuiesce(member) && this.deps.pinger.typicalMs(member) <= MAX_ROUND_TRIP_MS;
   }
 
   #start(index: number, members: readonly MemberId[]): void {

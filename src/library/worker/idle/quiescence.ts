@@ -1,25 +1,25 @@
 import type { Message, PingMessage } from '../../../core/message.ts';
-import type { RestMessage } from './idle-deps.ts';
-import { RestRounds, type RoundsDeps } from './idle-rounds.ts';
-import { RestingNode, WAKE_NONCE } from './idle-node.ts';
+import type { IdleMessage } from './idle-deps.ts';
+import { IdleRounds, type RoundsDeps } from './idle-rounds.ts';
+import { IdleNode, WAKE_NONCE } from './idle-node.ts';
 
 /**
- * An idle room becomes quiescent ("rests"): one round of pings replaces heartbeats, other pings and lease renewals
+ * An idle room becomes quiescent: one round of pings replaces heartbeats, other pings and lease renewals
  * (docs/decisions/idle-rooms.md). Any input to the core wakes a node.
  */
-export class Rest {
-  readonly #node: RestingNode;
-  readonly #rounds: RestRounds;
+export class Quiescence {
+  readonly #node: IdleNode;
+  readonly #rounds: IdleRounds;
   #isClosed = false;
 
   constructor(private readonly deps: RoundsDeps) {
     const send = (message: PingMessage): void => {
       if (message.to !== deps.raft.id) deps.send(message);
       else if (message.nonce === WAKE_NONCE) this.wake();
-      else this.#onRound(message as RestMessage);
+      else this.#onRound(message as IdleMessage);
     };
-    this.#rounds = new RestRounds({ ...deps, send }, () => this.wake());
-    this.#node = new RestingNode({ ...deps, send }, () => this.#rounds.onWork());
+    this.#rounds = new IdleRounds({ ...deps, send }, () => this.wake());
+    this.#node = new IdleNode({ ...deps, send }, () => this.#rounds.onWork());
   }
 
   /** Call it after each turn of the driver. */
@@ -40,7 +40,7 @@ export class Rest {
     if (type === 'ping' || type === 'pong') {
       if (message.rest !== undefined) {
         // The core must first take the messages that came before this one.
-        clock.soon(() => this.#onRound(message as RestMessage));
+        clock.soon(() => this.#onRound(message as IdleMessage));
         return true;
       }
       if (message.nonce === WAKE_NONCE || !pinger.isReachable(from)) this.wake();
@@ -49,8 +49,8 @@ export class Rest {
     // The responses to the last heartbeats may arrive after quiescence has begun.
     const isResponse =
       (type === 'heartbeatResponse' || type === 'appendResponse') && message.term === raft.term;
-    if (isResponse && driver.isResting && this.#rounds.includes(from)) return true;
-    if (type === 'readIndexRequest' || driver.isResting) this.wake();
+    if (isResponse && driver.isQuiescent && this.#rounds.includes(from)) return true;
+    if (type === 'readIndexRequest' || driver.isQuiescent) this.wake();
     const goesToAll = type === 'heartbeat' || type === 'appendRequest';
     if (from === raft.leader && goesToAll) this.#node.onLeaderHeard();
     return false;
@@ -61,7 +61,7 @@ export class Rest {
     this.#node.close();
   }
 
-  #onRound(message: RestMessage): void {
+  #onRound(message: IdleMessage): void {
     if (this.#isClosed) return;
     if (message.type === 'ping') this.#node.onPing(message);
     else this.#rounds.onPong(message);

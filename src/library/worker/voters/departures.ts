@@ -68,7 +68,7 @@ export class Departures {
     return this.#placer.isFlaky;
   }
 
-  get partedSiblings(): Siblings['parted'] {
+  get divergedSiblings(): Siblings['parted'] {
     return this.#siblings.parted;
   }
 

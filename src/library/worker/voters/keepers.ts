@@ -15,7 +15,7 @@ import type { Roster } from './roster.ts';
 /** In a room with keepers, a learner may be away this many times as long: 30 days instead of an hour. */
 const ABSENCE_FACTOR = 30 * 24;
 /** A keeper waits this many election timeouts for the leader to move the votes. */
-const PATIENCE_TIMEOUTS = 3;
+const CLAIM_TIMEOUTS = 3;
 const REQUEST_TIMEOUT_MS = 2000;
 const RETRY_MS = 1000;
 
@@ -122,8 +122,8 @@ export class Keepers {
       return;
     }
     this.#ignoredSince ??= clock.now();
-    const patienceMs = PATIENCE_TIMEOUTS * raft.election.timeoutRange[0] * raft.options.tickMs;
-    if (clock.now() - this.#ignoredSince < patienceMs) return;
+    const timeoutMs = CLAIM_TIMEOUTS * raft.election.timeoutRange[0] * raft.options.tickMs;
+    if (clock.now() - this.#ignoredSince < timeoutMs) return;
     this.#ignoredSince = null;
     // Promote this member if it is a learner, and demote all other voters. If that fails, the wait starts again.
     const changes = configurationInForce(raft)

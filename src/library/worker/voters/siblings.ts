@@ -7,7 +7,7 @@ import type { NodeNotice } from '../../../node/contract/contract.ts';
 import type { RoomStatus, TabAnnouncement } from '../../contract/room-contract.ts';
 import { memberLock } from '../../../node/platform/claim.ts';
 import type { Pinger } from '../../../node/round-trips/pinger.ts';
-import { differenceOf, hasWrittenSince, haveParted } from '../copies/comparison.ts';
+import { differenceOf, hasWrittenSince, haveDiverged } from '../copies/comparison.ts';
 import type { OwnHistory } from '../copies/own-history.ts';
 import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../../../node/platform/platform.ts';
@@ -222,7 +222,7 @@ export class Siblings {
     const { copies, history } = this.deps;
     const closed = (await copies.read(member)).history;
     const difference = differenceOf(closed, history);
-    if (!haveParted(closed, history, difference) || !hasWrittenSince(closed, difference)) return false;
+    if (!haveDiverged(closed, history, difference) || !hasWrittenSince(closed, difference)) return false;
     this.#parted.set(member, hasWrittenSince(history, difference) ? 'forked' : 'newer');
     this.deps.onChange();
     return true;

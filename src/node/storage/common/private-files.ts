@@ -7,7 +7,7 @@ import { noSpace } from './errors.ts';
  */
 
 /** How long to wait for a file: a worker that was just killed may still hold it. */
-const PATIENCE_MS = 3000;
+const MAX_WAIT_MS = 3000;
 const RETRY_MS = 50;
 
 /**
@@ -139,7 +139,7 @@ export function isHeld(error: unknown): boolean {
 }
 
 async function untilReleased<T>(call: () => Promise<T>): Promise<T> {
-  const deadline = performance.now() + PATIENCE_MS;
+  const deadline = performance.now() + MAX_WAIT_MS;
   for (;;) {
     try {
       return await call();

@@ -95,7 +95,7 @@ export class SiteStorage {
   restore(disks: ReadonlyMap<string, WriteBatch>, seed?: number): void {
     for (const [name, batch] of disks) {
       const disk = this.#createDisk(seed);
-      disk.found(batch);
+      disk.bootstrap(batch);
       this.#disks.set(name, disk);
     }
   }

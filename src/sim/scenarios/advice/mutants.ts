@@ -1,6 +1,6 @@
 import { AppCluster } from '../../../library/app/app-cluster.ts';
 import { AppHandle } from '../../../library/member/app-handle.ts';
-import { FounderElection } from '../../../library/successors/creator-election.ts';
+import { CreatorElection } from '../../../library/successors/creator-election.ts';
 import { LineageGossip } from '../../../library/successors/lineage-gossip.ts';
 import { Lineage } from '../../../library/successors/lineage.ts';
 import { SuccessorAnnouncer } from '../../../library/successors/successor-announcer.ts';
@@ -28,7 +28,7 @@ const BUGS: readonly TabMutant[] = [
     bug: 'the last tab of a fork has lost its quorum, and creates a third room',
     patchTabs: both(
       forgetOtherSide,
-      patch(FounderElection.prototype, 'agree', (agree) => (isSearching) => agree(isSearching, false)),
+      patch(CreatorElection.prototype, 'agree', (agree) => (isSearching) => agree(isSearching, false)),
     ),
   },
   {

@@ -2,7 +2,7 @@ import { APP, type DayPerson, type DayRoom, type Visit } from '../days/room.ts';
 import { statusOf, type OpenPage, type Site } from './site.ts';
 
 /** A keeper that runs with another link may be about to contact its room's tabs. The owner waits this long for that. */
-const PATIENCE_MS = 45_000;
+const MAX_WAIT_MS = 45_000;
 
 /** The owner of the site and of the room. A user shows them a message, and they do what it says. */
 export class Owner {
@@ -29,7 +29,7 @@ export class Owner {
     if (message.includes('must deploy')) return () => this.deploy();
     if ('guest' in page) return null;
     if (message.includes('cannot reach the room’s keeper')) {
-      const since = this.room.now - PATIENCE_MS;
+      const since = this.room.now - MAX_WAIT_MS;
       const isElsewhere = (visit: Visit): boolean =>
         visit.cluster.invitation !== page.cluster.invitation &&
         [visit, page].every((each) => this.site.isOpenSince(each, since));

@@ -139,7 +139,7 @@ export class Users {
       'settles',
       `${name} waits for the call of ${advice}`,
     );
-    this.#checkFounding(visit, advice, { ...before, hasListener, behind });
+    this.#checkCreation(visit, advice, { ...before, hasListener, behind });
     if (isCut) {
       room.referee.note('closed halfway', name);
       if (!hasCrashed) room.close(visit, room.chance(0.5));
@@ -208,7 +208,7 @@ export class Users {
     return () => site.arrive(keepers);
   }
 
-  #checkFounding({ name, cluster }: Visit, advice: Advice, before: BeforeClick): void {
+  #checkCreation({ name, cluster }: Visit, advice: Advice, before: BeforeClick): void {
     const { room, site } = this;
     const { invitation } = cluster;
     if (this.#known.has(invitation)) return;

@@ -25,7 +25,7 @@ export class KeeperVisit {
     for (const visit of room.some(person.visits, way === 'browser killed' ? 2 : 1))
       room.close(visit, way === 'closed');
     if (person.visits.length === 0) await this.#open(person);
-    await this.#rest();
+    await this.#quiesce();
     const last = room.pick(person.visits);
     const result = await room.settle(last.cluster.leave(), this.#limitMs);
     room.referee.check(result !== null && 'value' in result, 'handOver', `${last.name} failed to leave`);
@@ -40,11 +40,11 @@ export class KeeperVisit {
 
   async #open(person: DayPerson): Promise<Visit> {
     const visit = await this.room.open(person, this.room.network.openTab(person.browser));
-    await this.#rest();
+    await this.#quiesce();
     return visit;
   }
 
-  async #rest(): Promise<void> {
+  async #quiesce(): Promise<void> {
     const { room } = this;
     const isRested = await room.until(() => room.visits.every(isReady), this.#limitMs, 2 * room.timeoutMs);
     room.referee.check(isRested, 'works', 'the tabs do not become ready with a keeper in the room');

@@ -76,11 +76,11 @@ class CopyStory {
   async #playFault(): Promise<void> {
     const { room } = this;
     const life = this.#life;
-    const founder = room.pick(room.people.slice(0, 1));
-    await life.openTab(founder);
+    const creator = room.pick(room.people.slice(0, 1));
+    await life.openTab(creator);
     await life.open(room.people);
     await life.work(room.people, room.draw([5, 25]));
-    const owner = room.chance(0.6) ? founder : room.pick(room.people);
+    const owner = room.chance(0.6) ? creator : room.pick(room.people);
     const backup = this.#backUp(owner);
     for (let left = room.draw([0, 2]); left > 0; left -= 1) await this.#goOn();
     if (this.isHasty) await life.writeAndClose();

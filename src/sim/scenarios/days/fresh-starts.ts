@@ -176,14 +176,14 @@ export class FreshStarts {
   async #checkMove(visit: Visit, former: string, kept: readonly string[]): Promise<void> {
     const { room } = this;
     const { name, cluster } = visit;
-    const isFounder = cluster.status.members.length <= 1 && !this.#predecessors.has(cluster.invitation);
-    if (isFounder) this.#predecessors.set(cluster.invitation, former);
-    this.events.count(isFounder ? 'founded' : 'joined', name);
+    const isCreator = cluster.status.members.length <= 1 && !this.#predecessors.has(cluster.invitation);
+    if (isCreator) this.#predecessors.set(cluster.invitation, former);
+    this.events.count(isCreator ? 'founded' : 'joined', name);
     const keys = keysOf(await cluster.entries({}, { consistency: 'local' }));
     const lost = kept.filter((key) => !keys.includes(key) && room.acknowledged.has(key));
     room.referee.check(lost.length === 0, 'lastCopy', `${name} has started anew without ${lost.join(', ')}`);
     const old = [...room.acknowledged.values()].filter(({ invitation }) => invitation === former);
-    const revision = isFounder ? await room.write(visit) : null;
+    const revision = isCreator ? await room.write(visit) : null;
     const isHigher = revision === null || old.every((write) => write.revision < revision);
     room.referee.check(
       isHigher,

@@ -110,8 +110,8 @@ const BUGS: readonly TabMutant[] = [
     patchTabs: patch(
       Supervisor.prototype,
       'startAnew',
-      (startAnew) => (state, onFounded) =>
-        startAnew(state && { ...state, index: state.index - 2 ** 24 }, onFounded),
+      (startAnew) => (state, onCreated) =>
+        startAnew(state && { ...state, index: state.index - 2 ** 24 }, onCreated),
     ),
   },
   {

@@ -50,9 +50,9 @@ function chooseKeepers(room: DayRoom): void {
   room.referee.note('keepers', room.keepers.map(({ name }) => name).join(', '));
 }
 
-async function found(room: DayRoom, judge: Judge): Promise<void> {
-  const founder = room.pick(room.people.slice(0, 1));
-  await room.open(founder, room.network.openTab(founder.browser));
+async function createRoom(room: DayRoom, judge: Judge): Promise<void> {
+  const creator = room.pick(room.people.slice(0, 1));
+  await room.open(creator, room.network.openTab(creator.browser));
   await judge.await('table');
 }
 
@@ -61,7 +61,7 @@ async function playOutage(room: DayRoom, judge: Judge, events: Events): Promise<
   const freshStarts = new FreshStarts(room, judge, events);
   // In a small room, the old cluster soon has its majority again, and so forks.
   room.people.splice(room.pick([2, 2, 2, 3, 4]));
-  await found(room, judge);
+  await createRoom(room, judge);
   // A copy of this state takes several chunks.
   const then = [1, 2, 3, 4].map((number) => ({ put: `bulk/${number}`, value: 'x'.repeat(60_000) }));
   if (room.chance(0.15)) await room.pick(room.visits).cluster.transact({ then });
@@ -74,7 +74,7 @@ async function playOutage(room: DayRoom, judge: Judge, events: Events): Promise<
 async function playDays(room: DayRoom, judge: Judge, events: Events): Promise<void> {
   const { people } = room;
   const freshStarts = new FreshStarts(room, judge, events);
-  await found(room, judge);
+  await createRoom(room, judge);
   await events.arrive(people.filter(() => room.chance(0.9)));
   for (let day = 1; day < DAYS; day += 1) {
     await playDay(room, judge, events);

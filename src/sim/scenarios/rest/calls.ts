@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../library/index.ts';
 import { ROUND_TRIPS } from '../waits/limits.ts';
-import type { RestJudge } from './judge.ts';
-import { PATIENT, type RestRoom, type RestVisit } from './room.ts';
+import type { IdleJudge } from './judge.ts';
+import { PATIENT, type IdleRoom, type IdleVisit } from './room.ts';
 
 const KEY = 'count';
 /** Disks and ports take at most this long for a call. It is less than a tick. */
@@ -10,23 +10,23 @@ const LOCAL_MS = 35;
 const TICKS_MS = 250;
 
 /** Makes single calls, and checks their results and their times. */
-export class RestCalls {
+export class IdleCalls {
   /** The revision of the newest value that a call has written or read. */
   #revision = 0;
-  readonly #shown = new Map<RestVisit, () => number>();
+  readonly #shown = new Map<IdleVisit, () => number>();
 
   constructor(
-    private readonly room: RestRoom,
-    private readonly judge: RestJudge,
+    private readonly room: IdleRoom,
+    private readonly judge: IdleJudge,
   ) {}
 
-  add(visit: RestVisit): void {
+  add(visit: IdleVisit): void {
     const view = visit.cluster.live({ key: KEY });
     this.#shown.set(visit, () => view.getSnapshot().entries[0]?.revision ?? 0);
   }
 
   /** Without a fault, neither the call nor any view waits for a timer. */
-  async makeFirst(visit: RestVisit): Promise<void> {
+  async makeFirst(visit: IdleVisit): Promise<void> {
     const { room } = this;
     const kind = room.pick(['read', 'write', 'write', visit.act === null ? 'write' : 'action'] as const);
     const tookMs = await this.#make(visit, kind);
@@ -44,7 +44,7 @@ export class RestCalls {
   }
 
   /** A tab that keeps its majority waits only for the elections that a non-quiescent room needs too. */
-  async makeInFault(visit: RestVisit): Promise<void> {
+  async makeInFault(visit: IdleVisit): Promise<void> {
     const { room, judge } = this;
     const kind = room.pick(['read', 'write'] as const);
     const fate = judge.fateOf(visit);
@@ -56,7 +56,7 @@ export class RestCalls {
   }
 
   /** Returns how long the call took. */
-  async #make({ name, cluster, act }: RestVisit, kind: 'read' | 'write' | 'action'): Promise<number> {
+  async #make({ name, cluster, act }: IdleVisit, kind: 'read' | 'write' | 'action'): Promise<number> {
     const { referee, now: calledAt } = this.room;
     const before = this.#revision;
     referee.note('call', `${kind} of ${name}`);

@@ -1,18 +1,18 @@
 import type { Message } from '../../../core/message.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import type { Thread } from '../../platform/device/thread.ts';
-import type { RestJudge } from './judge.ts';
-import { nodesOf, type RestRoom, type RestVisit } from './room.ts';
+import type { IdleJudge } from './judge.ts';
+import { nodesOf, type IdleRoom, type IdleVisit } from './room.ts';
 import type { NodeTap } from './wiretap.ts';
 
 interface Stage {
-  readonly room: RestRoom;
-  readonly judge: RestJudge;
+  readonly room: IdleRoom;
+  readonly judge: IdleJudge;
   readonly wiretap: NodeTap;
 }
 
 /** Starts a fault, and returns the function that ends it. */
-type Inject = (victim: RestVisit, stage: Stage, forMs: number) => () => unknown;
+type Inject = (victim: IdleVisit, stage: Stage, forMs: number) => () => unknown;
 
 const NOTHING = (): void => undefined;
 
@@ -46,7 +46,7 @@ export const FAULTS = {
   },
   'cut-from-leader': (victim, stage) => {
     const leader = stage.room.leader ?? victim;
-    const joins = ({ from, to }: Message, one: RestVisit, other: RestVisit): boolean =>
+    const joins = ({ from, to }: Message, one: IdleVisit, other: IdleVisit): boolean =>
       runs(one, from) && runs(other, to);
     return hold(
       [victim, leader],
@@ -74,17 +74,17 @@ export const FAULTS = {
   },
 } satisfies Record<string, Inject>;
 
-export type RestFault = keyof typeof FAULTS;
+export type IdleFault = keyof typeof FAULTS;
 
-function tabsOf(room: RestRoom, browsers: readonly SimBrowser[]): RestVisit[] {
+function tabsOf(room: IdleRoom, browsers: readonly SimBrowser[]): IdleVisit[] {
   return room.visits.filter(({ tab }) => browsers.includes(tab.browser));
 }
 
-function runs({ tab }: RestVisit, member: string): boolean {
+function runs({ tab }: IdleVisit, member: string): boolean {
   return nodesOf(tab).some(({ raft }) => raft.id === member);
 }
 
-function end(victim: RestVisit, { room, judge }: Stage, close: () => void): () => unknown {
+function end(victim: IdleVisit, { room, judge }: Stage, close: () => void): () => unknown {
   judge.fateOf(victim).mayLose = true;
   room.visits = room.visits.filter((visit) => visit !== victim);
   close();
@@ -101,13 +101,13 @@ function freeze(threads: readonly Thread[]): () => void {
 }
 
 /** These browsers reach only each other and the signaling server. */
-function cut(room: RestRoom, side: readonly SimBrowser[]): () => void {
+function cut(room: IdleRoom, side: readonly SimBrowser[]): () => void {
   const others = [...room.browsers].filter((browser) => !side.includes(browser));
   for (const { blocked } of side) for (const other of others) blocked.add(other);
   return () => side.forEach(({ blocked }) => blocked.clear());
 }
 
-function hold(ends: readonly RestVisit[], stage: Stage, isHeld: (message: Message) => boolean): () => void {
+function hold(ends: readonly IdleVisit[], stage: Stage, isHeld: (message: Message) => boolean): () => void {
   const fates = ends.map((visit) => stage.judge.fateOf(visit));
   const release = stage.wiretap.hold(isHeld);
   // A leader that can send but not receive must first step down.

@@ -1,5 +1,5 @@
 import type { Lock } from '../../../library/index.ts';
-import type { RestRoom, RestVisit } from './room.ts';
+import type { IdleRoom, IdleVisit } from './room.ts';
 
 /** All holders wait for this lock. Each also has a lock with the name of its tab. */
 const CONTESTED = 'contested';
@@ -11,12 +11,12 @@ const isPresence = (key: string): boolean => key.startsWith('people/');
 export class Holders {
   /** Called with the tab's name when it loses a lock or its presence. */
   onLoss: (name: string, what: string) => void = () => undefined;
-  readonly #visits = new Set<RestVisit>();
+  readonly #visits = new Set<IdleVisit>();
   readonly #held = new Map<Lock, () => boolean>();
   readonly #releases = new Set<() => void>();
   #isOver = false;
 
-  constructor(private readonly room: RestRoom) {
+  constructor(private readonly room: IdleRoom) {
     const { oracle } = room.referee;
     oracle.onChange = ({ key, value, previous }) => {
       if (isPresence(key) && value === null) this.onLoss(previous ?? '', 'presence');
@@ -28,7 +28,7 @@ export class Holders {
     };
   }
 
-  add(visit: RestVisit): void {
+  add(visit: IdleVisit): void {
     this.#visits.add(visit);
     void this.#keep(visit, visit.name);
     void this.#keep(visit, CONTESTED);
@@ -40,7 +40,7 @@ export class Holders {
   }
 
   /** Whether the log has the tab's lock, and its presence. Empty: it has asked for neither. */
-  owned(visit: RestVisit): boolean[] {
+  owned(visit: IdleVisit): boolean[] {
     const { requests, values } = this.room.referee.oracle.latest;
     if (!this.#visits.has(visit)) return [];
     return [requests.has(visit.name), [...values.values()].includes(visit.name)];
@@ -59,7 +59,7 @@ export class Holders {
     for (const release of this.#releases) release();
   }
 
-  async #keep({ name, cluster, tab: { page } }: RestVisit, lockName: string): Promise<void> {
+  async #keep({ name, cluster, tab: { page } }: IdleVisit, lockName: string): Promise<void> {
     const { referee } = this.room;
     const hold = async (lock: Lock): Promise<void> => {
       referee.note('lock granted', `"${lockName}" to ${name}`);

@@ -2,7 +2,7 @@ import type { ClusterStatus } from '../../../library/index.ts';
 import { electorates, isQuorum } from '../../../core/raft/configuration.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
 import type { Holders } from './holders.ts';
-import { nodesOf, type RestRoom, type RestVisit } from './room.ts';
+import { nodesOf, type IdleRoom, type IdleVisit } from './room.ts';
 
 const POLL_MS = 100;
 /** The durations that the manual specifies. */
@@ -37,7 +37,7 @@ interface Fate {
 }
 
 /** Knows which tabs really have a majority, and compares that with their locks, votes and status. */
-export class RestJudge {
+export class IdleJudge {
   /** No fault has struck since the room has settled. */
   isCalm = false;
   /** The faults of this episode that have hit the leader. */
@@ -51,11 +51,11 @@ export class RestJudge {
   #doubtAt = 0;
   /** When a silent tab last returned. */
   #returnedAt = -Infinity;
-  readonly #fates = new Map<RestVisit, Fate>();
-  readonly #calmStatus = new Map<RestVisit, string>();
+  readonly #fates = new Map<IdleVisit, Fate>();
+  readonly #calmStatus = new Map<IdleVisit, string>();
 
   constructor(
-    private readonly room: RestRoom,
+    private readonly room: IdleRoom,
     private readonly holders: Holders,
   ) {
     holders.onLoss = (name, what) => this.#onLoss(name, what);
@@ -71,7 +71,7 @@ export class RestJudge {
     return Math.max(1000, 8 * roundTripMs) + Math.max(1000, 4 * roundTripMs) + 2 * roundTripMs;
   }
 
-  fateOf(visit: RestVisit): Fate {
+  fateOf(visit: IdleVisit): Fate {
     const { now } = this.room;
     const fresh = { hadAt: now, lackedAt: now, lackedMs: 0, downAt: now, mayLose: false, isInDoubt: false };
     const fate = this.#fates.get(visit) ?? fresh;
@@ -111,7 +111,7 @@ export class RestJudge {
     this.roundTripMs = Math.max(this.roundTripMs, LONGEST_ROUND_TRIP_MS);
   }
 
-  onStatus(visit: RestVisit): void {
+  onStatus(visit: IdleVisit): void {
     const { referee } = this.room;
     const status = describe(visit.cluster.status);
     const before = this.#calmStatus.get(visit);
@@ -151,20 +151,20 @@ export class RestJudge {
       if (!fate.isInDoubt && now - fate.hadAt > OUTAGE_MS) this.#checkSilent(visit, fate, running);
   }
 
-  #isRunning(visit: RestVisit): boolean {
+  #isRunning(visit: IdleVisit): boolean {
     const { page, worker, browser } = visit.tab;
     const isStopped = browser.isAsleep || page.isFrozen || worker?.thread.isFrozen === true;
     return !isStopped && nodesOf(visit.tab).length > 0 && !this.fateOf(visit).isInDoubt;
   }
 
-  #reaches({ tab: { browser: one } }: RestVisit, { tab: { browser: other } }: RestVisit): boolean {
+  #reaches({ tab: { browser: one } }: IdleVisit, { tab: { browser: other } }: IdleVisit): boolean {
     const { now, network } = this.room;
     const isStalled = one !== other && Math.max(one.stalledUntil, other.stalledUntil) > now;
     return !isStalled && network.links.paths.carriesDirect(one, other);
   }
 
   /** Whether the nodes that the tab reaches are a majority, by the configuration of each. */
-  #majoritiesOf(visit: RestVisit, running: readonly RestVisit[]): boolean[] {
+  #majoritiesOf(visit: IdleVisit, running: readonly IdleVisit[]): boolean[] {
     const nodes = running.flatMap((other) => (this.#reaches(visit, other) ? nodesOf(other.tab) : []));
     const isHere = (id: string): boolean => nodes.some(({ raft }) => raft.id === id);
     const known = nodes.map(({ raft }) => configurationInForce(raft)).filter(({ index }) => index > 0);
@@ -174,7 +174,7 @@ export class RestJudge {
   }
 
   /** The tab has been without a majority for a while. */
-  #checkSilent(visit: RestVisit, { hadAt, downAt }: Fate, running: readonly RestVisit[]): void {
+  #checkSilent(visit: IdleVisit, { hadAt, downAt }: Fate, running: readonly IdleVisit[]): void {
     const { referee, now, shape } = this.room;
     const { name, cluster } = visit;
     // A follower that is cut off together with its leader starts to wait only once that leader has stepped down.
@@ -208,11 +208,11 @@ export class RestJudge {
   }
 
   /** Whether the tab votes, although one of the others is in a browser without a vote. */
-  #keepsVote(visit: RestVisit, others: readonly RestVisit[]): boolean {
+  #keepsVote(visit: IdleVisit, others: readonly IdleVisit[]): boolean {
     const members = others[0]?.cluster.status.members ?? [];
-    const votes = ({ cluster: { status } }: RestVisit): boolean =>
+    const votes = ({ cluster: { status } }: IdleVisit): boolean =>
       members.some(({ name, kind }) => name === status.name && kind === 'voter');
-    const isSpare = ({ tab }: RestVisit): boolean =>
+    const isSpare = ({ tab }: IdleVisit): boolean =>
       ![visit, ...this.room.visits].some((other) => other.tab.browser === tab.browser && votes(other));
     const isBack = this.room.visits.some(
       (other) => other !== visit && other.tab.browser === visit.tab.browser,
@@ -224,7 +224,7 @@ export class RestJudge {
     if (!this.room.referee.coverage.has(event)) this.room.referee.note(event);
   }
 
-  #isHeardBy(visit: RestVisit, others: readonly RestVisit[], running: readonly RestVisit[]): boolean {
+  #isHeardBy(visit: IdleVisit, others: readonly IdleVisit[], running: readonly IdleVisit[]): boolean {
     return running.includes(visit) && others.some((other) => this.#reaches(visit, other));
   }
 

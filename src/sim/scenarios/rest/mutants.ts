@@ -1,7 +1,7 @@
 import { WorkerLinks } from '../../../tab/supervisor/worker-links.ts';
 import { Driver } from '../../../node/driver/driver.ts';
-import { RestRounds, type RoundsDeps } from '../../../library/worker/idle/idle-rounds.ts';
-import { RestingNode, ROUND_MS } from '../../../library/worker/idle/idle-node.ts';
+import { IdleRounds, type RoundsDeps } from '../../../library/worker/idle/idle-rounds.ts';
+import { IdleNode, ROUND_MS } from '../../../library/worker/idle/idle-node.ts';
 import { Pinger } from '../../../node/round-trips/pinger.ts';
 import { Lease } from '../../../node/session/lease.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
@@ -10,7 +10,7 @@ const NOTHING = (): void => undefined;
 
 /** Changes the parts of each node after each of its turns. */
 function afterTurn(change: (deps: RoundsDeps) => unknown): TabMutant['patchTabs'] {
-  return patch(RestRounds.prototype, 'onTurn', (onTurn, rounds) => () => {
+  return patch(IdleRounds.prototype, 'onTurn', (onTurn, rounds) => () => {
     change(Reflect.get(rounds, 'deps') as RoundsDeps);
     onTurn();
   });
@@ -21,13 +21,13 @@ const BUGS: readonly TabMutant[] = [
     name: 'never-rests',
     breaks: 'a room rests if it may',
     bug: 'an idle room stays awake',
-    patchTabs: patch(RestRounds.prototype, 'onTurn', () => NOTHING),
+    patchTabs: patch(IdleRounds.prototype, 'onTurn', () => NOTHING),
   },
   {
     name: 'slow-room-rests',
     breaks: 'a room rests if it may',
     bug: 'a room tries to quiesce, however long its round trips are',
-    patchTabs: patch(RestRounds.prototype, 'isFit', () => () => true),
+    patchTabs: patch(IdleRounds.prototype, 'isFit', () => () => true),
   },
   {
     name: 'flaky-room-rests',
@@ -39,7 +39,7 @@ const BUGS: readonly TabMutant[] = [
     name: 'rests-with-orphan',
     breaks: 'a tab that answers keeps its locks',
     bug: 'a room quiesces although one of its leases is not claimed by any member',
-    patchTabs: patch(RestRounds.prototype, 'hasEachOwnerResponded', () => () => true),
+    patchTabs: patch(IdleRounds.prototype, 'hasEachOwnerResponded', () => () => true),
   },
   {
     name: 'rests-without-renewal',
@@ -51,13 +51,13 @@ const BUGS: readonly TabMutant[] = [
     name: 'rests-while-busy',
     breaks: 'a call is prompt',
     bug: 'a member quiesces while it is waiting for its leader',
-    patchTabs: patch(RestingNode.prototype, 'mayRest', () => () => true),
+    patchTabs: patch(IdleNode.prototype, 'mayQuiesce', () => () => true),
   },
   {
     name: 'round-of-majority',
     breaks: 'a resting room has only its rounds',
     bug: 'a round is complete once a majority of the members have responded',
-    patchTabs: patch(RestRounds.prototype, 'isComplete', () => (round) => {
+    patchTabs: patch(IdleRounds.prototype, 'isComplete', () => (round) => {
       return 2 * round.leases.size > round.members.length;
     }),
   },
@@ -65,27 +65,27 @@ const BUGS: readonly TabMutant[] = [
     name: 'pong-too-soon',
     breaks: 'a resting room has only its rounds',
     bug: 'a member delays its pong for only half a round',
-    patchTabs: patch(RestingNode.prototype, 'pauseMs', () => () => ROUND_MS / 2),
+    patchTabs: patch(IdleNode.prototype, 'pauseMs', () => () => ROUND_MS / 2),
   },
   {
     name: 'rested-lease-too-long',
     breaks: 'no lease ends while its page trusts it',
     bug: 'a lock holder counts an incomplete round',
-    patchTabs: patch(RestingNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() + ROUND_MS),
+    patchTabs: patch(IdleNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() + ROUND_MS),
   },
   {
     name: 'rested-lease-too-short',
     breaks: 'a tab that answers keeps its locks',
     bug: 'a lock holder does not allow for the members’ pause',
-    patchTabs: patch(RestingNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() - ROUND_MS),
+    patchTabs: patch(IdleNode.prototype, 'leaseMs', (leaseMs) => () => leaseMs() - ROUND_MS),
   },
   {
     name: 'log-time-runs-at-rest',
     breaks: 'a resting room has only its rounds',
     bug: 'a complete round does not set log time back',
-    patchTabs: patch(Driver.prototype, 'noteRested', (noteRested, { raft }) => (ms, outcome) => {
+    patchTabs: patch(Driver.prototype, 'noteQuiescence', (noteQuiescence, { raft }) => (ms, outcome) => {
       const timeMs = raft.logTimeMs + ms;
-      noteRested(ms, outcome);
+      noteQuiescence(ms, outcome);
       if (outcome === 'complete') queueMicrotask(() => (raft.logTimeMs = timeMs));
     }),
   },
@@ -93,21 +93,21 @@ const BUGS: readonly TabMutant[] = [
     name: 'absence-stands-still',
     breaks: 'an absent learner is removed in time',
     bug: 'a complete round does not count toward a member’s absence',
-    patchTabs: patch(Driver.prototype, 'noteRested', (noteRested) => (ms, outcome) => {
-      noteRested(outcome === 'complete' ? 0 : ms, outcome);
+    patchTabs: patch(Driver.prototype, 'noteQuiescence', (noteQuiescence) => (ms, outcome) => {
+      noteQuiescence(outcome === 'complete' ? 0 : ms, outcome);
     }),
   },
   {
     name: 'last-round-forgotten',
     breaks: 'a silent tab loses its locks in time',
     bug: 'a node that wakes does not count the time of its last round',
-    patchTabs: patch(RestingNode.prototype, 'restedMs', () => () => 0),
+    patchTabs: patch(IdleNode.prototype, 'idleMs', () => () => 0),
   },
   {
     name: 'last-round-twice',
     breaks: 'no lease ends while its page trusts it',
     bug: 'a node that wakes counts the time of its last round twice',
-    patchTabs: patch(RestingNode.prototype, 'restedMs', (restedMs) => () => 2 * restedMs()),
+    patchTabs: patch(IdleNode.prototype, 'idleMs', (idleMs) => () => 2 * idleMs()),
   },
   {
     name: 'rest-lost-in-election',
@@ -119,7 +119,7 @@ const BUGS: readonly TabMutant[] = [
     name: 'wakes-alone',
     breaks: 'a call is prompt',
     bug: 'a follower that has lost contact with the leader lets the others quiesce',
-    patchTabs: patch(RestingNode.prototype, 'wakeOthers', () => NOTHING),
+    patchTabs: patch(IdleNode.prototype, 'wakeOthers', () => NOTHING),
   },
   {
     name: 'lease-sleeps-on',
@@ -150,4 +150,4 @@ const BUGS: readonly TabMutant[] = [
 ];
 
 /** Bugs in the quiescence of idle rooms. */
-export const REST_MUTANTS = BUGS.map((bug) => ({ ...bug, runs: 'rest' as const }));
+export const IDLE_MUTANTS = BUGS.map((bug) => ({ ...bug, runs: 'rest' as const }));

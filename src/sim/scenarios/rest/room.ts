@@ -22,7 +22,7 @@ const ACTIONS = { touch: (tx: ActionScope<string>): void => tx.put('touched', 'y
 export const REMOVE_LEARNER_MS = 35_000;
 
 /** One opening of the room. */
-export interface RestVisit {
+export interface IdleVisit {
   readonly name: string;
   readonly tab: SimTab;
   readonly cluster: Cluster;
@@ -31,17 +31,17 @@ export interface RestVisit {
 }
 
 /** The tabs of a run. Delays vary little, so that a wait for a timer shows in the time of a call. */
-export class RestRoom extends SeededRoom {
+export class IdleRoom extends SeededRoom {
   readonly network: TabNetwork;
   readonly referee: TabReferee;
   readonly replicas: Replica[] = [];
   readonly shape: string;
   readonly browsers = new Set<SimBrowser>();
   /** The tabs that have the room open. */
-  visits: RestVisit[] = [];
+  visits: IdleVisit[] = [];
   guest: Guest | null = null;
   onReplica: (replica: Replica) => void = () => undefined;
-  onVisit: (visit: RestVisit) => void = () => undefined;
+  onVisit: (visit: IdleVisit) => void = () => undefined;
   readonly #extraMs: number;
   readonly #hasActions: boolean;
   #invitation = '';
@@ -82,12 +82,12 @@ export class RestRoom extends SeededRoom {
     return Math.max(...this.replicas.map(({ raft }) => raft.term));
   }
 
-  get leader(): RestVisit | undefined {
+  get leader(): IdleVisit | undefined {
     return this.visits.find(({ tab }) => nodesOf(tab).some(({ raft }) => raft.leadership !== null));
   }
 
-  get isResting(): boolean {
-    return this.visits.every(({ tab }) => nodesOf(tab).every(({ driver }) => driver.isResting));
+  get isQuiescent(): boolean {
+    return this.visits.every(({ tab }) => nodesOf(tab).every(({ driver }) => driver.isQuiescent));
   }
 
   /** Returns whether the condition has come true in time. */
@@ -119,7 +119,7 @@ export class RestRoom extends SeededRoom {
     return tab;
   }
 
-  async open(tab: SimTab, keeper = false): Promise<RestVisit> {
+  async open(tab: SimTab, keeper = false): Promise<IdleVisit> {
     const name = `tab ${(this.#openings += 1)}`;
     const cluster = await tab.openCluster({ ...OPTIONS, invitation: this.#invitation, keeper });
     this.#invitation = cluster.invitation;

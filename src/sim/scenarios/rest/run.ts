@@ -1,11 +1,11 @@
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import { checkIdleTabs } from '../../workload/idle-tabs.ts';
 import type { DurationRange } from '../../platform/device/virtual-time.ts';
-import { RestCalls } from './calls.ts';
-import { FAULTS, type RestFault } from './faults.ts';
+import { IdleCalls } from './calls.ts';
+import { FAULTS, type IdleFault } from './faults.ts';
 import { Holders } from './holders.ts';
-import { MAX_ROUND_TRIP_MS, RestJudge } from './judge.ts';
-import { nodesOf, REMOVE_LEARNER_MS, RestRoom, type RestVisit } from './room.ts';
+import { MAX_ROUND_TRIP_MS, IdleJudge } from './judge.ts';
+import { nodesOf, REMOVE_LEARNER_MS, IdleRoom, type IdleVisit } from './room.ts';
 import { NodeTap } from './wiretap.ts';
 
 const LIMIT_MS = 3_600_000;
@@ -19,13 +19,13 @@ const ASLEEP_MS = 15_000;
 /** Until then, the connection to a crashed tab may fail, and a browser that has returned may get its vote. */
 const AFTERMATH_MS = 33_000;
 
-const KINDS = Object.keys(FAULTS) as RestFault[];
+const KINDS = Object.keys(FAULTS) as IdleFault[];
 /** Half of the first faults are one of these. No link reports them at once. */
-const SILENT_KINDS: readonly RestFault[] = ['crash', 'tab-hang', 'sleep', 'cut-off', 'cut-off-with-leader'];
+const SILENT_KINDS: readonly IdleFault[] = ['crash', 'tab-hang', 'sleep', 'cut-off', 'cut-off-with-leader'];
 const MOMENTS = ['preparation', 'first round', 'ping', 'mid-round', 'pong', 'grace', 'waking'] as const;
 type Moment = (typeof MOMENTS)[number];
 
-export const MUST_HAPPEN_AT_REST = [
+export const MUST_HAPPEN_WHEN_IDLE = [
   ...KINDS,
   ...MOMENTS.map((moment) => `aimed at ${moment}`),
   'rested',
@@ -40,9 +40,9 @@ export const MUST_HAPPEN_AT_REST = [
  * Runs one seed of a room that is mostly idle. In each episode it becomes quiescent, a fault strikes at a chosen
  * moment, and it becomes quiescent again.
  */
-export async function runRest({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
-  const room = new RestRoom(seed, nodes, narrate);
-  const run = new RestRun(room);
+export async function runIdle({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
+  const room = new IdleRoom(seed, nodes, narrate);
+  const run = new IdleRun(room);
   const detach = run.wiretap.attach();
   await room.referee.play(() => run.play(seed), mutant, LIMIT_MS);
   detach();
@@ -50,18 +50,18 @@ export async function runRest({ seed, nodes, mutant, narrate }: SeedOptions): Pr
   return room.referee.resultOf({ seed, elections: room.term - 1, committed, faults: run.counts });
 }
 
-class RestRun {
+class IdleRun {
   readonly counts = new Map<string, number>();
   readonly wiretap: NodeTap;
-  readonly judge: RestJudge;
+  readonly judge: IdleJudge;
   readonly #holders: Holders;
-  readonly #calls: RestCalls;
+  readonly #calls: IdleCalls;
 
-  constructor(readonly room: RestRoom) {
+  constructor(readonly room: IdleRoom) {
     this.#holders = new Holders(room);
     this.wiretap = new NodeTap(room);
-    this.judge = new RestJudge(room, this.#holders);
-    this.#calls = new RestCalls(room, this.judge);
+    this.judge = new IdleJudge(room, this.#holders);
+    this.#calls = new IdleCalls(room, this.judge);
     const holdersInTen = room.pick([0, 5, 10, 10]);
     room.onVisit = (visit) => {
       visit.cluster.addEventListener('change', () => this.judge.onStatus(visit));
@@ -74,7 +74,7 @@ class RestRun {
     const { room } = this;
     await room.form(seed % 5 === 0);
     void this.judge.keepWatching();
-    await this.#rest();
+    await this.#quiesce();
     if (seed % 3 === 0) await this.#depart();
     if (seed % 3 === 1 && room.shape === 'ABCD') await this.#relapse();
     // Large rooms and rooms that never become quiescent are slow to simulate.
@@ -82,7 +82,7 @@ class RestRun {
     for (let count = 0; count < episodes; count += 1) {
       await this.#aimAt(room.pick(MOMENTS));
       await this.#strike();
-      await this.#rest();
+      await this.#quiesce();
     }
     await this.#calls.makeFirst(room.pick(room.visits));
     this.#holders.releaseLocks();
@@ -96,7 +96,7 @@ class RestRun {
   }
 
   /** The room must become quiescent, and then only run its ping rounds. A room with slow links must stay awake. */
-  async #rest(): Promise<void> {
+  async #quiesce(): Promise<void> {
     const { room, wiretap } = this;
     const { referee } = room;
     if (this.#slowestMs > MAX_ROUND_TRIP_MS) {
@@ -107,7 +107,7 @@ class RestRun {
       this.judge.onCalm();
       return;
     }
-    const isQuiet = (): boolean => room.isResting && room.now - wiretap.lastWork.at > ROUND_MS + GRACE_MS;
+    const isQuiet = (): boolean => room.isQuiescent && room.now - wiretap.lastWork.at > ROUND_MS + GRACE_MS;
     await room.sleep(AFTERMATH_MS);
     referee.check(await room.until(isQuiet, SETTLE_MS), 'rests', `last activity: ${wiretap.lastWork.what}`);
     this.judge.onCalm();
@@ -143,7 +143,7 @@ class RestRun {
     const kind = room.leader?.cluster.status.members.find((member) => member.name === name)?.kind;
     referee.note(kind === 'voter' ? 'voter absent' : 'learner removed');
     referee.check(kind !== 'learner', 'absent', `${name} is still a member`);
-    await this.#rest();
+    await this.#quiesce();
   }
 
   /** A voter hangs twice. The second time is at the start of a round, if the room becomes quiescent in between. */
@@ -157,7 +157,7 @@ class RestRun {
       await room.sleep(forMs);
       end();
     }
-    await this.#rest();
+    await this.#quiesce();
   }
 
   async #aimAt(moment: Moment): Promise<void> {
@@ -219,13 +219,13 @@ class RestRun {
     await Promise.all(ends.map((end) => end()));
   }
 
-  #pickVictim(): RestVisit {
+  #pickVictim(): IdleVisit {
     const { room } = this;
     const any = room.pick(room.visits);
     return room.pick([any, room.leader ?? any]);
   }
 
-  #inject(kind: RestFault, victim: RestVisit, forMs: number): () => unknown {
+  #inject(kind: IdleFault, victim: IdleVisit, forMs: number): () => unknown {
     const { room, judge } = this;
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
     room.referee.note('fault', `${kind} of ${victim.name} for ${forMs} ms`);

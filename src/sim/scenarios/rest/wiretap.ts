@@ -1,7 +1,7 @@
 import type { Message } from '../../../core/message.ts';
 import { LinkTable } from '../../../node/network/links.ts';
 import { patch } from '../tabs/patch.ts';
-import type { RestRoom } from './room.ts';
+import type { IdleRoom } from './room.ts';
 import { memberName } from '../../common/member-name.ts';
 
 type Stage = 'preparation' | 'first round' | 'later round';
@@ -21,7 +21,7 @@ export class NodeTap {
   #awaited: { readonly stage: Stage; readonly resolve: () => void } | null = null;
   readonly #holds = new Map<(message: Message) => boolean, (() => void)[]>();
 
-  constructor(private readonly room: RestRoom) {
+  constructor(private readonly room: IdleRoom) {
     room.network.taps.onTransition = (transition) => {
       if (transition === 'admission') this.dialledAt = room.now;
     };

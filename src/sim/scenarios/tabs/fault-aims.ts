@@ -4,7 +4,7 @@ import type { TabNetwork } from '../../platform/network.ts';
 import type { Referee } from '../../workload/referee.ts';
 
 /** A fault is skipped if its transition does not start within this time. */
-const PATIENCE_MS = 5000;
+const MAX_WAIT_MS = 5000;
 /** A transition lasts about this many network delays. */
 const TRANSITION_DELAYS = 6;
 
@@ -31,7 +31,7 @@ export class FaultAims {
 
   add(fault: ScheduledFault): void {
     this.#waiting.add(fault);
-    this.referee.time.after(PATIENCE_MS, () => this.#waiting.delete(fault));
+    this.referee.time.after(MAX_WAIT_MS, () => this.#waiting.delete(fault));
   }
 
   #onTransition(transition: TabTransition, page: Thread): void {

@@ -98,7 +98,7 @@ export class ControlChannel {
       node: {
         ...OWN_CAPABILITIES,
         ...(this.context.host.comparesCopies === true && { copies: true }),
-        ...(this.context.host.canRest === true && { rests: true }),
+        ...(this.context.host.canQuiesce === true && { rests: true }),
       },
     };
   }

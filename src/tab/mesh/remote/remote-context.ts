@@ -9,7 +9,7 @@ import type { ClusterKeys } from '../../net/secret.ts';
 export interface LinkHost {
   /** The node compares its replica with those of other nodes. */
   readonly comparesCopies?: boolean;
-  readonly canRest?: boolean;
+  readonly canQuiesce?: boolean;
   readonly addChannel: AddChannel;
   /** Adds a link whose frames pass through the page. Returns the page's end. Null: there is no worker. */
   addPort(link: string): MessagePort | null;

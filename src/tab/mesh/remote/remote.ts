@@ -12,7 +12,7 @@ import type { LinkState, RemoteContext } from './remote-context.ts';
 /** The pause before the next attempt. It doubles with each failure. */
 const REDIAL_MS = { first: 500, most: 10_000 };
 /** How long the side that does not dial waits before it asks to be dialled. */
-const PATIENCE_MS = 2000;
+const DIAL_REQUEST_MS = 2000;
 /** How long a page with a large state lets WebRTC try before a fallback opens. */
 const HEAD_START_MS = 1200;
 /** The pause between attempts at WebRTC while a fallback is open. */
@@ -157,7 +157,7 @@ export class Remote {
   reach(delayMs = 0, isWaiting = false): void {
     this.#failures = 0;
     this.#fallbacks = 0;
-    this.#plan(this.#dials || this.isDoubted || isWaiting ? delayMs : PATIENCE_MS);
+    this.#plan(this.#dials || this.isDoubted || isWaiting ? delayMs : DIAL_REQUEST_MS);
   }
 
   /** Closes all paths, because neither page needs them. */
@@ -311,7 +311,7 @@ export class Remote {
 
   #pauseMs(): number {
     if (this.isConnected && this.#connection === null) return UPGRADE_MS;
-    return backoffMs(this.#dials ? REDIAL_MS : { ...REDIAL_MS, first: PATIENCE_MS }, this.#failures);
+    return backoffMs(this.#dials ? REDIAL_MS : { ...REDIAL_MS, first: DIAL_REQUEST_MS }, this.#failures);
   }
 
   #try(): void {

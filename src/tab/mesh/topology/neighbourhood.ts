@@ -112,7 +112,7 @@ export class Neighbourhood {
 
   #plan(now: number): void {
     this.#cancelTimer?.();
-    const waits = [this.#topology.patienceMs(now), this.#spare.nextMs(now)].filter((ms) => ms !== null);
+    const waits = [this.#topology.dialDelayMs(now), this.#spare.nextMs(now)].filter((ms) => ms !== null);
     if (waits.length === 0 || this.#isClosed) return;
     const delayMs = Math.max(MIN_REVIEW_MS, Math.min(...waits));
     this.#cancelTimer = this.deps.clock.after(delayMs, () => this.review());

@@ -125,7 +125,7 @@ export class Topology {
   }
 
   /** The time until this tab starts dialling others itself. Null if it has found a voter or is already dialling. */
-  patienceMs(now: number): number | null {
+  dialDelayMs(now: number): number | null {
     const left = (this.#aloneSince ?? Number.NEGATIVE_INFINITY) + CALLED_WITHIN_MS - now;
     return left > 0 ? left : null;
   }
@@ -145,7 +145,7 @@ export class Topology {
       return memberId === null || !this.#place.isFull || this.#members.has(memberId);
     if (this.#isVoter(memberId)) return true;
     if (isConnected && this.#voters.size === 0) return true; // it may be a voter
-    if (this.#aloneSince === null || (isAnnounced && this.patienceMs(now) !== null)) return false;
+    if (this.#aloneSince === null || (isAnnounced && this.dialDelayMs(now) !== null)) return false;
     return isConnected || this.#connected < FEW_TABS;
   }
 

@@ -5,7 +5,7 @@ import {
   handleRoundTrip,
   headStartTicks,
   idleHeartbeatTicks,
-  patienceTicks,
+  leaderTimeoutTicks,
   timeoutsFor,
 } from '../../../../src/core/raft/pace.ts';
 import { promotedTogether } from '../../../../src/core/raft/promotion.ts';
@@ -80,7 +80,7 @@ describe('a learner among many', () => {
 
   it('waits twice as long for its leader', () => {
     expect(
-      [raftOf('B'), raftOf('D')].map((raft) => patienceTicks(raft) / raft.election.timeoutTicks),
+      [raftOf('B'), raftOf('D')].map((raft) => leaderTimeoutTicks(raft) / raft.election.timeoutTicks),
     ).toEqual([1, 2]);
   });
 });

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { hasWholeLog, isSettled, membersToRest } from '../../../../src/core/raft/quiescence.ts';
+import { hasWholeLog, isSettled, membersToQuiesce } from '../../../../src/core/raft/quiescence.ts';
 import { command, id, nameOf, type CoreCluster } from '../../../support/core-cluster.ts';
 import { idleCluster } from '../../../support/idle-cluster.ts';
 
 const resting = (cluster: CoreCluster): string | undefined =>
-  membersToRest(cluster.raft('A'))?.map(nameOf).join('');
+  membersToQuiesce(cluster.raft('A'))?.map(nameOf).join('');
 
 describe('the members that rest', () => {
   it('are all that respond, and only a leader names them', () => {
     const cluster = idleCluster('ABC', 'D');
     expect(resting(cluster)).toBe('ABCD');
-    expect(membersToRest(cluster.raft('B'))).toBeNull();
+    expect(membersToQuiesce(cluster.raft('B'))).toBeNull();
   });
 
   it('leave a member out only once it has been silent for ten seconds', () => {

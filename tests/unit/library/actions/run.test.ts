@@ -354,7 +354,7 @@ describe('each call takes effect once', () => {
       expect(await receipts()).toHaveLength(1);
       for (const { tab } of [a, b]) tab.browser.epochMs += 3 * 3_600_000;
       const d = await openWith(tabs, COUNTER);
-      partsOf(a.cluster).sharedClock.found();
+      partsOf(a.cluster).sharedClock.bootstrap();
       await d.cluster.ready();
       withActions(a.cluster, { ...COUNTER, version: 2 });
       await tabs.until(async () => (await receipts()).length === 0);

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { FounderElection } from '../../../../src/library/successors/creator-election.ts';
+import { CreatorElection } from '../../../../src/library/successors/creator-election.ts';
 
 /** The tab `m` has no quorum, and no other tab to ask. */
 function lonelyTab() {
@@ -22,7 +22,7 @@ function lonelyTab() {
     bootstrapState: () => Promise.resolve(null),
     until: () => Promise.resolve(true),
   };
-  const election = new FounderElection({ clock: { now: () => time.now }, mesh, run } as never, null as never);
+  const election = new CreatorElection({ clock: { now: () => time.now }, mesh, run } as never, null as never);
   const isAheadOf = async (page: string) => {
     send.mockClear();
     election.onMessage(page, { type: 'survey' });

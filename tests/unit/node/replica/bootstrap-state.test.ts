@@ -8,7 +8,7 @@ import { configurationInForce, createRaft } from '../../../../src/core/raft/stat
 import { encodeEpochCommand } from '../../../../src/core/abd/epochs.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';
-import { foundCluster } from '../../../../src/node/replica/options.ts';
+import { bootstrapCluster } from '../../../../src/node/replica/options.ts';
 import { takeBootstrapState, type BootstrapState } from '../../../../src/node/replica/bootstrap-state.ts';
 import { createState } from '../../../../src/node/replica/replica.ts';
 import { MemoryStorage } from '../../../../src/node/storage/memory.ts';
@@ -48,7 +48,7 @@ async function founded(
   seed: BootstrapState,
 ): Promise<{ storage: MemoryStorage; machine: SessionMachine; values: KeyValueMachine }> {
   const storage = new MemoryStorage();
-  await foundCluster(storage, id('N'), SERVERS, seed);
+  await bootstrapCluster(storage, id('N'), SERVERS, seed);
   const { snapshot } = await storage.load();
   const values = new KeyValueMachine();
   const machine = new SessionMachine(values);
@@ -96,7 +96,7 @@ describe('a cluster that starts from one tab’s data', () => {
     const storage = new CountingStorage();
     // An earlier run may have ended before it could report that it had founded the cluster.
     for (let run = 0; run < 2; run += 1)
-      await foundCluster(storage, id('N'), SERVERS, seedOf([put('a', '1')], 1));
+      await bootstrapCluster(storage, id('N'), SERVERS, seedOf([put('a', '1')], 1));
     expect(writes).toBe(1);
   });
 

@@ -90,7 +90,7 @@ describe('the session of a tab’s keys and locks', () => {
     const rig = new Rig();
     rig.open();
     rig.answer(opened);
-    rig.lease.rest();
+    rig.lease.quiesce();
     rig.clock.advance(restMs);
     rig.lease.wake();
     rig.clock.advance(2500);

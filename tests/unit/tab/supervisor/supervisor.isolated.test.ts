@@ -286,7 +286,7 @@ it('a tab that founds another cluster leaves the former one, and joins with a ne
   const supervisor = await startMember();
   runOf(supervisor).options.onJoined();
   happened();
-  await supervisor.foundAnother();
+  await supervisor.createAnother();
   expect(happened()).toEqual([
     'end new 1',
     'found with new 2',
@@ -361,7 +361,7 @@ it('a run that has been replaced can neither wipe the next member nor have its c
   plans = [{}, { until: running.opened }];
   const supervisor = await startMember();
   const former = runOf(supervisor).options;
-  const founded = supervisor.foundAnother();
+  const founded = supervisor.createAnother();
   await vi.waitFor(() => expect(happened()).toContain('found with new 2'));
   former.onJoined();
   former.onObsolete();
@@ -498,7 +498,7 @@ describe('`close`', () => {
     await supervisor.close();
     happened();
     runOf(supervisor).options.onObsolete();
-    await Promise.all([supervisor.restart(false), supervisor.restart(true), supervisor.foundAnother()]);
+    await Promise.all([supervisor.restart(false), supervisor.restart(true), supervisor.createAnother()]);
     expect(happened().filter((event) => !event.startsWith('info'))).toEqual([]);
     expect(memory.get(MEMORY_KEY)).toBe('new 1');
   });

@@ -52,8 +52,8 @@ export function handles(sight: Sight): unknown {
   const among = links.filter(({ ends }) => ends.every((name) => names.includes(name)));
   const isAtHub = ({ ends }: DrawnLink): boolean => choice.hub === null || ends.includes(choice.hub);
   const partition = partitionOf(names, among);
-  const isParted = (link: DrawnLink): boolean => partition?.links.includes(link) === true;
-  const broken = among.filter((link) => isBroken(link) && (host.showsDetails || !isParted(link)));
+  const isPartitioned = (link: DrawnLink): boolean => partition?.links.includes(link) === true;
+  const broken = among.filter((link) => isBroken(link) && (host.showsDetails || !isPartitioned(link)));
   const working = host.isFixed ? [] : among.filter((link) => link.state === 'open' && isAtHub(link));
   const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(sight).values()];
   const wall = partition === null || host.showsDetails ? null : wallOf(sight, partition, taken);
@@ -63,7 +63,7 @@ export function handles(sight: Sight): unknown {
   // Text labels need more space than scissors icons, so place them first.
   const tags = [...(broken.length > MAX_WORDS ? broken.filter(isAtHub) : broken), ...working].map((link) => {
     // A partition has too many links to give each a Heal button. Their menus still offer it.
-    const tag = isParted(link) ? { ...tagOf(sight, link), isMendable: false } : tagOf(sight, link);
+    const tag = isPartitioned(link) ? { ...tagOf(sight, link), isMendable: false } : tagOf(sight, link);
     const { area, withCaption } = placeTag(sight, tag, taken);
     taken.push(withCaption);
     return { ...tag, area };

@@ -7,7 +7,7 @@ import * as v from 'valibot';
 import { decodeCall, MAX_GUEST_CALLS } from '../../../seam/action-protocol.ts';
 import { decodePacket } from '../../../topics/channel-packet.ts';
 import {
-  MAX_FURTHER_SCOPES,
+  MAX_EXTRA_SCOPES,
   type GuestRequest,
   type Hello,
   type OriginQuestion,
@@ -16,7 +16,7 @@ import {
 const Id = v.pipe(v.string(), v.regex(/^[\w-]{16,32}$/));
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const Scope = v.union([v.strictObject({ key: v.string() }), v.strictObject({ prefix: v.string() })]);
-const FurtherScopes = v.pipe(v.array(Scope), v.maxLength(MAX_FURTHER_SCOPES));
+const ExtraScopes = v.pipe(v.array(Scope), v.maxLength(MAX_EXTRA_SCOPES));
 const Range = v.object({
   from: v.string(),
   to: v.nullable(v.string()),
@@ -65,12 +65,12 @@ const RequestSchema = v.variant('type', [
     scope: Scope,
     from: v.optional(Count),
     mark: v.optional(Count),
-    also: v.optional(FurtherScopes),
+    also: v.optional(ExtraScopes),
   }),
   v.object({
     type: v.literal('feed'),
     id: Count,
-    response: v.union([v.picklist(['more', 'now', 'end']), FurtherScopes]),
+    response: v.union([v.picklist(['more', 'now', 'end']), ExtraScopes]),
     reach: v.optional(Count),
   }),
   v.object({ type: v.literal('presence'), id: Count, name: v.string(), text: v.nullable(v.string()) }),

@@ -7,7 +7,7 @@ import { MAX_WATCHES, type FeedRequest, type WatchRequest } from '../../protocol
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
 /** How many ticks the node buffers a watch's changes while the guest does not ask for more. */
-const PATIENCE_TICKS = 5;
+const BUFFER_TICKS = 5;
 
 /** `waiting`: the guest waits for a message. `holding`: it has had one for some ticks, and has not asked for more. */
 type ReaderState = { readonly state: 'waiting' } | { readonly state: 'holding'; ticks: number };
@@ -58,7 +58,7 @@ export class WatchHandler<V> {
     if (response === 'more') this.#sendMore(watch);
     else if (response === 'now') this.#advance(watch, reach);
     else if (response === 'end') this.#end(watch);
-    else this.#replaceFurtherScopes(watch, response);
+    else this.#replaceExtraScopes(watch, response);
   }
 
   /** A guest that does not read must not make the node keep changes. Its watch starts again when it asks for more. */
@@ -67,7 +67,7 @@ export class WatchHandler<V> {
       const { reader } = watch;
       if (reader.state === 'waiting') continue;
       reader.ticks += 1;
-      if (reader.ticks <= PATIENCE_TICKS) continue;
+      if (reader.ticks <= BUFFER_TICKS) continue;
       void watch.source?.return();
       watch.source = null;
     }
@@ -102,7 +102,7 @@ export class WatchHandler<V> {
   }
 
   /** A watch that started without additional scopes cannot add any. */
-  #replaceFurtherScopes(watch: GuestWatch, also: readonly KeyScope[]): void {
+  #replaceExtraScopes(watch: GuestWatch, also: readonly KeyScope[]): void {
     if (watch.scope.also === undefined || !this.session.authorize(watch.id, also)) {
       this.#end(watch);
       return;

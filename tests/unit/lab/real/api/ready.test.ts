@@ -17,7 +17,7 @@ function outdatedPage(): { deps: ReadyDeps; findParent: () => void } {
     view: () => shown,
     status: () => Promise.resolve((shown = actual).status),
     startedAt: () => 0,
-    isFounding: () => false,
+    isCreating: () => false,
     onChange: () => () => undefined,
   };
   return { deps, findParent: () => void (shown = actual = viewOf('observer')) };

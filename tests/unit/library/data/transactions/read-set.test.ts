@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Layer, type Write } from '../../../../../src/library/data/transactions/write-overlay.ts';
+import { WriteOverlay, type Write } from '../../../../../src/library/data/transactions/write-overlay.ts';
 import { ReadSet } from '../../../../../src/library/data/transactions/read-set.ts';
 import { NotYetError, RANGE_VERSION } from '../../../../../src/core/common/cluster-version.ts';
 import {
@@ -56,7 +56,7 @@ it('a range’s conditions hold after the writes in flight, and fail if another 
         { item: () => expect.unreachable(), range: (range) => Promise.resolve(store.range(range)) },
         byKey(inFlight),
       );
-      const seen = contentOf(await new Layer(reads, byKey(own)).range(range));
+      const seen = contentOf(await new WriteOverlay(reads, byKey(own)).range(range));
       store.apply(inFlight);
       expect(store.apply(reads.conditions)).toBe(true);
       store.apply(others);

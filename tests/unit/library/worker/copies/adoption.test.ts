@@ -74,7 +74,7 @@ describe('an adoption', () => {
     await stored.create(id('D'), copyWith([[3, 7], 'write']));
     await stored.create(id('E'), copyWith([]));
     const parted: string[] = [];
-    await stored.forEachParted(adoptionOf(new GuardedNode('A', [])).adopted.history, (member) =>
+    await stored.forEachDiverged(adoptionOf(new GuardedNode('A', [])).adopted.history, (member) =>
       Promise.resolve(void parted.push(member)),
     );
     expect(parted).toEqual([id('D')]);

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Message } from '../../../../../src/core/message.ts';
 import { LinkTable } from '../../../../../src/node/network/links.ts';
-import { hang, isResting, replicaOf, timeUntil, untilResting } from '../../../../support/resting-room.ts';
+import { hang, isQuiescent, replicaOf, timeUntil, untilResting } from '../../../../support/resting-room.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
 
 it(
@@ -9,11 +9,11 @@ it(
   inTabs(
     async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');
-      await tabs.until(() => isResting(a));
+      await tabs.until(() => isQuiescent(a));
       hang(a);
       const written = b.cluster.put('key', '1');
-      await tabs.until(() => isResting(c));
-      expect(await timeUntil(tabs, () => !isResting(c))).toBeLessThan(200);
+      await tabs.until(() => isQuiescent(c));
+      expect(await timeUntil(tabs, () => !isQuiescent(c))).toBeLessThan(200);
       await written;
     },
     { networkMs: [30, 30] },
@@ -29,8 +29,8 @@ it(
       await untilResting(tabs, all);
       await b.cluster.get('key');
       hang(a);
-      expect(isResting(c)).toBe(true);
-      expect(await timeUntil(tabs, () => !isResting(c))).toBeLessThan(200);
+      expect(isQuiescent(c)).toBe(true);
+      expect(await timeUntil(tabs, () => !isQuiescent(c))).toBeLessThan(200);
     },
     { networkMs: [1, 1] },
   ),
@@ -44,7 +44,7 @@ it(
     const timeouts = () => replicaOf(b).raft.election.timeoutRange;
     b.tab.browser.extraDelayMs = 400;
     await tabs.sleep(60_000);
-    expect([isResting(b), timeouts()[0] > 100]).toEqual([false, true]);
+    expect([isQuiescent(b), timeouts()[0] > 100]).toEqual([false, true]);
     // Each tab measures the link every ten seconds. The leader is the next to do so.
     const send = vi.spyOn(LinkTable.prototype, 'send');
     onTestFinished(() => send.mockRestore());

@@ -8,7 +8,7 @@ import type { Holder } from '../../../../support/lock-holder.ts';
 import {
   hang,
   hold,
-  isResting,
+  isQuiescent,
   replicaOf,
   restsWithin,
   timeUntil,
@@ -136,8 +136,8 @@ describe('an idle room', () => {
       }
       await untilResting(tabs, all);
       const end = tabs.time.now + 120_000;
-      await tabs.until(() => !all.every(isResting) || tabs.time.now > end);
-      expect(all.every(isResting)).toBe(true);
+      await tabs.until(() => !all.every(isQuiescent) || tabs.time.now > end);
+      expect(all.every(isQuiescent)).toBe(true);
       for (const { cluster } of all)
         expect((await cluster.diagnose()).links.map(({ path }) => path)).toEqual(['server', 'server']);
     }),
@@ -163,7 +163,7 @@ describe('an idle room', () => {
         b.tab.closeWithGoodbye();
         const tookMs = timeUntil(tabs, () => a.cluster.status.members.length === 1);
         await tabs.sleep(55_000);
-        expect(isResting(a)).toBe(true);
+        expect(isQuiescent(a)).toBe(true);
         expect(await tookMs).toBeGreaterThan(59_000);
         expect(await tookMs).toBeLessThan(64_000);
       },
@@ -330,7 +330,7 @@ describe.each(MOMENTS_MS)('%i ms into a rest', (momentMs) => {
       all[2].tab.browser.stalledUntil = tabs.time.now + 1000;
       await tabs.sleep(15_000);
       expect(changes).toEqual([]);
-      expect(all.every(isResting)).toBe(true);
+      expect(all.every(isQuiescent)).toBe(true);
       expect(holders.filter(({ isAborted }) => isAborted)).toEqual([]);
     }),
   );

@@ -2,7 +2,7 @@ import { describe, expect, it, vi } from 'vitest';
 import type { PingMessage } from '../../../../../src/core/message.ts';
 import type { Raft } from '../../../../../src/core/raft/state.ts';
 import { QUIET_MS, type RoundsDeps } from '../../../../../src/library/worker/idle/idle-rounds.ts';
-import { Rest } from '../../../../../src/library/worker/idle/quiescence.ts';
+import { Quiescence } from '../../../../../src/library/worker/idle/quiescence.ts';
 import { WAKE_NONCE } from '../../../../../src/library/worker/idle/idle-node.ts';
 import { command, id } from '../../../../support/core-cluster.ts';
 import { idleCluster } from '../../../../support/idle-cluster.ts';
@@ -15,25 +15,25 @@ class Rig {
   readonly sent: PingMessage[] = [];
   readonly values = { changeCount: 0, owners: (): number[] => [] };
   readonly driver = {
-    isResting: false,
+    isQuiescent: false,
     isBetweenTurns: true,
-    rest(): void {
-      this.isResting = true;
+    quiesce(): void {
+      this.isQuiescent = true;
     },
-    noteRested(_ms: number, outcome: string): void {
-      this.isResting = outcome === 'complete';
+    noteQuiescence(_ms: number, outcome: string): void {
+      this.isQuiescent = outcome === 'complete';
     },
   };
   readonly raft: Raft;
-  readonly rest: Rest;
+  readonly rest: Quiescence;
   isReachable = true;
 
   constructor(name: string) {
     const { clock, driver, values } = this;
     this.raft = this.cluster.raft(name);
     this.raft.membership.linked = ['A', 'B', 'C'].filter((other) => other !== name).map(id);
-    const pausable = { rest: vi.fn(), wake: vi.fn() };
-    this.rest = new Rest({
+    const pausable = { quiesce: vi.fn(), wake: vi.fn() };
+    this.rest = new Quiescence({
       clock,
       driver,
       values,
@@ -41,7 +41,7 @@ class Rig {
       pinger: { ...pausable, ping: vi.fn(), isReachable: () => this.isReachable, typicalMs: () => 0 },
       lease: { ...pausable, id: null, renewNow: (done: () => void) => done(), startTerm: () => vi.fn() },
       send: (message: PingMessage) => this.sent.push(message),
-      canRest: () => true,
+      canQuiesce: () => true,
       isNeeded: () => false,
     } as unknown as RoundsDeps);
     this.rest.onTurn();
@@ -98,7 +98,7 @@ describe('a leader', () => {
     rig.turnAfter(QUIET_MS);
     rig.clock.advance(tookMs);
     rig.respond();
-    expect(rig.driver.isResting).toBe(rests);
+    expect(rig.driver.isQuiescent).toBe(rests);
   });
 
   it('prepares again if its pings were lost', () => {
@@ -108,7 +108,7 @@ describe('a leader', () => {
     rig.turnAfter(1501);
     rig.turnAfter(QUIET_MS);
     rig.respond();
-    expect(rig.driver.isResting).toBe(true);
+    expect(rig.driver.isQuiescent).toBe(true);
   });
 
   it.each<[string, (rig: Rig) => unknown]>([
@@ -137,7 +137,7 @@ describe('a follower', () => {
     const rig = new Rig('B');
     rig.ping(1, 0);
     rig.ping(2, rig.raft.appliedIndex);
-    expect(rig.driver.isResting).toBe(true);
+    expect(rig.driver.isQuiescent).toBe(true);
     rig.sent.length = 0;
     return rig;
   }
@@ -152,7 +152,7 @@ describe('a follower', () => {
     rig.ping(1, 0);
     disturb(rig);
     rig.ping(2 + missedRounds, rig.raft.appliedIndex + missedEntries);
-    expect(rig.driver.isResting).toBe(false);
+    expect(rig.driver.isQuiescent).toBe(false);
     expect(rig.sent.slice(1)).toEqual([{ type: 'ping', from: id('B'), to: id('A'), nonce: WAKE_NONCE }]);
   });
 
@@ -163,13 +163,13 @@ describe('a follower', () => {
     const rig = resting();
     rig.isReachable = state === 'reachable';
     rig.rest.receive({ type: 'ping', from: id('C'), to: id('B'), nonce: 7 });
-    expect(rig.driver.isResting).toBe(reaction === 'rests on');
+    expect(rig.driver.isQuiescent).toBe(reaction === 'rests on');
   });
 
   it('that closes ends its rest, keeps no timer, and responds to no later ping', () => {
     const rig = resting();
     rig.rest.close();
-    expect([rig.driver.isResting, rig.clock.pendingTimers]).toEqual([false, 0]);
+    expect([rig.driver.isQuiescent, rig.clock.pendingTimers]).toEqual([false, 0]);
     rig.ping(3, 0);
     expect(rig.sent).toEqual([]);
   });

@@ -1,9 +1,9 @@
 import { afterEach, assert, describe, expect, it, vi } from 'vitest';
 import type { Message } from '../../../../../src/core/message.ts';
 import { LinkTable } from '../../../../../src/node/network/links.ts';
-import type { RestMessage } from '../../../../../src/library/worker/idle/idle-deps.ts';
+import type { IdleMessage } from '../../../../../src/library/worker/idle/idle-deps.ts';
 import { ROUND_MS, WAKE_NONCE } from '../../../../../src/library/worker/idle/idle-node.ts';
-import { isResting, replicaOf, restsWithin, untilResting } from '../../../../support/resting-room.ts';
+import { isQuiescent, replicaOf, restsWithin, untilResting } from '../../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
 
 const FAST = { networkMs: [2, 2], diskMs: [1, 1], portMs: [0, 0] } as const;
@@ -11,7 +11,7 @@ const FAST = { networkMs: [2, 2], diskMs: [1, 1], portMs: [0, 0] } as const;
 afterEach(() => void vi.restoreAllMocks());
 
 const idOf = (each: OpenTab) => replicaOf(each).raft.id;
-const isOfRound = (message: Message): message is RestMessage => 'rest' in message;
+const isOfRound = (message: Message): message is IdleMessage => 'rest' in message;
 
 /** Records the messages between the nodes, and can add one. */
 class Wire {
@@ -31,8 +31,8 @@ class Wire {
 /** Whether all tabs rest at each moment of that time. */
 async function restsFor(tabs: SimTabs, ms: number, all: readonly OpenTab[]): Promise<boolean> {
   const end = tabs.time.now + ms;
-  await tabs.until(() => !all.every(isResting) || tabs.time.now > end);
-  return all.every(isResting);
+  await tabs.until(() => !all.every(isQuiescent) || tabs.time.now > end);
+  return all.every(isQuiescent);
 }
 
 describe('a resting follower', () => {

@@ -3,7 +3,7 @@ import { APP_DEFAULTS } from '../../../../../src/shared/config/node-config.ts';
 import type { MemberId } from '../../../../../src/core/common/ids.ts';
 import { encodeTransaction } from '../../../../../src/core/kv/instruction.ts';
 import { encodeEnvelope } from '../../../../../src/core/session/envelope.ts';
-import { foundCluster } from '../../../../../src/node/replica/options.ts';
+import { bootstrapCluster } from '../../../../../src/node/replica/options.ts';
 import { createState } from '../../../../../src/node/replica/replica.ts';
 import { mergeBatches } from '../../../../../src/node/driver/disk.ts';
 import { fakeFiles } from '../../../../../src/sim/disk/fake-files.ts';
@@ -29,7 +29,7 @@ it('creating a cluster fails if its initial state does not fit', async () => {
   const command = encodeTransaction([{ op: 'SET', key: 'k', val: 'v'.repeat(5000) }]);
   machine.apply(encodeEnvelope({ kind: 'plain', command }), 1, 0);
   const state = { index: 1, term: 1, timeMs: 0, data: machine.snapshot(), registers: [] };
-  const founding = foundCluster(smallLog(), identity.memberId, APP_DEFAULTS, state);
+  const founding = bootstrapCluster(smallLog(), identity.memberId, APP_DEFAULTS, state);
   await expect(founding).rejects.toMatchObject({ kind: 'quota' });
 });
 
