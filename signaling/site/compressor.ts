@@ -1,8 +1,32 @@
+import Negotiator from 'negotiator';
 import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
-import Negotiator from 'negotiator';
-import { type Encoding, ENCODINGS } from './encodings.ts';
+import { promisify } from 'node:util';
+import { brotliCompress, brotliDecompress, constants, gunzip, gzip } from 'node:zlib';
 import { isCompressible } from './media-types.ts';
+
+/** A content coding of HTTP. Its functions run outside the main thread. */
+interface Encoding {
+  readonly name: string;
+  /** The file extension of a precompressed file. */
+  readonly extension: string;
+  compress(content: Buffer): Promise<Buffer>;
+  decompress(content: Buffer, options: { maxOutputLength: number }): Promise<Buffer>;
+}
+
+/** The first visitor waits for the compression. The highest quality, 11, saves another tenth, and is far slower. */
+const BROTLI_OPTIONS = { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } };
+
+/** In order of preference. */
+const ENCODINGS: readonly Encoding[] = [
+  {
+    name: 'br',
+    extension: '.br',
+    compress: (content) => promisify(brotliCompress)(content, BROTLI_OPTIONS),
+    decompress: promisify(brotliDecompress),
+  },
+  { name: 'gzip', extension: '.gz', compress: promisify(gzip), decompress: promisify(gunzip) },
+];
 
 /** One version of a file. */
 export interface FileVersion {

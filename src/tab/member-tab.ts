@@ -2,6 +2,7 @@ import { STORAGE_KEYS, type TabKey } from '../shared/base/storage-keys.ts';
 import type { NodeConfig } from '../shared/config/node-config.ts';
 import type { NodeNotice } from '../node/contract/contract.ts';
 import { openTabLock } from '../node/platform/claim.ts';
+import type { Failure } from '../shared/base/results.ts';
 import type { DataLog } from './data/reads/readable-data.ts';
 import type { ClusterKeys } from './net/secret.ts';
 import {
@@ -19,13 +20,30 @@ import {
   type NetworkTiming,
 } from './supervisor/node-handle.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
-import type { Failure } from '../shared/base/results.ts';
 import { ClusterError, type ErrorCode } from './api/cluster-error.ts';
 import type { Codec } from './api/codec.ts';
 import type { Schemas } from './api/schemas.ts';
 import { SharedData } from './data/writes/shared-data.ts';
 import { Topics } from './supervisor/topics.ts';
-import { TabLock } from './tab-lock.ts';
+
+/** Holds one Web Lock at a time for the page. See `openTabLock` for its purpose. */
+class TabLock {
+  #name: string | null = null;
+  #release: (() => void) | null = null;
+
+  constructor(private readonly platform: Pick<Platform, 'withLock'>) {}
+
+  /** Replaces the held lock. Null releases it. */
+  hold(name: string | null): void {
+    if (name === this.#name) return;
+    this.#name = name;
+    this.#release?.();
+    if (name === null) return;
+    const released = new Promise<void>((resolve) => (this.#release = resolve));
+    // The lock is only a hint. Without it, a duplicate of this tab starts more slowly.
+    this.platform.withLock(name, undefined, () => released).catch(() => undefined);
+  }
+}
 
 /** Which cluster a page opens, and with what kind of node. */
 export interface TabSetup<C extends NodeConfig, V> {

@@ -1,3 +1,5 @@
+import * as text from './texts/lessons/lessons.ts';
+import * as views from '../common/texts/views.ts';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { LESSONS, type LessonDescription } from '../lessons/common/catalog.ts';
@@ -7,11 +9,31 @@ import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import { label } from '../common/look/label.ts';
 import type { LessonView, PageView } from '../model/view.ts';
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { TurnToEvent } from './lesson.ts';
 import { openingLink } from './opening-link.ts';
-import { rememberLesson, seenLessons } from './seen.ts';
-import * as text from './texts/lessons/lessons.ts';
-import * as views from '../common/texts/views.ts';
+
+/** Stores the lessons that the user has seen, shared by all tabs of this origin. */
+const KEY = STORAGE_KEYS.labLessons.key();
+
+function seenLessons(): readonly string[] {
+  try {
+    const stored: unknown = JSON.parse(localStorage.getItem(KEY) ?? '[]');
+    return Array.isArray(stored) ? stored.filter((name) => typeof name === 'string') : [];
+  } catch {
+    return []; // storage is unavailable, or the value is not valid JSON
+  }
+}
+
+function rememberLesson(name: string): void {
+  const seen = seenLessons();
+  if (seen.includes(name)) return;
+  try {
+    localStorage.setItem(KEY, JSON.stringify([...seen, name]));
+  } catch {
+    // Without storage, the flag lasts until the page is closed.
+  }
+}
 
 const COURSES = [
   { course: 1, title: text.firstCourse },

@@ -1,9 +1,17 @@
-import type { PageConfig } from '../../shared/config/schema.ts';
+import { type PageConfig, LOG_LEVELS, type ConfigLogLevel } from '../../shared/config/schema.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
-import { logToConsole } from './console.ts';
 import { FaultNotices, type PresentFaults, type NewNotice } from '../model/fault-notices.ts';
 import { pageTime } from '../model/page-time.ts';
 import type { Notice } from '../model/view.ts';
+
+const CONSOLE_LEVELS = { info: 'info', warning: 'warn', error: 'error' } as const;
+
+/** Writes a line to the browser's console if `threshold` allows its level. */
+function logToConsole(threshold: ConfigLogLevel, level: keyof typeof CONSOLE_LEVELS, text: string): void {
+  const method = CONSOLE_LEVELS[level];
+  if (LOG_LEVELS.indexOf(method) < LOG_LEVELS.indexOf(threshold)) return;
+  console[method](text); // eslint-disable-line no-console -- the one place that writes to it
+}
 
 const MAX_NOTICES = 200;
 

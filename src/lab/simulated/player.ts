@@ -1,3 +1,4 @@
+import * as text from './texts/player.ts';
 import type { OperationResponse } from '../../node/contract/contract.ts';
 import { findWorldMutant } from '../../sim/mutants/world-mutants.ts';
 import type { Done } from '../../sim/steered/actor.ts';
@@ -7,8 +8,7 @@ import type { Goal, Milestone, SteeredRun } from '../../sim/steered/steered-run.
 import { SteeredTimeline } from '../../sim/steered/timeline.ts';
 import { nextTask } from '../../node/storage/common/tasks.ts';
 import type { SimulatedView } from '../model/simulation.ts';
-import { whyNothingComes } from './nothing-comes.ts';
-import * as text from './texts/player.ts';
+import type { World } from '../../sim/world/world.ts';
 
 export const FIRST_SETUP = { kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null } as const;
 
@@ -276,4 +276,20 @@ export class Player {
     for (const done of this.#pending) done({ outcome: 'unknown', code: 'not-running', reason: text.rewound });
     this.#pending.clear();
   }
+}
+
+/** Explains why the milestone will not be reached soon, and what the user can do to reach it. */
+function whyNothingComes(until: Milestone, world: World): string {
+  const [leader] = world
+    .members()
+    .filter(({ isUp, driver, raft }) => isUp && !driver.isPaused && raft.role === 'leader')
+    .sort((one, other) => other.raft.term - one.raft.term);
+  if (until === 'message') return text.nothingComes.message;
+  if (until === 'election') {
+    if (world.isPlain) return text.noElection.withoutTimers;
+    return leader === undefined ? text.noElection.withoutMajority : text.nothingComes.election;
+  }
+  if (leader === undefined) return world.isPlain ? text.noCommit.withoutTimers : text.noCommit.withoutLeader;
+  if (leader.raft.log.lastIndex > world.invariants.commitIndex) return text.noCommit.withoutMajority;
+  return world.isPlain ? text.noCommit.withoutWrite : text.nothingComes.commit;
 }

@@ -10,7 +10,9 @@ import {
   type ExecutorResponse,
   type MemberSeam,
   type Mirror,
+  VERSION_KEY,
 } from '../addon.ts';
+import type { ActionsDiagnosis } from '../index.ts';
 import { ActionCaller } from './caller/caller.ts';
 import { ActionViews } from './caller/views.ts';
 import {
@@ -22,11 +24,11 @@ import {
   TICK_MS,
   type AnyActionsOptions,
   type MemberContext,
+  timeOf,
 } from './common/context.ts';
 import { failed, storedError } from './common/errors.ts';
-import type { ExecutorRecord } from './common/stored-state.ts';
+import { type ExecutorRecord, versionIn } from './common/stored-state.ts';
 import { TimerIndex } from './common/timers.ts';
-import { diagnoseActions } from './diagnosis.ts';
 import { ExecutorElection } from './executor/election.ts';
 import { Executor } from './executor/executor.ts';
 import { TimerFailureReporter } from './executor/timer-failures.ts';
@@ -169,4 +171,27 @@ export class MemberRuntime implements MemberContext {
     this.caller.end(error);
     this.views.end(error);
   }
+}
+
+/** The part of `diagnose()` about actions. The ids and the arguments of timers are the app's data, so it has neither. */
+function diagnoseActions(context: MemberContext): ActionsDiagnosis {
+  const { seam, mirror, options } = context;
+  const version = mirror.items.get(VERSION_KEY);
+  const executor = executorOf(context);
+  const timers = context.timers.inOrder;
+  const now = timeOf(context);
+  return {
+    version: options.version,
+    highestVersion: version === undefined ? null : versionIn(version),
+    executor: executor && {
+      peer: executor.page,
+      name: seam.nameOf(executor.page),
+      isReachable: executor.page === seam.page() || seam.isReachable(executor.page),
+    },
+    timers: {
+      count: timers.length,
+      due: timers.filter(({ at }) => at <= now).length,
+      firstAt: timers[0]?.at ?? null,
+    },
+  };
 }

@@ -14,7 +14,23 @@ import type { TestedGuest } from '../page/tested-guest.ts';
 import type { AppTime } from './app-time.ts';
 import type { RunningTime } from './running-time.ts';
 import { showAction, type ShownCall } from './timeline.ts';
-import { wrapActions } from './wrap-actions.ts';
+
+/** Where `withActions` keeps a cluster's runtime and the object that it returns. */
+const ACTIONS = Symbol.for('tabraft/actions');
+
+type Run = (name: string, ...args: unknown[]) => Promise<unknown>;
+
+/** Wraps `actions.run` as soon as the app adds actions to this cluster. */
+function wrapActions(cluster: object, wrap: (run: Run) => Run): void {
+  let kept: { readonly actions: { run: Run } } | undefined;
+  Object.defineProperty(cluster, ACTIONS, {
+    get: () => kept,
+    set: (given: NonNullable<typeof kept>) => {
+      kept = given;
+      given.actions.run = wrap(given.actions.run);
+    },
+  });
+}
 
 /** The date of the trace at virtual time zero. */
 const EPOCH_MS = Date.UTC(2030, 0);

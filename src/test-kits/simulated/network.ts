@@ -1,4 +1,5 @@
 import { performance } from 'node:perf_hooks';
+import { TextDecoder, TextEncoder } from 'node:util';
 import type { ClusterOptions } from '../../library/index.ts';
 import { createRandom, mixSeed, nextFraction, type Random } from '../../core/common/random.ts';
 import { SimBrowser } from '../../sim/platform/device/browser.ts';
@@ -9,7 +10,6 @@ import { checkOptions, Conductor, countOf } from '../conductor/conductor.ts';
 import { TestSession } from '../conductor/session.ts';
 import { AppTime } from './app-time.ts';
 import { SimulatedBrowser } from './browser.ts';
-import { completeGlobals } from './globals.ts';
 import { InstrumentedTab } from './instrumented-tab.ts';
 import { nextTask, RunningTime } from './running-time.ts';
 import { SimulatedTab } from './tab.ts';
@@ -200,4 +200,19 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
 function spanOf(given: number | DurationRange): DurationRange {
   const [min, max] = Array.isArray(given) ? (given as unknown[]) : [given, given];
   return [countOf('latencyMs', min), countOf('latencyMs', max, Number(min))];
+}
+
+/** Adds what the library needs and jsdom lacks. It replaces nothing. */
+function completeGlobals(): void {
+  const globals = globalThis as Record<string, unknown>;
+  globals['TextEncoder'] ??= TextEncoder;
+  globals['TextDecoder'] ??= TextDecoder;
+  (Blob.prototype as Partial<Blob>).arrayBuffer ??= function (this: Blob) {
+    return new Promise((resolve, reject) => {
+      const reader = new FileReader();
+      reader.onload = () => resolve(reader.result as ArrayBuffer);
+      reader.onerror = () => reject(new Error('The Blob cannot be read.', { cause: reader.error }));
+      reader.readAsArrayBuffer(this);
+    });
+  };
 }

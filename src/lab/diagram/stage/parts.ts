@@ -19,6 +19,32 @@ import { callsUntil, sightOf, type Sight } from './common/sight.ts';
 import { SlowMotion } from './traffic/slow-motion.ts';
 import { top } from './top/top.ts';
 import { Traffic } from './traffic/traffic.ts';
+import { belowStyles } from './below/below-styles.ts';
+import { clientStyles } from './client/client-styles.ts';
+import { markStyles } from './common/mark-styles.ts';
+import { tintStyles } from './common/tint-styles.ts';
+import { handleStyles } from './menus/handles-styles.ts';
+import { menuStyles } from './menus/menu-styles.ts';
+import { boxStyles } from './rows/box-styles.ts';
+import { cardFactsStyles } from './rows/card-facts-styles.ts';
+import { rowStyles } from './rows/rows-styles.ts';
+import { topStyles } from './top/top-styles.ts';
+import { tokenStyles } from './traffic/tokens-styles.ts';
+
+/** The stage appends these to its own styles, in this order. They use only space that it has already reserved. */
+const styles = [
+  topStyles,
+  clientStyles,
+  cardFactsStyles,
+  handleStyles,
+  menuStyles,
+  tintStyles,
+  tokenStyles,
+  rowStyles,
+  boxStyles,
+  markStyles,
+  belowStyles,
+];
 
 export { styles } from './part-styles.ts';
 

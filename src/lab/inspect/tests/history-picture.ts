@@ -1,3 +1,4 @@
+import * as text from '../texts/history-picture.ts';
 import { LitElement, css, html, nothing, unsafeCSS, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';
@@ -6,10 +7,8 @@ import type { CheckResult, KeyResult } from '../../../instruments/check/lineariz
 import { drawKey, ordersOf, PICTURE_STYLE } from '../../../instruments/check/picture.ts';
 import type { TraceStory } from '../../../instruments/trace/story/telling.ts';
 import { timeLabel } from '../../common/time-labels.ts';
-import * as text from '../texts/history-picture.ts';
 import { controls } from '../../common/look/controls.ts';
 import { RevealEvent, SearchForEvent, WhyEvent } from '../../common/reveal.ts';
-import { nearestOperation, type FoundOperation } from './nearest-operation.ts';
 
 const MARKS = { linearizable: '✓', 'not linearizable': '✗', unknown: '?' } as const;
 interface Chosen {
@@ -250,4 +249,19 @@ declare global {
   interface HTMLElementTagNameMap {
     'tabraft-history-picture': HistoryPicture;
   }
+}
+
+interface FoundOperation {
+  readonly key: string;
+  readonly operation: HistoryOperation;
+}
+
+/** The operation whose call is nearest to a moment of the history. Null: there is none. */
+function nearestOperation(keys: readonly KeyResult[], atMs: number): FoundOperation | null {
+  const distance = ({ callTime }: HistoryOperation): number => Math.abs(callTime / 1e6 - atMs);
+  let nearest: FoundOperation | null = null;
+  for (const { key, operations } of keys)
+    for (const operation of operations)
+      if (nearest === null || distance(operation) < distance(nearest.operation)) nearest = { key, operation };
+  return nearest;
 }

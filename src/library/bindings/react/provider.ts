@@ -1,11 +1,33 @@
-import { createElement, useMemo, type ReactNode } from 'react';
+import { createElement, useMemo, type ReactNode, useState, useInsertionEffect, useRef } from 'react';
 import type { Actions } from '../../actions/index.ts';
 import type { ClusterOptions, CreateOptions, Json, NoSchemas, Schemas } from '../../index.ts';
-import { ActionsContext, ClusterContext, type Client, type ClientKind } from './context.ts';
-import { useLastLink } from './last-link.ts';
+import { targetOf } from '../../binding.ts';
+import { ActionsContext, ClusterContext, type Client, type ClientKind, seamOf } from './context.ts';
 import { useOpening } from './opening.ts';
-import { useSchemas } from './schemas.ts';
-import type { Library, Open } from './shared-openings.ts';
+import type { Library, Open, AnyOptions } from './shared-openings.ts';
+
+/** The schemas of each room's providers, in the order in which those have mounted. */
+const rooms = new WeakMap<object, Map<object, Schemas>>();
+
+/**
+ * Gives a room the current schemas of its providers, because the room outlives a hot reload. If two providers name the
+ * same prefix, the earlier one wins. Insertion effects run before any effect of the children can write.
+ */
+function useSchemas(client: object | undefined, schemas: Schemas | undefined): void {
+  const provider = useRef(null);
+  useInsertionEffect(() => {
+    if (client === undefined) return;
+    return () => void rooms.get(client)?.delete(provider);
+  }, [client]);
+  useInsertionEffect(() => {
+    if (client === undefined || schemas === undefined) return;
+    const providers = rooms.get(client) ?? new Map<object, Schemas>();
+    rooms.set(client, providers.set(provider, schemas));
+    seamOf(client).replaceSchemas?.(
+      [...providers.values()].reduce((earlier, next) => ({ ...next, ...earlier })),
+    );
+  }, [client, schemas]);
+}
 
 export interface ProviderSettings {
   /** Creates a new cluster instead of opening the one that `options.invitation` names. */
@@ -77,4 +99,22 @@ export function useProvider(props: ClusterProviderProps, open: Open): ReactNode 
     { value: cluster },
     createElement(ActionsContext.Provider, { value: actions ?? null }, children),
   );
+}
+
+interface LastLink {
+  readonly app: string;
+  readonly invitation: string;
+}
+
+/** Reuses the provider's last link if the fragment has none, so that anchors and routes do not change the room. */
+function useLastLink(options: AnyOptions | undefined, isNew: boolean): AnyOptions | undefined {
+  const [last, setLast] = useState<LastLink | null>(null);
+  if (options === undefined || isNew || typeof options.invitation !== 'string') {
+    if (last !== null) setLast(null);
+    return options;
+  }
+  const { app, invitation } = options;
+  if (targetOf(invitation) === null) return last?.app === app ? { ...options, ...last } : options;
+  if (last?.app !== app || last.invitation !== invitation) setLast({ app, invitation });
+  return options;
 }

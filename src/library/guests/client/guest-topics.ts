@@ -1,8 +1,31 @@
-import { CHANNEL_TOPIC, decodePacket, type EncodedPacket } from '../../topics/channel-packet.ts';
+import {
+  CHANNEL_TOPIC,
+  decodePacket,
+  type EncodedPacket,
+  type ChannelPacket,
+} from '../../topics/channel-packet.ts';
 import type { PeerTopics } from '../../../tab/supervisor/topics.ts';
 import type { MessageStream } from '../protocol/message-stream.ts';
 import type { TopicDelivery } from '../protocol/messages.ts';
-import { DuplicateFilter } from './duplicate-filter.ts';
+
+/** Beyond this limit, the least recently active sender is evicted. */
+const MAX_SENDERS = 1024;
+
+/** Detects duplicate channel messages. A guest that switches members may receive a message from both. */
+class DuplicateFilter {
+  /** The `count` of each tab's last message, least recently active tab first. */
+  readonly #lastCounts = new Map<string, number>();
+
+  isNew({ tab, count }: ChannelPacket): boolean {
+    const lastCount = this.#lastCounts.get(tab) ?? -1;
+    if (count <= lastCount) return false;
+    this.#lastCounts.delete(tab);
+    this.#lastCounts.set(tab, count);
+    const [oldest] = this.#lastCounts.keys();
+    if (oldest !== undefined && this.#lastCounts.size > MAX_SENDERS) this.#lastCounts.delete(oldest);
+    return true;
+  }
+}
 
 /** The name by which a guest knows its only peer. */
 export const MEMBER = 'member';

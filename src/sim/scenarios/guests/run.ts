@@ -20,17 +20,18 @@ import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import { drawNetwork, ScenarioRunner } from '../tabs/scenario-runner.ts';
 import type { App } from '../../workload/app.ts';
-import { AFTERMATH_MS } from '../../workload/referee.ts';
+import { AFTERMATH_MS, type Referee } from '../../workload/referee.ts';
 import { TabReferee } from '../../tab-checks/tab-referee.ts';
 import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';
 import { TrueTime } from '../../workload/true-time.ts';
+import { RECEIPTS_PREFIX } from '../../../library/addon.ts';
+import { GUESTS } from '../../../core/kv/reserved.ts';
 import { RIGHTS } from './areas.ts';
 import { GuestEffects } from './guest-effects.ts';
 import { EXPIRED, InvitationModel } from './invitation-model.ts';
 import type { GuestClient } from './guest-client.ts';
 import { InvitingMember } from './inviting-member.ts';
 import { Intruder } from './intruder.ts';
-import { checkLeftovers } from './leftovers.ts';
 import { INJECT_IN_CALLS } from './meetings.ts';
 import type { GuestScenario } from './guest-scenario.ts';
 import { TroubledRoom, TROUBLES } from './troubled-room.ts';
@@ -277,4 +278,19 @@ class GuestRun {
 function cut({ tab: { browser } }: Person, others: readonly Person[]): () => void {
   for (const { tab } of others) browser.blocked.add(tab.browser);
   return () => browser.blocked.clear();
+}
+
+/**
+ * Checks that an idle cluster has deleted the names and receipts of ended invitations, which would otherwise
+ * accumulate.
+ */
+function checkLeftovers(referee: Referee): void {
+  const { values } = referee.oracle.latest;
+  const has = (path: string | undefined): boolean => values.has(`${GUESTS}invitations/${path}`);
+  for (const [key, value] of values) {
+    if (key.startsWith(`${GUESTS}names/`)) referee.check(has(value), 'swept', `${key} was not deleted`);
+    if (!key.startsWith(`${RECEIPTS_PREFIX}guest-`)) continue;
+    const [guest, invitation] = key.slice(RECEIPTS_PREFIX.length).split('.');
+    referee.check(has(invitation) && !has(`${invitation}/${guest}`), 'swept', `${key} was not deleted`);
+  }
 }
