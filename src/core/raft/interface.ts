@@ -234,7 +234,7 @@ export interface RaftOptions {
   readonly maxPendingRequests: number;
   /** The leader promotes caught-up learners while there are fewer voters than this (docs/decisions/membership.md). */
   readonly targetVoters: number;
-  /** The leader moves votes only on request, because its driver places them (`runtime/departures/placement.ts`). */
+  /** The leader moves votes only on request, because its driver places them (`library/worker/voters/placement.ts`). */
   readonly driverPlacesVotes?: true;
   /** A follower learns from the response to its command that the entry is committed (docs/decisions/commits.md). */
   readonly commitsOnResponses?: true;

@@ -21,7 +21,7 @@ export const MAX_KNOWN_PAGES = 500;
 /** The maximum number of tabs that a page announces: all members, plus as many observing, joining or departed tabs. */
 export const MAX_PAGES = 256;
 
-/** A message for another part of the page (`cluster/topics/topics.ts`). `lossy`: it goes through a `LossyQueue`. */
+/** A message for another part of the page (`tab/supervisor/topics.ts`). `lossy`: it goes through a `LossyQueue`. */
 const TopicSchema = v.object({
   type: v.literal('topic'),
   topic: v.string(),
@@ -116,7 +116,7 @@ export type MeshMessage = Exclude<
 >;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
-/** A message or signal type. `departures` covers the 0.2.0 messages of `supervisor/departure-messages.ts`. */
+/** A message or signal type. `departures` covers the 0.2.0 messages of `library/common/departure-messages.ts`. */
 export type Readable =
   ControlMessage['type'] | 'departures' | 'fork' | 'lineage' | 'last-words' | 'fingerprint';
 /** The message types that this release reads and release 0.0.1 does not. */
