@@ -27,10 +27,11 @@ const BUGS = [
     bug: 'storage forgets the log',
     file: 'src/node/storage/indexeddb/indexeddb.ts',
     original: "transaction.objectStore('log').getAll(),",
-    replacement: '[],',
+    // The first record stays, because a new cluster needs it to start.
+    replacement: "transaction.objectStore('log').getAll(null, 1),",
     caughtBy: 'persistence',
-    // The members have lost their configuration too, so they never become ready to read.
-    error: /^ *> \d+ \| +const reads = /m,
+    // After the reload, a tab either never becomes ready or reads the wrong value.
+    error: /^ *> \d+ \| +(const reads|expect\(reads)/m,
   },
 ];
 
