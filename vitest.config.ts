@@ -32,7 +32,7 @@ function projectOf([name, group]: [string, TestGroup]): TestProjectConfiguration
       execArgv: group.hasLargeHeap === true ? LARGE_HEAP : [],
       isolate: group.sharesProcess !== true,
       ...filesOf(name),
-      setupFiles: ['tests/support/meter-vitest.ts'],
+      setupFiles: ['tests/support/meter-vitest.ts', 'tests/support/equal-bytes.ts'],
     },
   };
 }
@@ -84,7 +84,7 @@ export default defineConfig({
           testTimeout: 180_000,
           expect: { poll: { timeout: 15_000 } },
           ...filesOf('browser'),
-          setupFiles: ['tests/ui/setup.ts'],
+          setupFiles: ['tests/ui/setup.ts', 'tests/support/equal-bytes.ts'],
           browser: {
             enabled: true,
             headless: true,
