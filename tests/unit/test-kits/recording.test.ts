@@ -62,6 +62,16 @@ test('the record has the mode and token of each lock, and a release only for a h
   ]);
 });
 
+test('the record marks a steal that its page had to send again', async () => {
+  const { network, c, calls } = await three();
+  await network.isolate(c);
+  const stealing = c.cluster.locks.request('job', { steal: true }, IGNORE);
+  await network.crashWorker(c);
+  await network.heal();
+  await stealing;
+  expect(calls()[0]?.ending?.answer).toMatchObject({ outcome: 'granted', mayStealAgain: true });
+});
+
 test('at the end, each tab with a quorum reads the hundred keys that were written last', async () => {
   const { network, a, c, calls } = await three();
   const keys = Array.from({ length: 101 }, (_, at) => `k${at}`);
