@@ -77,7 +77,10 @@ export function findTraceFiles(directory: string, output: string | null): FoundF
     else if (output !== null && resolve(file) === resolve(output)) continue;
     else if (RENDERED_EXPORT.test(basename(file)))
       skipped.push(`Skipped ${file}: this format cannot be checked. Export the trace as jsonl.`);
-    else if (!hasEvents(file)) continue;
+    else if (!hasEvents(file)) {
+      if (/^trace.*\.jsonl$/.test(basename(file)))
+        skipped.push(`Skipped ${file}: expected one trace event per line, but found none at its start.`);
+    }
     // Merging the monitor's output from an earlier run with this run's traces could show false violations.
     else if (hasNodeTraces && !EXPORT_NAME.test(basename(file)))
       skipped.push(

@@ -223,7 +223,9 @@ describe('npm run monitor', () => {
     writeFileSync(join(directory, 'trace-2027-01-01T101500.000Z.jsonl'), linesOf(events.slice(100, 150)));
     writeFileSync(join(directory, 'trace-2027-01-01T101500.000Z.text'), 'A becomes the leader\n');
     writeFileSync(join(directory, 'merged.jsonl'), linesOf(events));
+    writeFileSync(join(directory, 'trace.jsonl'), JSON.stringify(events));
     const { err } = await monitor();
+    expect(err).toContain('trace.jsonl: expected one trace event per line');
     expect(err).toContain('150 events from 3 nodes, 0 log messages, in 4 files');
     expect(err).toContain('merged.jsonl: it may be from an earlier merge');
     expect(err).toContain('.text: this format cannot be checked. Export the trace as jsonl.');
