@@ -32,7 +32,7 @@ import { topStyles } from './top/top-styles.ts';
 import { tokenStyles } from './traffic/tokens-styles.ts';
 
 /** The stage appends these to its own styles, in this order. They use only space that it has already reserved. */
-const styles = [
+export const styles = [
   topStyles,
   clientStyles,
   cardFactsStyles,
@@ -45,8 +45,6 @@ const styles = [
   markStyles,
   belowStyles,
 ];
-
-export { styles } from './part-styles.ts';
 
 /** Everything on the stage that the first paint does not need. */
 export class Parts {
