@@ -75,7 +75,7 @@ describe('a worker', () => {
     const started = stubWorkers();
     for (const source of [null, '/own.js', () => new Worker('/made.js')]) workerStarter(source)();
     expect(started).toEqual([
-      [expect.stringMatching(/node\/worker\.ts$/), OPTIONS],
+      [expect.stringMatching(/worker\/worker\.ts$/), OPTIONS],
       ['/own.js', OPTIONS],
       ['/made.js', undefined],
     ]);
