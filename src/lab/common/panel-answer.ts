@@ -17,7 +17,7 @@ export const answerStyles = css`
   section {
     position: relative;
   }
-  /* It has room for a longer answer, so that a change moves nothing below it. */
+  /* Reserves space for a longer answer, to avoid a layout shift. */
   .answer {
     min-block-size: 3.125rem;
   }

@@ -48,7 +48,7 @@ export class NoticeList extends LitElement {
       section {
         grid-template-rows: auto 1fr;
       }
-      /* As high as the column allows, whatever it holds. */
+      /* The list fills the column's height, regardless of its content. */
       .scroller {
         contain: size;
         min-block-size: 28rem;

@@ -66,7 +66,7 @@ export class Lesson extends LitElement {
       h3 {
         font-size: 1rem;
       }
-      /* The earlier sentences take the room that is left, so that the buttons below stay where they are. */
+      /* Earlier sentences fill the remaining space, so that the buttons below stay in place. */
       .screen {
         block-size: clamp(9rem, 100dvh - 21rem, 26rem);
         display: grid;
@@ -79,7 +79,7 @@ export class Lesson extends LitElement {
       .screen > * {
         scroll-margin-block-end: calc(var(--control) + var(--gap-5));
       }
-      /* It starts at its end. */
+      /* The reversed direction makes the list start scrolled to the bottom. */
       .earlier {
         display: flex;
         flex-direction: column-reverse;
@@ -141,7 +141,7 @@ export class Lesson extends LitElement {
         border-block-start: 1px solid var(--line);
         background: var(--surface);
       }
-      /* The lesson fills the room below the stage. */
+      /* The lesson fills the space below the stage. */
       @media (width < 40rem), (width < 64rem) and (orientation: portrait) {
         :host {
           grid-template-rows: auto 1fr auto;
@@ -153,7 +153,7 @@ export class Lesson extends LitElement {
         .foot {
           padding-block: var(--gap-2);
         }
-        /* A question, its answers and an explanation fit together, also in a wide font. */
+        /* A question, its answers and an explanation must all fit, even in a wide font. */
         .text {
           font-size: 1rem;
           line-height: 1.35;
@@ -166,7 +166,7 @@ export class Lesson extends LitElement {
           line-height: 1.35;
         }
       }
-      /* There is no room to reserve. The panel scrolls to the sentence instead. */
+      /* Small screens have no space to reserve, so the panel scrolls to the sentence instead. */
       @media (width < 40rem), (width < 64rem) and (orientation: portrait), (max-height: 38rem) {
         .screen {
           block-size: auto;

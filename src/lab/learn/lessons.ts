@@ -70,7 +70,7 @@ export class Lessons extends LitElement {
         gap: var(--gap-1);
         margin-block-start: calc(var(--gap-2) * -1);
       }
-      /* Room for the longest usual text, so that nothing moves when lessons become impossible. */
+      /* Reserves two lines, to avoid a layout shift when lessons become unavailable. */
       .state {
         min-block-size: 2lh;
       }
@@ -80,7 +80,7 @@ export class Lessons extends LitElement {
           display: none;
         }
       }
-      /* A button is as wide as its widest label in any font, so the text beside it keeps its room. */
+      /* Sizes a button for its widest label in any font, so that the adjacent text does not reflow. */
       [data-labels]::after {
         content: attr(data-labels);
         display: block;

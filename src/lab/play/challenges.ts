@@ -66,7 +66,7 @@ export class Challenges extends LitElement {
       .conditions li {
         padding-block: 0.125rem;
       }
-      /* The diagram shows the calls. A screen reader hears them from here. */
+      /* The diagram already shows the calls. This list is for screen readers. */
       .part:has(> .calls) {
         position: relative;
       }

@@ -59,13 +59,13 @@ export const styles = css`
   tabraft-footer {
     padding-inline: var(--inset);
   }
-  /* A banner takes room of its own, so it covers nothing. */
+  /* Banners stay in the normal flow, so that they cover nothing. */
   tabraft-banner-list {
     order: -1;
     flex: none;
     padding: var(--gap-3) var(--inset) 0;
   }
-  /* It is loaded after the page has appeared. */
+  /* The banner list loads after the first paint. */
   tabraft-banner-list:not(:defined) {
     display: none;
   }
@@ -75,12 +75,12 @@ export const styles = css`
     z-index: 3;
     pointer-events: none;
   }
-  /* Each section is painted by itself. Otherwise a change in one repaints the whole page. */
+  /* Isolates each section, so that a change in one does not repaint the whole page. */
   .place > *,
   tabraft-cluster {
     isolation: isolate;
   }
-  /* Room for sections that are still loading, so that nothing moves when they appear. */
+  /* Reserves space for sections that are still loading, to avoid a layout shift. */
   .place > :not(:defined) {
     display: block;
     min-block-size: 36rem;
@@ -112,7 +112,7 @@ export const styles = css`
       display: none;
     }
   }
-  /* The panel is beside the stage. So it is on a projector at 200 %, and on a phone that lies on its side. */
+  /* Puts the panel next to the stage, even on a projector at 200 % zoom or a phone in landscape. */
   @media (min-width: 64rem), (min-width: 40rem) and (orientation: landscape) {
     .page {
       block-size: 100dvh;
@@ -121,7 +121,7 @@ export const styles = css`
       display: grid;
       grid-template: minmax(0, 1fr) / minmax(0, 1fr) clamp(min(24rem, 46vw), 24vw, 29rem);
     }
-    /* What is inspected is wide. */
+    /* The Inspect view needs a wider panel. */
     [data-view='inspect'] {
       grid-template-columns: minmax(0, 3fr) minmax(0, 4fr);
     }
@@ -139,7 +139,7 @@ export const styles = css`
       border-inline-start: 1px solid var(--line);
     }
     .scroller {
-      /* Hidden texts scroll with it, and do not make the page longer. */
+      /* Contains the screen-reader text, which would otherwise lengthen the page. */
       position: relative;
       overflow-y: auto;
       scrollbar-width: thin;

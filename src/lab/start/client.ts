@@ -58,13 +58,13 @@ export class ClientPanel extends LitElement {
       input::placeholder {
         color: var(--ink-soft);
       }
-      /* A phone zooms into a field with smaller letters. */
+      /* Phones zoom in on a focused field if its font is smaller than this. */
       @media (pointer: coarse) {
         input {
           font-size: 1rem;
         }
       }
-      /* The room for three calls is reserved, so that the tour stays where it is. */
+      /* Reserves space for three calls, so that the tour stays in place. */
       .calls {
         min-block-size: 3lh;
         line-height: 1.5rem;

@@ -39,7 +39,7 @@ export class Start extends LitElement {
       p {
         font-size: 0.875rem;
       }
-      /* Below the stage, Put must be on the first screen. */
+      /* When the panel is below the stage, Put must be visible without scrolling. */
       @media (width < 40rem), (width < 64rem) and (orientation: portrait) {
         tabraft-client {
           order: -1;

@@ -81,7 +81,7 @@ export const styles = css`
   .caption h3 {
     margin-inline-end: 0.4em;
   }
-  /* The stage scales with the window, so that nobody has to scroll while a story moves. */
+  /* The stage scales with the window, so that a story plays without scrolling. */
   tabraft-stage {
     --stage-em: clamp(11px, min(2.6cqi, 2.3dvh), 28px);
     --stage-ring: 9;

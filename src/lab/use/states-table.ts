@@ -38,7 +38,7 @@ export class StatesTable extends LitElement {
       .head wa-input {
         inline-size: 10rem;
       }
-      /* In a line of its own, so that nothing moves as keys come. */
+      /* The count has its own line, so that new keys cause no layout shift. */
       .count {
         display: block;
         min-block-size: 1lh;

@@ -28,7 +28,7 @@ export class ValueField extends LitElement {
         min-block-size: 1.6rem;
         align-items: center;
       }
-      /* Over the end of the label's line. */
+      /* Overlays the end of the label's line. */
       .check {
         z-index: 1;
         align-self: start;

@@ -50,12 +50,12 @@ export const controls = css`
     background-size: 4px 4px;
     background-repeat: no-repeat;
   }
-  /* Hidden text within it is placed relative to it. */
+  /* Contains the absolutely positioned screen-reader text. */
   wa-button {
     position: relative;
     touch-action: manipulation;
   }
-  /* Without a box of its own, so that a program can judge the contrast too. */
+  /* The label has no box, so that accessibility tools can measure its contrast. */
   wa-button::part(label) {
     display: contents;
   }
@@ -69,7 +69,7 @@ export const controls = css`
     font-size: 0.8125rem;
     margin-block-end: 0.2rem;
   }
-  /* For fields whose place says what they are for. */
+  /* Hides the label visually where the context explains the field. */
   wa-input.unlabelled::part(label) {
     position: absolute;
     inline-size: 1px;
@@ -81,7 +81,7 @@ export const controls = css`
   wa-callout {
     overflow-wrap: anywhere;
   }
-  /* Focus rings extend beyond the controls in it. */
+  /* Avoids clipping the focus rings of the controls inside. */
   wa-callout::part(message) {
     overflow: visible;
     min-inline-size: 0;
@@ -106,7 +106,7 @@ export const controls = css`
     outline: 2px solid var(--focus);
     outline-offset: 2px;
   }
-  /* The control within has the focus ring. */
+  /* The inner control draws the focus ring. */
   wa-button:focus-visible,
   wa-input:focus-visible {
     outline: none;

@@ -7,7 +7,7 @@ export const styles = css`
     grid-template-columns: minmax(0, 1fr);
     container-type: inline-size;
   }
-  /* An element within has its own font size, so lengths count in the stage's: --em. */
+  /* Descendants have their own font sizes, so lengths use --em, the stage's font size. */
   .stage {
     --em: var(--stage-em, clamp(13px, min(1.75cqi, 1.9dvh), 22px));
     --row: calc(var(--em) * var(--stage-row, 2.35));

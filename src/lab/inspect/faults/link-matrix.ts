@@ -56,7 +56,7 @@ export class LinkMatrix extends LitElement {
         color: var(--ink-soft);
         text-align: start;
       }
-      /* A native button: the library's can neither say that it is pressed nor leave the tab order. */
+      /* A native button, because wa-button cannot expose a pressed state or leave the tab order. */
       button {
         display: grid;
         justify-items: center;

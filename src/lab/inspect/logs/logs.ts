@@ -67,7 +67,7 @@ export class Logs extends LitElement {
         block-size: 1.2rem;
         font-size: 0.6875rem;
       }
-      /* Room for an entry of a few rows, so that opening one moves nothing. */
+      /* Reserves a few rows, so that opening an entry causes no layout shift. */
       .opened {
         display: grid;
         gap: var(--gap-1);

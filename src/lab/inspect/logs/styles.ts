@@ -24,7 +24,7 @@ export const cellStyles = css`
     color: var(--ink);
     font: 600 0.8125rem/1 var(--mono);
     font-variant-numeric: tabular-nums;
-    /* Its fill carries the meaning. */
+    /* The fill conveys state, so forced colours must not replace it. */
     forced-color-adjust: none;
   }
   .applied {
@@ -99,7 +99,7 @@ export const gridStyles = [
       display: grid;
       justify-content: center;
     }
-    /* They move with the entries, without moving anything else. */
+    /* A transform moves the marks with the entries, without affecting the layout. */
     .marks span {
       inset-inline-start: 0;
       translate: calc(var(--column) * var(--cell));
@@ -140,7 +140,7 @@ export const gridStyles = [
     [role='gridcell'] span {
       font-weight: 400;
     }
-    /* It keeps its line while it is empty, so that the term stays in place when the content arrives. */
+    /* Reserves a line, so that the term stays in place when the content arrives. */
     bdi {
       min-block-size: 1.2em;
       max-inline-size: 100%;
@@ -150,7 +150,7 @@ export const gridStyles = [
       line-height: 1.2;
       letter-spacing: -0.04em;
     }
-    /* The writes of clients stand out. */
+    /* Internal entries are muted, so that client writes stand out. */
     .internal {
       border-width: 1px;
       color: var(--ink-soft);

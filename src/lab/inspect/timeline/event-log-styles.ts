@@ -20,7 +20,7 @@ export const styles = css`
   }
   .scroller {
     block-size: 20rem;
-    /* The component keeps the reader's place itself. The browser would move it a second time. */
+    /* The component preserves the scroll position. Scroll anchoring would adjust it twice. */
     overflow-anchor: none;
     contain: strict;
   }
@@ -37,8 +37,7 @@ export const styles = css`
   .rows {
     position: relative;
   }
-  /* Each row has its own transform. So the list can follow the end while the oldest rows go, without a new
-     layout. */
+  /* Transforms position the rows, so that removing the oldest ones needs no new layout. */
   .row {
     position: absolute;
     inset-inline: 0;

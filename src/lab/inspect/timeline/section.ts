@@ -35,7 +35,7 @@ export class TimelineSection extends LitElement {
       :host {
         scroll-margin-block-start: 4rem;
       }
-      /* Growing numbers move nothing. */
+      /* Reserves two lines, so that longer numbers cause no layout shift. */
       .flights {
         min-block-size: 2lh;
       }

@@ -11,7 +11,7 @@ export const styles = css`
     display: inline-flex;
     gap: 2px;
   }
-  /* It keeps its room, so that the first election or error moves nothing. */
+  /* Reserves space, so that the first election or error causes no layout shift. */
   .pair.unused {
     visibility: hidden;
   }
@@ -69,7 +69,7 @@ export const styles = css`
       min-block-size: 2lh;
     }
   }
-  /* Room for an event of three lines, so that choosing one moves nothing. */
+  /* Reserves three lines, so that selecting an event causes no layout shift. */
   .chosen {
     display: grid;
     gap: var(--gap-1);

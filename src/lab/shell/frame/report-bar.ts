@@ -38,7 +38,7 @@ export class ReportBar extends LitElement {
         align-items: center;
         gap: var(--gap-3);
       }
-      /* A command that ends at once should not flash. */
+      /* Delays the indicator, so that it does not flash for a fast command. */
       .running {
         animation: appear 0s 400ms both;
       }

@@ -24,7 +24,7 @@ export const belowStyles = css`
     inline-size: 1.6em;
     block-size: 1.2em;
   }
-  /* A panel takes its own room, so that it covers nothing. */
+  /* The panel stays in the normal flow, so that it covers nothing. */
   .panel {
     padding: var(--gap-3);
     border: 1px solid var(--line);

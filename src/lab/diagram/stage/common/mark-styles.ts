@@ -33,7 +33,7 @@ export const markStyles = css`
     background: var(--bad);
     color: var(--surface);
   }
-  /* The stage shows another moment than the present. */
+  /* The stage shows a past moment. */
   .past .logs {
     border-style: dashed;
     border-color: var(--line-strong);

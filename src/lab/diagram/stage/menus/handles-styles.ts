@@ -50,7 +50,7 @@ export const handleStyles = css`
   .handle.cut {
     --tone: var(--bad);
   }
-  /* Messages pass beneath a button that mends. */
+  /* Messages pass beneath the button that heals a link. */
   .handle:has(button:nth-child(2)) {
     z-index: 5;
   }

@@ -4,15 +4,15 @@ export const menuStyles = css`
   .remedy {
     z-index: 5;
   }
-  /* It fills the area that was kept free for it. A wide font takes from the space around the word. */
+  /* The button fills its reserved area. The small padding leaves space for a wide font. */
   .remedy button {
     min-inline-size: calc(var(--width) * var(--em));
     padding-inline: 0.25em;
   }
-  /* It stays within the ring's width, and grows away from its object. */
+  /* The menu stays within the ring's width, and grows away from its target. */
   .stage .ring > .menu {
     --left: calc(var(--x) * var(--em));
-    /* It is centred, unless wide words would put its first choice far from the object. */
+    /* Centres the menu, unless wide labels would put its first item far from the target. */
     --before: min(50%, (var(--object-width) / 2 + 7) * var(--em));
     --lift: 0%;
     z-index: 6;

@@ -13,7 +13,7 @@ export const boxStyles = css`
     border-radius: 0.45em;
     font: 600 var(--stage-small, 0.87em) / 1.05 var(--mono);
     transition: background-color 250ms;
-    /* Its fill carries the meaning. */
+    /* The fill conveys state, so forced colours must not replace it. */
     forced-color-adjust: none;
   }
   .box.write {

@@ -16,7 +16,7 @@ export const cardFactsStyles = css`
     font: 600 1.1em/1.3 var(--mono);
     text-overflow: ellipsis;
   }
-  /* A key of wide characters also leaves room for its value. */
+  /* Limits the key's width, so that wide characters cannot hide the value. */
   .value bdi:first-child {
     display: inline-block;
     max-inline-size: calc((var(--key-room) + 0.5) * 1ch);
@@ -38,7 +38,7 @@ export const cardFactsStyles = css`
     color: var(--ink-soft);
     font: var(--stage-small, 0.9em) / 1.3 var(--font);
   }
-  /* It takes no room of the grid, so that nothing moves when it comes. */
+  /* Positioned outside the grid's flow, to avoid a layout shift when it appears. */
   .source {
     position: absolute;
     inset: auto 0.2em 0.45em calc(var(--em) * 0.8);

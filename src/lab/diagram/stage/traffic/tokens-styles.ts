@@ -1,7 +1,7 @@
 import { css } from 'lit';
 
 export const tokenStyles = css`
-  /* What moves within a layer does not lay out the stage again. */
+  /* Movement within a layer does not trigger a layout of the stage. */
   .layer {
     position: absolute;
     inset: 0;
