@@ -16,7 +16,8 @@ export interface Test {
 }
 
 /** The tests of other code than the library run only on request. */
-const OF_OTHER_CODE = /^tests\/unit\/(docs\.|(bindings|check|lab|scripts|signaling|tools|trace)\/)/;
+const OF_OTHER_CODE =
+  /^tests\/unit\/(docs\.|(cli|instruments\/(check|trace)|lab|library\/bindings|scripts|signaling|tools)\/)/;
 /** The process of a bundle lacks jsdom, and cannot replace a module. */
 const NEEDS_VITEST = /@vitest-environment|\bvi\.(mock|doMock)\(/;
 /** The other tests of the simulator are long, and these run it one seed at a time. */
