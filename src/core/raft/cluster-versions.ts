@@ -52,9 +52,9 @@ export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks)
   if (options.level <= current || log.termAt(raft.commitIndex) !== raft.term) return null;
   // A transfer's target needs the whole log. One more entry could make it lose the election.
   if (isTransferring(raft)) return null;
-  const leaderTimeoutTicks = options.replaceVoterTicks ?? MAX_SILENCE_MS / options.tickMs;
+  const maxSilenceTicks = options.replaceVoterTicks ?? MAX_SILENCE_MS / options.tickMs;
   const there = allMembers(configurationInForce(raft).configuration).filter(
-    ({ id }) => id === raft.id || silentTicks(leadership, id, at) <= leaderTimeoutTicks,
+    ({ id }) => id === raft.id || silentTicks(leadership, id, at) <= maxSilenceTicks,
   );
   const read = there.map(({ id }) => (id === raft.id ? options.level : versionOf(raft, id)));
   const next = Math.min(options.level, raft.rules.commonVersion(read));

@@ -222,8 +222,8 @@ function isLost(raft: Raft, leader: MemberId, { operation, stage }: PendingReque
   if (!isRepeatable(operation)) return false;
   if (stage.kind === 'accepted') return raft.leadership === null;
   if (stage.kind !== 'forwarded') return false;
-  const leaderTimeoutTicks = raft.election.timeoutRange[0] + (stage.graceTicks ?? 0);
-  return stage.to !== leader || stage.atTick + leaderTimeoutTicks <= raft.ticks;
+  const forwardTimeoutTicks = raft.election.timeoutRange[0] + (stage.graceTicks ?? 0);
+  return stage.to !== leader || stage.atTick + forwardTimeoutTicks <= raft.ticks;
 }
 
 export function handleForwardResponse(raft: Raft, message: ForwardResponse): void {

@@ -14,11 +14,11 @@ import { TurnToEvent } from './lesson.ts';
 import { openingLink } from './opening-link.ts';
 
 /** Stores the lessons that the user has seen, shared by all tabs of this origin. */
-const KEY = STORAGE_KEYS.labLessons.key();
+const SEEN_KEY = STORAGE_KEYS.labLessons.key();
 
 function seenLessons(): readonly string[] {
   try {
-    const stored: unknown = JSON.parse(localStorage.getItem(KEY) ?? '[]');
+    const stored: unknown = JSON.parse(localStorage.getItem(SEEN_KEY) ?? '[]');
     return Array.isArray(stored) ? stored.filter((name) => typeof name === 'string') : [];
   } catch {
     return []; // storage is unavailable, or the value is not valid JSON
@@ -29,7 +29,7 @@ function rememberLesson(name: string): void {
   const seen = seenLessons();
   if (seen.includes(name)) return;
   try {
-    localStorage.setItem(KEY, JSON.stringify([...seen, name]));
+    localStorage.setItem(SEEN_KEY, JSON.stringify([...seen, name]));
   } catch {
     // Without storage, the flag lasts until the page is closed.
   }

@@ -13,10 +13,10 @@ export function whyTooEarly(
   nodeOf: (id: MemberId) => SimNode | undefined,
 ): string | null {
   const { raft } = leader;
-  const leaderTimeoutTicks = raft.options.replaceVoterTicks ?? Number.POSITIVE_INFINITY;
+  const maxSilenceTicks = raft.options.replaceVoterTicks ?? Number.POSITIVE_INFINITY;
   for (const { id } of allMembers(configurationInForce(raft).configuration)) {
     const { heardAtTick = raft.ticks } = raft.leadership?.progress.get(id) ?? {};
-    const isGone = id !== leader.id && raft.ticks - heardAtTick > leaderTimeoutTicks;
+    const isGone = id !== leader.id && raft.ticks - heardAtTick > maxSilenceTicks;
     const read = nodeOf(id)?.level ?? clusterVersion;
     if (!isGone && read < clusterVersion)
       return `${leader.id} raises the cluster version to ${clusterVersion}, but ${id} supports only ${read}`;

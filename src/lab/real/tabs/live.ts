@@ -91,7 +91,7 @@ export class LiveFeed {
   /** When each pending poll was sent, so that a slow node is not flooded with requests. */
   readonly #asked = new Map<string, number>();
   readonly #turns = new WatchTurns();
-  readonly #pace = new Pace({ ask: (rounds) => this.#ask(rounds), mayQuiesce: () => this.#mayQuiesce() });
+  readonly #pace = new Pace({ ask: (rounds) => this.#ask(rounds), maySlowDown: () => this.#maySlowDown() });
   #gathering: ReturnType<typeof setTimeout> | undefined;
 
   constructor(private readonly deps: LiveDeps) {}
@@ -251,7 +251,7 @@ export class LiveFeed {
   }
 
   /** Larger clusters are polled round-robin, which is already slow enough for each node. */
-  #mayQuiesce(): boolean {
+  #maySlowDown(): boolean {
     return this.deps.others().length <= AT_ONCE && !this.deps.needsQuickPace();
   }
 

@@ -9,7 +9,7 @@ export interface PaceDeps {
   /** Polls the nodes. `rounds` is the number of fast intervals that this poll covers. */
   ask(rounds: number): void;
   /** Return false to keep polling fast while the cluster is idle. */
-  mayQuiesce(): boolean;
+  maySlowDown(): boolean;
 }
 
 /** Schedules polling: fast while the cluster is active, and slow while it is idle. */
@@ -42,7 +42,7 @@ export class Pace {
 
   #round(): void {
     const rounds = this.#state === 'resting' ? ROUNDS_AT_REST : 1;
-    const rests = performance.now() - this.#newsAt >= LINGER_MS && this.deps.mayQuiesce();
+    const rests = performance.now() - this.#newsAt >= LINGER_MS && this.deps.maySlowDown();
     this.#state = rests ? 'resting' : 'quick';
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#round(), rests ? ROUNDS_AT_REST * QUICK_MS : QUICK_MS);
