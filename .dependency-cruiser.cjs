@@ -117,6 +117,7 @@ module.exports = {
       from: { path: CORE },
       to: { pathNot: [CORE, '^node_modules/fflate/'] },
     },
+    only('shared/base', [CORE], 'Small parts that the page and the worker share.'),
     only('shared/config', [CORE], 'The schema names message types.'),
     only('shared/text', [], 'Reads text files, for the page, the server and the commands.'),
     only(
@@ -167,7 +168,7 @@ module.exports = {
     ),
     only(
       'test-kits',
-      ['^src/(core|shared|node|instruments|library)/', '^src/sim/platform/'],
+      ['^src/(core|shared|node|instruments)/', '^src/library/(?!actions/|bindings/)', '^src/sim/platform/'],
       'The test kits of apps need only the simulated browser, and none of the scenarios.',
     ),
     only(
@@ -175,6 +176,13 @@ module.exports = {
       ['^src/(core|shared|node|instruments|sim)/', '^src/tab/index\\.ts$', PROTOCOL],
       'The lab runs a plain cluster, without rooms.',
     ),
+    {
+      name: 'only-workers-open-replicas',
+      comment: 'A page only finds and deletes the OPFS files of a room.',
+      severity: 'error',
+      from: { path: '^src/(tab|library)/', pathNot: '^src/library/worker/' },
+      to: { path: '^src/node/storage/', pathNot: '^src/node/storage/opfs\\.ts$' },
+    },
     {
       name: 'one-seam',
       comment:
