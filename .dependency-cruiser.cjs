@@ -245,7 +245,7 @@ module.exports = {
           '^src/cli/',
           '^src/library/bindings/vite',
           '^src/test-kits/simulated/',
-          '^src/test-kits/playwright/(index|evidence|digest)\\.ts$',
+          '^src/test-kits/playwright/(index|evidence|digest|saved-login)\\.ts$',
         ],
       },
       to: { dependencyTypes: ['core'] },

@@ -16,8 +16,13 @@ export type TabraftTest =
 export function createTest(findScripts: () => KitScripts | Promise<KitScripts>): TabraftTest {
   return base.extend<TabraftFixtures>({
     tabraft: [
-      async ({ browser, context }, use, info) => {
-        const pages = new Pages(browser, await findScripts(), Math.floor(Math.random() * MAX_SEED));
+      async ({ browser, context, storageState }, use, info) => {
+        const pages = new Pages(
+          browser,
+          await findScripts(),
+          Math.floor(Math.random() * MAX_SEED),
+          storageState,
+        );
         await pages.attach(context);
         await use(pages);
         let hasFailed = info.status === 'failed' || info.status === 'timedOut';

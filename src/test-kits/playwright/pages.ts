@@ -4,6 +4,7 @@ import { TestSession } from '../conductor/session.ts';
 import { BINDING, KEEPER, WORKER_PATH, type PageMessage } from './bridge.ts';
 import { digestOf } from './digest.ts';
 import { PageTab } from './page-tab.ts';
+import { loginOf, type StorageState } from './saved-login.ts';
 import type { PageOptions, Tabraft } from './types.ts';
 
 /** `Date.now` counts whole milliseconds, and Firefox adds up to one more of jitter. */
@@ -33,6 +34,7 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
     private readonly browser: Browser,
     private readonly scripts: KitScripts,
     seed: number,
+    private readonly storageState?: StorageState,
   ) {
     const now = (): number => performance.now();
     const sleep = (delayMs: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, delayMs));
@@ -129,7 +131,8 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
   }
 
   async #addPerson(): Promise<BrowserContext> {
-    const context = await this.browser.newContext();
+    const options = this.storageState ? { storageState: await loginOf(this.storageState) } : {};
+    const context = await this.browser.newContext(options);
     this.#people.push(context);
     await this.attach(context);
     return context;
