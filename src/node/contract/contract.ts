@@ -356,6 +356,10 @@ export type PageRequest =
     }
   /** Asks for the worker's date. `askedOn` is the page's date, which the response repeats. */
   | { readonly type: 'date'; readonly askedOn: number }
+  /** The holder of the request with the id `lock` has read its signal for the first time. */
+  | { readonly type: 'polled'; readonly lock: number; readonly name: string }
+  /** The page has received a lease term with `needsReceipt`, so it is not blocked. */
+  | { readonly type: 'receipt' }
   /** The page sends this once for each `lock`, whatever its outcome was. */
   | { readonly type: 'release'; readonly id: number };
 
@@ -365,7 +369,12 @@ export type NodeEvent =
   | { readonly type: 'date'; readonly askedOn: number; readonly date: number }
   /** A transfer that the tab's calls may be waiting for has advanced. */
   | { readonly type: 'progress' }
-  | { readonly type: 'lease'; readonly session: number; readonly term: LeaseTerm };
+  | {
+      readonly type: 'lease';
+      readonly session: number;
+      readonly term: LeaseTerm;
+      readonly needsReceipt?: true;
+    };
 
 /**
  * The page's response: it is ready for the next message, or it ends the watch. `now` asks for a message even if no

@@ -3,6 +3,7 @@ import type { Timeout } from '../../shared/base/deadline.ts';
 import type { LockMessage, Release } from '../calls/held-locks.ts';
 import type { CopyStanding, NodeEvent, PageRequest, SeenWrite } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
+import { BlockedHolders } from './blocked-holders.ts';
 import { PageWatchdog } from './page-watchdog.ts';
 import { Watches, type MarkAt, type ServedWatch } from './watches.ts';
 
@@ -11,6 +12,12 @@ const WATCH_READ_MS = 1000;
 const WATCH_RETRY_MS = 100;
 /** A watch that needs a majority gives each read up to this long, which suits the slowest network. */
 const CONFIRM_MS = 30_000;
+
+const BLOCKED = {
+  outcome: 'failed',
+  code: 'session-expired',
+  reason: 'This page did not respond while another tab was waiting, so its lock was released.',
+} as const;
 
 /** A watch that waits for its first read. */
 interface StartingWatch {
@@ -27,6 +34,7 @@ export class Subscriptions {
   postSeen: (write: SeenWrite) => void = () => undefined;
   readonly watches: Watches;
   readonly #watchdog: PageWatchdog;
+  readonly #holders: BlockedHolders;
   readonly #releases = new Map<number, Release>();
   /** Watches that accept an early state, while this node has none to show. */
   readonly #withoutCopy = new Set<StartingWatch>();
@@ -43,7 +51,16 @@ export class Subscriptions {
     this.watches = new Watches(replica.values, clock, markAt);
     this.#watchdog = new PageWatchdog(replica, clock);
     replica.values.listener = this.watches;
-    replica.lease.onTerm = (term, session) => this.post({ type: 'lease', session, term });
+    this.#holders = new BlockedHolders({
+      clock,
+      post: (event) => this.post(event),
+      isContended: (name) =>
+        replica.values.locks
+          .queueOf(name)
+          .some(({ token, owner }) => token === null && owner !== replica.lease.id),
+      revoke: (id) => this.#revoke(id),
+    });
+    replica.lease.onTerm = (term, session) => this.#holders.onTerm(term, session);
   }
 
   handle(request: PageRequest): void {
@@ -57,7 +74,15 @@ export class Subscriptions {
       case 'watchdog':
         this.#watchdog.set(request.instructions);
         return;
+      case 'polled':
+        this.#holders.polled.set(request.lock, request.name);
+        return;
+      case 'receipt':
+        this.#holders.resume();
+        return;
       case 'date':
+        // A withheld term may predate a sleep, and the page trusts the terms that follow this response.
+        this.#holders.resume();
         this.post({ ...request, date: this.replica.lease.date() });
         return;
       case 'watch':
@@ -72,6 +97,7 @@ export class Subscriptions {
         return;
       }
       case 'release':
+        this.#holders.polled.delete(request.id);
         this.#releases.get(request.id)?.(() => this.post({ type: 'released', id: request.id }));
         this.#releases.delete(request.id);
     }
@@ -97,8 +123,16 @@ export class Subscriptions {
   }
 
   close(): void {
+    this.#holders.cancel();
     this.#withoutCopy.clear();
     this.watches.close();
+  }
+
+  /** The page still sends its own `release`, and gets the confirmation then. */
+  #revoke(id: number): void {
+    this.#holders.polled.delete(id);
+    this.post({ type: 'lost', id, failure: BLOCKED });
+    this.#releases.get(id)?.(() => undefined);
   }
 
   #onLock(id: number, message: LockMessage): void {

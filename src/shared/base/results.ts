@@ -23,5 +23,5 @@ export const OUT_OF_TOUCH: Failure = {
   outcome: 'failed',
   code: 'session-expired',
   reason:
-    'This tab has lost the lock: it was disconnected for too long, its device slept, or the clock changed.',
+    'This tab has lost the lock: it was blocked or disconnected for too long, its device slept, or the clock changed.',
 };

@@ -86,13 +86,16 @@ export class LeaseGuard {
   }
 
   /**
-   * Calls `lose` when the lease runs out, and at the latest when the holder reads `signal`. Returns a function that
-   * stops the guard.
+   * Calls `lose` when the lease runs out, and at the latest when the holder reads `signal`. The first read also
+   * calls `onPolled`. Returns a function that stops the guard.
    */
-  guard(signal: AbortSignal, lose: () => void): () => void {
+  guard(signal: AbortSignal, lose: () => void, onPolled?: () => void): () => void {
     let isGuarding = true;
+    let isPolled = false;
     const isAborted = (): boolean => {
       if (isGuarding && !this.isValid) lose();
+      if (isGuarding && !isPolled) onPolled?.();
+      isPolled = true;
       return Reflect.get(AbortSignal.prototype, 'aborted', signal);
     };
     const throwIfAborted = (): void => {

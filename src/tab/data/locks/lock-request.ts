@@ -8,6 +8,8 @@ import type { LockArguments } from './lock-arguments.ts';
 export interface LockRequestDeps {
   readonly clock: DeviceClock;
   readonly lease: LeaseGuard;
+  /** The holder has read its signal for the first time. */
+  onPolled(request: PageLockRequest): void;
   /** Removes the request from the cluster. Resolves once that is confirmed, or cannot be. */
   release(request: PageLockRequest): Promise<void>;
 }
@@ -46,7 +48,11 @@ export class PageLockRequest {
     const { signal } = this.#lost;
     this.#cleanUp();
     this.stage = 'holding';
-    this.#cleanUp = this.deps.lease.guard(signal, () => this.lose(OUT_OF_TOUCH.reason));
+    this.#cleanUp = this.deps.lease.guard(
+      signal,
+      () => this.lose(OUT_OF_TOUCH.reason),
+      () => this.deps.onPolled(this),
+    );
     // The caller may tell another tab that the lock is free, so the result waits for the release.
     this.#run({ name, mode: wish.mode, token, signal })
       .finally(() => this.#end())

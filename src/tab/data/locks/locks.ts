@@ -60,6 +60,7 @@ export class ClusterLocks implements LockManager {
     const request = new PageLockRequest(given, {
       clock,
       lease: this.#lease,
+      onPolled: (holding) => this.#onPolled(holding),
       release: (over) => this.#release(over),
     });
     if (given.wish.ifAvailable)
@@ -84,6 +85,7 @@ export class ClusterLocks implements LockManager {
   }
 
   onEvent(event: Exclude<NodeEvent, { type: 'progress' }>): void {
+    if (event.type === 'lease' && event.needsReceipt) this.deps.calls.node?.post({ type: 'receipt' });
     if (event.type === 'lease' || event.type === 'date') {
       if (event.type === 'lease') this.#lease.extend(event.term);
       else this.#lease.compareDates(event.askedOn, event.date);
@@ -130,6 +132,13 @@ export class ClusterLocks implements LockManager {
     if (request.stage !== 'waiting' || token === null || !this.#lease.isFresh) return;
     endWaitOf(attempt);
     request.grant(token);
+  }
+
+  /** The message bypasses the call queue, because the page may block before that queue advances. */
+  #onPolled(request: PageLockRequest): void {
+    const attempt = this.#attempts.get(request);
+    if (attempt === undefined) return;
+    this.deps.calls.node?.post({ type: 'polled', lock: attempt.id, name: storedName(request.given.name) });
   }
 
   /** This page's later requests for the lock move to the end of the queue, too. So they keep their order. */

@@ -1,0 +1,67 @@
+import type { Clock } from '../../shared/base/clock.ts';
+import type { NodeEvent } from '../contract/contract.ts';
+import type { LeaseTerm } from '../session/lease.ts';
+
+interface BlockedHoldersDeps {
+  readonly clock: Clock;
+  post(event: NodeEvent): void;
+  /** Whether another tab is queued for the lock. */
+  isContended(name: string): boolean;
+  /** Tells the page that its request has lost the lock, and releases the lock. */
+  revoke(id: number): void;
+}
+
+/**
+ * Passes lease terms to the page, and hands over the contended locks of a blocked page whose holders poll their
+ * signals. Such a holder aborts as soon as it runs again, so keeping its lock would only delay the other tabs
+ * (docs/decisions/leases.md).
+ */
+export class BlockedHolders {
+  /** The names of the locks whose holders poll their signals, by request id. */
+  readonly polled = new Map<number, string>();
+  /** Every term that was posted to the page has ended by this time. No lock may be revoked earlier. */
+  #promisedUntil = -Infinity;
+  /** Null: no receipt is outstanding. */
+  #cancelRevocation: (() => void) | null = null;
+  /** The newest term that was confirmed while a receipt was outstanding. */
+  #withheld: { readonly term: LeaseTerm; readonly session: number; readonly at: number } | null = null;
+
+  constructor(private readonly deps: BlockedHoldersDeps) {}
+
+  onTerm(term: LeaseTerm, session: number): void {
+    const { clock } = this.deps;
+    const now = clock.now();
+    if (this.#cancelRevocation !== null) {
+      this.#withheld = { term, session, at: now };
+      return;
+    }
+    this.#promisedUntil = Math.max(this.#promisedUntil, now + term.leftMs);
+    const needsReceipt = this.#contended().length > 0;
+    if (needsReceipt)
+      this.#cancelRevocation = clock.after(Math.ceil(this.#promisedUntil - now), () => {
+        for (const id of this.#contended()) this.deps.revoke(id);
+        // The page's other locks need the later terms, which it receives after the revocations.
+        this.resume();
+      });
+    this.deps.post({ type: 'lease', session, term, ...(needsReceipt && { needsReceipt }) });
+  }
+
+  /** Stops waiting for a receipt, and posts the term that was withheld. */
+  resume(): void {
+    const withheld = this.#withheld;
+    this.cancel();
+    if (withheld === null) return;
+    const { term, session, at } = withheld;
+    this.onTerm({ ...term, leftMs: term.leftMs - (this.deps.clock.now() - at) }, session);
+  }
+
+  cancel(): void {
+    this.#cancelRevocation?.();
+    this.#cancelRevocation = null;
+    this.#withheld = null;
+  }
+
+  #contended(): number[] {
+    return [...this.polled].filter(([, name]) => this.deps.isContended(name)).map(([id]) => id);
+  }
+}

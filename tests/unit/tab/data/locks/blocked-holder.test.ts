@@ -1,0 +1,83 @@
+import { describe, expect, it } from 'vitest';
+import { BlockedHolders } from '../../../../../src/node/operations/blocked-holders.ts';
+import { Holder } from '../../../../support/lock-holder.ts';
+import { ManualClock } from '../../../../support/manual-clock.ts';
+import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';
+
+async function holdAndPoll({ cluster }: OpenTab, name = 'job') {
+  const holder = new Holder(cluster.locks, {}, name);
+  const { signal } = await holder.granted;
+  signal.throwIfAborted();
+  return { holder, signal };
+}
+
+describe('a blocked page', () => {
+  it.each([
+    ['the leader', 0, 500],
+    ['a follower', 1, 500],
+    ['a follower in an idle room', 1, 20_000],
+  ] as const)('of %s hands over a polled, contended lock, and keeps its others', (_, at, quietMs) =>
+    inTabs(async (tabs) => {
+      const all = await tabs.openThree();
+      const blocked = all[at];
+      const { holder, signal } = await holdAndPoll(blocked);
+      const uncontended = await holdAndPoll(blocked, 'uncontended');
+      const unpolled = new Holder(blocked.cluster.locks, {}, 'unpolled');
+      await unpolled.granted;
+      const waiting = ['job', 'unpolled'].map((name) => new Holder(all[2].cluster.locks, {}, name));
+      await tabs.sleep(quietMs);
+
+      blocked.tab.page.freeze();
+      await tabs.sleep(13_000);
+      expect(waiting.map(({ calls }) => calls.length)).toEqual([1, 0]);
+      expect(signal.aborted).toBe(true);
+      await tabs.sleep(12_000);
+      blocked.tab.page.thaw();
+      await tabs.sleep(1000);
+      expect(await holder.ended).toMatchObject({ name: 'AbortError' });
+      expect([await unpolled.release(), await uncontended.holder.release()]).toEqual([
+        'released',
+        'released',
+      ]);
+    })(),
+  );
+
+  it(
+    'keeps a polled, contended lock through a series of short dialogs',
+    inTabs(async (tabs) => {
+      const [leader, blocked] = await tabs.openThree();
+      const { signal } = await holdAndPoll(blocked);
+      const next = new Holder(leader.cluster.locks);
+      for (let dialogs = 0; dialogs < 8; dialogs += 1) {
+        await tabs.sleep(300);
+        blocked.tab.page.freeze();
+        await tabs.sleep(3000);
+        blocked.tab.page.thaw();
+        expect([signal.aborted, next.calls.length]).toEqual([false, 0]);
+      }
+    }),
+  );
+});
+
+it('a lock is revoked after every posted term has ended, and before a later term is posted', () => {
+  const clock = new ManualClock();
+  const events: unknown[] = [];
+  const holders: BlockedHolders = new BlockedHolders({
+    clock,
+    post: (event) => events.push(event.type === 'lease' && event.term.leftMs),
+    isContended: () => true,
+    revoke(id) {
+      holders.polled.delete(id);
+      events.push('revoked');
+    },
+  });
+  holders.onTerm({ leftMs: 9000, endsAt: 9000 }, 1);
+  holders.polled.set(1, 'job');
+  holders.onTerm({ leftMs: 7000, endsAt: 7000 }, 1);
+  clock.advance(5000);
+  holders.onTerm({ leftMs: 9000, endsAt: 14_000 }, 1);
+  clock.advance(3999);
+  expect(events).toEqual([9000, 7000]);
+  clock.advance(1);
+  expect([events, clock.pendingTimers]).toEqual([[9000, 7000, 'revoked', 5000], 0]);
+});
