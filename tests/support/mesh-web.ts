@@ -46,9 +46,11 @@ export class SteeredConnection extends SimConnection {
   }
 
   protected override gather(): void {
-    const { hasInterface, candidateTypes, iceErrors } = this.web;
+    const { hasInterface, candidateTypes, candidateAddress, iceErrors } = this.web;
     for (const type of hasInterface ? candidateTypes : [])
-      this.onicecandidate?.({ candidate: { candidate: `candidate:1 1 udp 1 192.0.2.1 9 typ ${type}` } });
+      this.onicecandidate?.({
+        candidate: { candidate: `candidate:1 1 udp 1 ${candidateAddress} 9 typ ${type}` },
+      });
     for (const error of iceErrors) this.onicecandidateerror?.(error);
   }
 }
@@ -75,6 +77,7 @@ export class SteeredWeb {
   /** False: ICE finds no candidate. */
   hasInterface = true;
   candidateTypes = ['host'];
+  candidateAddress = '192.0.2.1';
   iceErrors: { url: string; errorCode: number; errorText: string }[] = [];
   stats: Record<string, object> = {};
   /** Why the browser creates no connection. */

@@ -18,12 +18,13 @@ import type { ForkSources, StatusSources } from './status-sources.ts';
 
 const NO_CONNECTION =
   'Another tab is open, but this tab cannot connect to it. The network may block connections between devices.';
+const NO_SIGNALING = 'This page has no signaling server, so it cannot find tabs in other browsers.';
 const SILENT_SIBLING = 'Another tab in this browser is not responding. Switch to that tab once, or close it.';
 const PERMISSION = {
   prompt:
-    'The browser is asking whether this page may use the local network. Allow that to reach the other tabs.',
+    'This tab cannot connect to another tab. If the browser asks for access to the local network, allow it.',
   denied:
-    'The browser is blocking access to the local network. Allow it in the site’s settings to reach the other tabs.',
+    'The browser is blocking access to the local network, which this tab may need to reach the others. Allow it in the site’s settings.',
 };
 const OUTDATED = 'This page runs an older version of the app and cannot run actions.';
 const FORK_CAUSES = {
@@ -136,9 +137,10 @@ function whileJoining(sources: StatusSources): Problem {
   if (unconnected !== null) return follow(unconnected);
   if (!isLinked || (findsNoCopy && sources.isOutageLong)) {
     const search = 'This tab is looking for other tabs in its cluster. At least one must be open.';
+    if (sources.signaling.state === 'none')
+      return { message: `${search} ${NO_SIGNALING}`, advice: sources.isOutageLong ? 'ask-owner' : 'wait' };
     const lost = lossOf(sources.signaling);
-    const hasList = ['connected', 'none'].includes(sources.signaling.state);
-    const isAlone = hasList && (listed.length === 0 || isLinked);
+    const isAlone = sources.signaling.state === 'connected' && (listed.length === 0 || isLinked);
     if (!isAlone || !sources.isOutageLong) return wait(withReason(search, lost));
     return {
       message: `${search} Ask the room’s owner to open it, or for the new link.`,
@@ -161,7 +163,7 @@ function duringOutage(outage: Outage, sources: StatusSources): Problem {
   const isOnline = cause === 'cut-off' && sources.signaling.state === 'connected';
   const message = withReason(
     isOnline ? describeSilent(outage) : describeOutage(outage),
-    lossOf(sources.signaling) ?? whyUnconnected(sources),
+    lossOf(sources.signaling) ?? whyUnconnected(sources) ?? whyUndiscoverable(outage, sources),
   );
   if (cause === 'others-left' || cause === 'keeper-away') return withoutMajority(message, cause, sources);
   return { message, advice: OUTAGE_ADVICE[cause] };
@@ -185,6 +187,14 @@ function whileReady(sources: StatusSources): Problem | null {
 function whyUnconnected({ permission, failedConnections }: StatusSources): string | null {
   if (permission) return PERMISSION[permission];
   return failedConnections > 0 ? NO_CONNECTION : null;
+}
+
+/** Without a signaling server, a voter in another browser seems to have left even while it is open. */
+function whyUndiscoverable({ missing, needed }: Outage, { signaling, status }: StatusSources): string | null {
+  const stored = status?.voting?.siblings?.stored;
+  if (signaling.state !== 'none' || needed === 0 || stored === undefined) return null;
+  const isElsewhere = status?.members.some(({ id, name }) => missing.includes(name) && !stored.includes(id));
+  return isElsewhere === true ? NO_SIGNALING : null;
 }
 
 function spaceMessage({ quota = 'ample', fullMembers }: RoomStatus): string | null {

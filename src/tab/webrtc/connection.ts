@@ -1,5 +1,5 @@
 import type { Instance, SignalData } from 'simple-peer';
-import { noteCandidate, UNAUTHORIZED, usesTurn, type IceReport } from './ice-report.ts';
+import { hasIpAddress, noteCandidate, UNAUTHORIZED, usesTurn, type IceReport } from './ice-report.ts';
 import type { MeshWeb } from './mesh-web.ts';
 import { untilAnswered } from './network-permission.ts';
 import { Path } from '../net/path.ts';
@@ -82,6 +82,8 @@ export class Connection extends Path {
   #isOpen = false;
   #isDisturbed = false;
   #isClosed = false;
+  /** The other side has sent a candidate that needs no name resolution. */
+  #knowsIpAddress = false;
 
   constructor({ web, link, initiator, iceServers, addChannel, carriedWithinMs }: ConnectionOptions) {
     super();
@@ -152,6 +154,7 @@ export class Connection extends Path {
   signal(data: SignalData): void {
     if (this.#isClosed) return;
     noteCandidate(this.ice.other, data);
+    this.#knowsIpAddress ||= hasIpAddress(data);
     if (data.type === 'candidate')
       this.#cancelPermissionCheck ??= this.#web.clock.after(HELD_BACK_MS, () => void this.#checkPermission());
     try {
@@ -214,18 +217,26 @@ export class Connection extends Path {
     this.onDisturbed(isDisturbed);
   }
 
-  /** The timeout is suspended while the browser prompts its user. */
+  /** The timeout is suspended while the browser may be prompting its user. */
   async #checkPermission(): Promise<void> {
     if (!this.#isHeldBack()) return;
     const permission = await this.#web.queryNetworkPermission();
     if (permission === null || !this.#isHeldBack()) return;
-    this.onPermission(permission.state);
+    this.#reportPermission(permission.state);
     if (permission.state !== 'prompt') return;
     this.#cancelTimeout();
     await untilAnswered(this.#web.clock, permission, ANSWER_TIMEOUT_MS);
     if (this.#isClosed || this.#isOpen) return;
-    this.onPermission(permission.state);
+    this.#reportPermission(permission.state);
     this.#cancelTimeout = this.#web.clock.after(ANSWERED_MS, () => this.close());
+  }
+
+  /**
+   * `prompt` is also the state of a site that has never asked, and ICE also stays `new` if it cannot resolve an mDNS
+   * name. So only an IP address that ICE does not try is evidence of a prompt.
+   */
+  #reportPermission(state: PermissionState): void {
+    if (state !== 'prompt' || this.#knowsIpAddress) this.onPermission(state);
   }
 
   #isHeldBack(): boolean {

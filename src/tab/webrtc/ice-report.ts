@@ -57,3 +57,8 @@ export function noteCandidate(types: string[], signal: object): void {
   const [, type] = / typ (\w+)/.exec(JSON.stringify(signal)) ?? [];
   if (type !== undefined && !types.includes(type)) types.push(type);
 }
+
+/** Whether a signal has a candidate with an IP address, rather than an mDNS name. */
+export function hasIpAddress(signal: object): boolean {
+  return / [\da-f.:]+ \d+ typ /i.test(JSON.stringify(signal));
+}

@@ -60,6 +60,10 @@ export const PROBLEMS: Readonly<Record<GuestCode, Problem & { readonly phase: Gu
   removed: { phase: 'revoked', advice: 'ask-owner', message: 'A host has removed you from this room.' },
 };
 
+/** Replaces the message of `no-host` for a guest that cannot know about hosts elsewhere. */
+const NO_SIGNALING =
+  'No host has this room open in this browser. This page has no signaling server, so it cannot find other hosts.';
+
 /** If members give different reasons, the first of this list is shown. */
 const REFUSALS: readonly (RefusalReason & GuestCode)[] = [
   'no-quorum',
@@ -93,7 +97,7 @@ export function statusOf(facts: GuestFacts): GuestStatus {
   const state = stateOf(facts);
   const isProblem = state !== 'joining' && state !== 'ready' && state !== 'closed';
   const { phase, message, advice } = isProblem
-    ? PROBLEMS[state]
+    ? problemOf(state, dialer)
     : { phase: state, message: null, advice: null };
   const remedy = remedyOf(state, facts);
   // A guest with outdated actions is still served.
@@ -108,6 +112,11 @@ export function statusOf(facts: GuestFacts): GuestStatus {
     path: dialer.stream?.wire.path ?? null,
     invitation,
   };
+}
+
+function problemOf(code: GuestCode, dialer: Dialer): (typeof PROBLEMS)[GuestCode] {
+  const isLocalOnly = code === 'no-host' && dialer.search.signaling === 'none';
+  return isLocalOnly ? { ...PROBLEMS[code], message: NO_SIGNALING } : PROBLEMS[code];
 }
 
 /** Null: the problem has nothing to do with versions. */

@@ -103,7 +103,7 @@ describe('the status of a cluster', () => {
       (permission) => told(JOINING, { permission, failedConnections: 1 }).message,
     );
     expect(messages).toEqual([
-      expect.stringMatching(/^The browser is asking whether this page may use the local network/),
+      expect.stringMatching(/If the browser asks for access to the local network/),
       expect.stringMatching(/^The browser is blocking access to the local network/),
       'Another tab is open, but this tab cannot connect to it. The network may block connections between devices.',
     ]);
@@ -142,7 +142,15 @@ describe('the status of a cluster', () => {
 
   it('is `joining` while the tab looks for others, and says why it may find none', () => {
     const message = 'This tab is looking for other tabs in its cluster. At least one must be open.';
-    expect(told(JOINING)).toEqual({ phase: 'joining', message, hasQuorum: false });
+    expect(told(JOINING, { signaling: { state: 'connected' } })).toEqual({
+      phase: 'joining',
+      message,
+      hasQuorum: false,
+    });
+    for (const isOutageLong of [false, true])
+      expect(told(JOINING, { isOutageLong }).message).toBe(
+        `${message} This page has no signaling server, so it cannot find tabs in other browsers.`,
+      );
     expect(told(JOINING, { signaling: LOST }).message).toBe(`${message} ${UNREACHABLE}`);
   });
 

@@ -22,7 +22,7 @@ const statusWith = (facts: object) => {
 test.each([
   [{ aloneSince: 1001 }, 'joining', null, null],
   [{}, 'waiting', 'no-host', 'No host has this room open'],
-  [{ search: { signaling: 'none' } }, 'waiting', 'no-host', 'No host has this room open'],
+  [{ search: { signaling: 'none' } }, 'waiting', 'no-host', 'has no signaling server'],
   [{ search: { signaling: 'lost' } }, 'waiting', 'offline', 'internet connection'],
   [{ search: { signaling: 'connecting' } }, 'waiting', 'offline', 'internet connection'],
   [{ knowsMembers: true, search: { signaling: 'lost' } }, 'waiting', 'host-silent', 'No host is responding'],

@@ -658,6 +658,18 @@ describe('a page tells why WebRTC does not open', () => {
     expect(b.mesh.peers()[0]?.ice).toEqual(report);
   });
 
+  it.each([
+    ['no-ice-servers', 'prompt', '0a1b2c3d-4e5f.local'],
+    ['local-network-permission', 'denied', '0a1b2c3d-4e5f.local'],
+    ['local-network-permission', 'prompt', 'fd00::1'],
+  ])('%s, if the permission is `%s` and ICE does not try %s', async (problem, state, address) => {
+    web.permission = Object.assign(new EventTarget(), { state });
+    web.candidateAddress = address;
+    const [, b] = await relayed();
+    await web.pass(2000);
+    expect(b.mesh.peers()[0]?.ice?.problem).toBe(problem);
+  });
+
   it('local-network-permission, and talks through the server meanwhile', async () => {
     web.permission = Object.assign(new EventTarget(), { state: 'prompt' });
     const [, b] = await relayed();
