@@ -40,7 +40,7 @@ export interface FileVersion {
 
 export interface CompressedCopy {
   readonly encoding: string;
-  /** It is weak, because another server may compress the same file to other bytes. */
+  /** The ETag. It is weak, because another server may compress the same file to different bytes. */
   readonly tag: string;
   readonly content: Buffer;
 }

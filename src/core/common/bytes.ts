@@ -5,14 +5,14 @@ export class DecodeError extends Error {
   override readonly name = 'DecodeError';
 }
 
-/** More data may follow. If it does not, the data is corrupt. */
+/** The input ended in the middle of a value. This means corruption, unless more input is still to come. */
 class EndError extends DecodeError {
   constructor() {
     super('the data ends too early');
   }
 }
 
-// They are created on first use, so that the library can be imported in Jest's jsdom, which lacks them.
+// The encoder and decoder are created on first use, so that the library loads in Jest's jsdom, which lacks them.
 let encoder: InstanceType<typeof TextEncoder> | undefined;
 let decoder: InstanceType<typeof TextDecoder> | undefined;
 

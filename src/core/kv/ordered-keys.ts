@@ -26,7 +26,9 @@ export class OrderedKeys {
   #size = 0;
   /** The key of the last search, because a write looks its key up first. Null: keys have moved since. */
   #sought: string | null = null;
-  /** Where that key is, or would be: the number of its leaf, the leaf, and the position in it. */
+  /**
+   * The position of `#sought`, or its insertion point: `#at` is the index of `#leaf`, and `#place` the index within it.
+   */
   #at = 0;
   #leaf: Leaf = { pairs: new Uint32Array(), count: 0, shared: 0 };
   #place = 0;

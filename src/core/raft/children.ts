@@ -70,8 +70,8 @@ function hearReceived(child: Child, { index, receivedBytes }: SnapshotResponse):
 function childOf(raft: Raft, id: MemberId): Child | null {
   const child = raft.observers.children.get(id) ?? null;
   if (child === null) return null;
-  // A leader supplies a new member through replication. Any other parent continues until the observer itself knows that
-  // it is a member.
+  // When an observer becomes a member, a leader drops it as a child at once, because normal replication takes over. Any
+  // other parent keeps sending entries until the observer has the configuration that adds it.
   const { configuration } =
     raft.leadership === null ? configurationUpTo(raft, child.index) : configurationInForce(raft);
   if (!raft.membership.isRemoved && findMember(configuration, id) === null) return child;

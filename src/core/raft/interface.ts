@@ -12,7 +12,7 @@ export type Input =
   /** The tab slept. The old leader may still be alive, so it gets a whole election timeout to be heard. */
   | { readonly type: 'woke' }
   /**
-   * The room was quiescent, so this server got no ticks (`rest.ts`). A leader counts `ms` from the start of the round,
+   * The room was quiescent, so this server got no ticks (`quiescence.ts`). A leader counts `ms` from the round's start,
    * and a follower from its last response. `complete`: all members have responded to the leader's round, and quiescence
    * continues. `unanswered`: the next round is overdue.
    */
@@ -95,7 +95,7 @@ export type Input =
       readonly member: MemberId;
       readonly level: number;
       readonly observers?: boolean;
-      /** It reads forwarded batches. */
+      /** The member can decode forwarded batches. */
       readonly batches?: true;
     };
 

@@ -154,7 +154,7 @@ function handleLinks(raft: Raft, linked: readonly MemberId[]): void {
   const reached = linked.filter((id) => !raft.membership.linked.includes(id));
   membership.handleLinks(raft, linked, reached);
   if (raft.options.repeatsOnNewLink !== true) return;
-  // What was sent before a link opened is lost.
+  // Messages sent before a link opened are lost.
   for (const id of reached) {
     requests.repeatForwardedTo(raft, id);
     reads.repeatAskedOf(raft, id);

@@ -226,7 +226,7 @@ export const RULES = {
   /** For how long a learner may be silent before the leader removes it. */
   allowedAbsenceTicks: (usualTicks: number): number => usualTicks,
 
-  /** The length of a command before a node has compressed it. Raft itself compresses nothing. */
+  /** A command's uncompressed length. The core compresses nothing, so a node that does overrides this rule. */
   uncompressedLength: (command: Uint8Array): number => command.length,
 
   /** Dissertation §6.4: a read is linearizable if a quorum confirmed the leader after the read came. */

@@ -143,7 +143,7 @@ export interface Transfer {
   readonly origin: Origin;
   readonly term: number;
   readonly deadlineTick: number;
-  /** The target was told to campaign. From then on it is never certain that the transfer will fail. */
+  /** The target was told to campaign, so the transfer may succeed even if it times out. */
   isSent: boolean;
 }
 

@@ -12,7 +12,7 @@ export interface Preset<Name extends string = string> {
   /** Tells people what the preset does, and which names it takes. */
   readonly about: string;
   readonly usage: string;
-  /** It takes at least one name. The page and the nemesis choose a member for it. */
+  /** The preset needs at least one member name, which the page or the nemesis chooses. */
   readonly needsName?: true;
   /** Returns the preset's fault rules, or an error message if the names are invalid. */
   rules(input: PresetInput): FaultRule[] | string;

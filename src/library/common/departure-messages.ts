@@ -92,7 +92,7 @@ const DepartureSchema = v.variant('type', [
     term: Count,
     timeMs: Count,
     lastWrite: v.optional(Count),
-    /** The sender's log is empty. Otherwise, 0 bytes may mean that its node has not responded. */
+    /** True if the sender's log is empty. `bytes: 0` does not prove that, because its node may not have responded. */
     isEmpty: v.optional(v.boolean()),
     bytes: Count,
     offset: Count,

@@ -15,7 +15,7 @@ export interface OpenSide {
   readonly generation?: number | undefined;
   /** Undefined: one of its tabs runs release 0.6.0 or older. */
   readonly fingerprint?: Fingerprint | undefined;
-  /** It announces itself as this cluster's successor: some of this cluster's tabs have moved there. */
+  /** The side announces itself as this cluster's successor: some of this cluster's tabs have moved there. */
   readonly isSuccessor: boolean;
 }
 

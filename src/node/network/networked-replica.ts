@@ -67,7 +67,7 @@ export class NetworkedReplica<S = never> {
   /** When a leader was last heard from (`deviceNow`). */
   #ledAt: number;
   #wasAway = false;
-  /** What was committed when a parent first sent entries. An observer has joined once it has applied that. */
+  /** The commit index when a parent first sent entries. An observer has joined once it has applied that index. */
   #joinedAt: number | null = null;
   #quota: QuotaState | null = null;
 

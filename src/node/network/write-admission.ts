@@ -53,7 +53,10 @@ export class WriteAdmission {
   /** By origin. Only the first write of each is distributed. */
   readonly #queues = new Map<MemberId, Set<WaitingWrite>>();
   #waitingBytes = 0;
-  /** What was admitted without a preload since the core's last turn, and so has not reached the links yet. */
+  /**
+   * The size of the writes admitted since the core's last turn, which the links' backlogs do not include yet. Preloaded
+   * writes are not counted.
+   */
   #admittedBytes = 0;
 
   constructor(private readonly deps: AdmissionDeps) {

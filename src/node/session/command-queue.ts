@@ -19,7 +19,7 @@ export class Batch {
   bytes: number;
   /** How often the batch was given to the driver. */
   attempts = 0;
-  /** It was sent, alone or in a batch that was split. It keeps its place in the send window until it ends. */
+  /** The batch was sent, possibly as part of a larger one that was split. It occupies the send window until it ends. */
   isAdmitted = false;
   /** How many of its requests have no result and are not reported as lost. */
   inFlight = 0;

@@ -6,7 +6,10 @@ const SIZE_AFTER_GAP = 8;
 /** Limits on the copies of one batch in flight. A large batch is more likely to be slow than lost. */
 export const MAX_COPIES = 8;
 const MAX_COPIED_BYTES = 16 * 1024;
-/** What is in flight when a disk gets full must fit into half of its smallest regular reserve (`node/space/space.ts`). */
+/**
+ * When a disk fills up, the commands in flight must fit into half of its smallest regular reserve
+ * (`node/space/space.ts`).
+ */
 const MAX_SENT_BYTES = 2 * 1024 * 1024;
 
 /**

@@ -69,7 +69,7 @@ export interface SessionDeps {
  * Only this class sends such a command again. The core reports a lost request, and does not retry it.
  */
 export class NodeSession {
-  /** It is replaced only after it has expired. Until then, a late copy of one of its commands can take effect. */
+  /** The session is replaced only after it has expired, because until then a late copy of a command can take effect. */
   #id: number | null = null;
   /** The sequence number of the empty command that probes an idle session. Null: no probe is needed. */
   #probe: number | null = null;

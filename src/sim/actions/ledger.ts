@@ -80,7 +80,7 @@ export class Ledger {
   #onEntry(changes: readonly StoredChange[]): void {
     const { referee } = this;
     const written = changes.filter(({ key }) => key.startsWith(RULED));
-    // The runs of one entry come from one page, so their numbers give their order.
+    // One page ran all actions in this log entry, so sorting by run number gives their execution order.
     const runs = changes
       .filter(({ key }) => key.startsWith(JOURNAL))
       .map(({ key }) => Number(key.slice(JOURNAL.length)))

@@ -31,7 +31,10 @@ export function drawPageFaults(
   return faults;
 }
 
-/** Each move starts when the previous one ends. After the last, the room returns to its usual number of voters. */
+/**
+ * Schedules back-to-back changes to the set of voters, with other faults around each. The room then returns to its
+ * usual number of voters.
+ */
 function drawMoves(random: Random, fromMs: number): ScheduledFault[] {
   const faults = drawFaultsAround(random, fromMs);
   let atMs = fromMs;

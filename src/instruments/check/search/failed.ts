@@ -23,7 +23,7 @@ const FARTHEST = 2 ** 20;
  * kept one.
  */
 export class FailedConfigurations {
-  /** For each configuration: the next one of its bucket, `first`, `state`, and the words of `open` and `spent`. */
+  /** The records of a chained hash table, each laid out as `[next in bucket, first, state, ...open, ...spent]`. */
   #entries: Int32Array;
   #buckets: Int32Array;
   #count = 0;

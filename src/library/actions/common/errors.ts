@@ -22,13 +22,13 @@ export function storedError(thrown: unknown): StoredError {
   return { name: textOf(name), message: textOf(message), code: storedCode(code) };
 }
 
-/** Only a text or a finite number is kept. */
+/** Keeps an error code only if it is a string or a finite number. */
 function storedCode(code: unknown): unknown {
   if (typeof code === 'string') return textOf(code);
   return Number.isFinite(code) ? code : undefined;
 }
 
-/** `String` throws for some objects, so only texts and numbers are converted. */
+/** `String` throws for some objects, so only strings and numbers are converted. */
 function textOf(field: unknown): string {
   if (typeof field !== 'string' && typeof field !== 'number') return 'An action has failed.';
   return String(field).slice(0, MAX_TEXT_LENGTH);

@@ -396,7 +396,10 @@ export class ActionBatch {
     this.#requireConditions();
   }
 
-  /** A write or an outcome depends on everything read before it, even if no action has run for it. */
+  /**
+   * Marks all conditions so far as required, so that `#postpone` keeps them. Every write and outcome depends on the
+   * reads before it, even if no action ran to produce it.
+   */
   #requireConditions(): void {
     this.#requiredConditions = this.conditions.length;
   }

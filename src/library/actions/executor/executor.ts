@@ -58,7 +58,7 @@ export class Executor {
   readonly #suspects: TimerSuspects;
   readonly #watchdog: CallWatchdog;
   readonly #commits = new Set<Promise<void>>();
-  /** It is 1 while an action waits for the commits to end. */
+  /** The limit on commits in flight. It drops to 1 while an action waits for them to finish. */
   #maxCommits: number;
   /** The newest write of each key in those commits. */
   readonly #inFlight = new Map<string, Write>();

@@ -77,7 +77,7 @@ export class Dialer {
   aloneSince: number;
   /** By the member's id. */
   readonly #candidates = new Map<string, Candidate>();
-  /** It always has a stream. Null: no member serves this guest. */
+  /** The member that serves this guest, or null. Its stream is always set. */
   #serving: Candidate | null = null;
   /** From the last welcome. Null: no member has served the guest yet. */
   #history: string | null = null;

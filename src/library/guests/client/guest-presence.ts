@@ -40,7 +40,8 @@ export class GuestPresence<V> {
     this.#key = `${name}/${tab}`;
     const store = {
       write: () => this.#write(),
-      // A write waits for the next member by itself. As in a member, `set` resolves after `close`.
+      // Losing the member needs no retry here, because the write itself waits for another one. After `close`, `set`
+      // resolves instead of rejecting, as it does in a member.
       judgeFailure: (error: unknown) => ({
         isReported: data.failure?.code !== 'closed',
         isRepeated: isFull(error),

@@ -139,7 +139,7 @@ export class MessageStream {
     if (this.#outbox.length > 0) await new Promise<void>((resolve) => this.#onDrained.push(resolve));
   }
 
-  /** It counts ticks instead of time, so a page that was frozen does not blame its peer. */
+  /** Timeouts count ticks instead of elapsed time, so that a page that was frozen does not time out its peer. */
   tick(): void {
     if (this.#hasPartialGrown) this.owner.onProgress?.();
     this.#hasPartialGrown = false;

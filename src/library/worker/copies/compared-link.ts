@@ -32,7 +32,8 @@ export class ComparedLink {
   }
 
   /**
-   * Where this node's marks differ from the summary's. Each message needs that, so it is cached until either changes.
+   * Compares this node's marks with those in `summary`. Every message needs the result, so it is cached until the marks
+   * or the summary change.
    */
   differenceFrom(summary: CopySummary): MarkDifference {
     const marks: readonly LeaderMark[] = this.own.marks;

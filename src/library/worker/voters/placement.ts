@@ -57,8 +57,8 @@ function eligibleKeepers(members: readonly PlacedMember[]): PlacedMember[] {
 }
 
 /**
- * Picks one voter per browser, up to the policy's number. If that gives a single vote, one browser gets the majority
- * instead.
+ * Picks one voter per browser, up to the policy's limit. If that would leave only one voter, several tabs may vote
+ * instead, with the majority in one browser.
  */
 function votersAmong(members: readonly PlacedMember[], policy: VotingPolicy): readonly PlacedMember[] {
   const voters = members.filter(({ isVoter }) => isVoter);

@@ -88,9 +88,9 @@ export class Roster {
   }
 
   /**
-   * Records that the member's tab has closed. Returns false and ignores it if the member is this node, or has a peer
-   * link: a later page runs it. If it returns true for the leader, the caller hurries the election. `page` is null if
-   * the page is unknown, as when another tab reports the member as closed.
+   * Records that the member's tab has closed, and returns true. If it was the leader, the caller then starts an early
+   * election. Returns false for this node, and for a member that has a peer link, which means that a newer page is
+   * running it. `page` is null if unknown, as when another tab reports the member as closed.
    */
   onGoodbye(member: string, page: string | null): boolean {
     if (this.#linked.has(member)) return false;

@@ -41,7 +41,7 @@ export class ClusterLocks implements LockManager {
   /** In the order of the calls. */
   readonly #attempts = new Map<PageLockRequest, Attempt>();
   readonly #byId = new Map<number, Attempt>();
-  /** Ends the wait for the confirmation of a release, by the attempt's id. */
+  /** Callbacks to run when the worker confirms a release, keyed by attempt id. */
   readonly #releasing = new Map<number, () => void>();
   readonly #lease: LeaseGuard;
   #lastId = 0;

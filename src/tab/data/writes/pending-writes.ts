@@ -32,7 +32,7 @@ type Listener = (scope: KeyScope, change: { readonly order: number; readonly isN
 /** This tab's pending writes, for the views that predict them. */
 export class PendingWrites {
   readonly #all = new Set<PendingWrite>();
-  /** It is empty while no view predicts, so that other apps do not pay for it. */
+  /** The index stays empty while no view uses predictions, so that apps without them do not pay for it. */
   #index = new ScopeIndex<PendingWrite>();
   readonly #listeners = new ScopeIndex<Listener>();
   #lastOrder = 0;

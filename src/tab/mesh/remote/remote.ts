@@ -67,8 +67,9 @@ export class Remote {
   #fallbacks = 0;
   /** The last path was a fallback. */
   #hasFallenBack = false;
-  /** When this page last asked the other one to dial, and to open a local path. */
+  /** When this page last asked the other one to dial. */
   #askedAt = Number.NEGATIVE_INFINITY;
+  /** When this page last asked the other one to open a local path. */
   #askedLocallyAt = Number.NEGATIVE_INFINITY;
   /** When the other page began the newest attempt that this one has answered, by the other page's clock. */
   #offeredAt = Number.NEGATIVE_INFINITY;
