@@ -36,11 +36,11 @@ export function momentAt(
 /** A hidden page keeps its old reports, and a frozen page records no moments. Neither shows the state at `at`. */
 function withoutStaleReports(moment: Moment, at: number): Moment {
   const { members, nodes, states, isObserved } = moment;
-  if (isObserved !== true) return moment;
+  const running = members.filter(({ name }) => !isAway(stateOf(states, name)));
+  // Without a running node, even a visible page gets no reports.
+  if (isObserved !== true || running.length === 0) return moment;
   const wasPolling = at - moment.at <= MAX_AGE_MS && nodes.some(({ isStale }) => isStale !== true);
-  const unobserved = members.flatMap(({ id, name }) => {
-    const isStale = !wasPolling || nodes.find(({ memberId }) => memberId === id)?.isStale === true;
-    return isStale && !isAway(stateOf(states, name)) ? id : [];
-  });
+  const stale = running.filter(({ id }) => nodes.find(({ memberId }) => memberId === id)?.isStale === true);
+  const unobserved = (wasPolling ? stale : members).map(({ id }) => id);
   return { ...moment, unobserved, nodes: nodes.filter(({ memberId }) => !unobserved.includes(memberId)) };
 }

@@ -41,6 +41,9 @@ export class LaneSpans {
       this.fallSilent();
       this.#become('follower', time);
     }
+    // A promotion has no role event, because a learner is a follower in the trace.
+    if (event.kind === 'configuration' && this.#role === 'learner' && event.voters.includes(event.name ?? ''))
+      this.#become('follower', time);
     this.#knownAt = time;
     if (event.kind === 'stop' || event.kind === 'removed') this.#become('stopped', time);
     if (event.kind === 'paused' || event.kind === 'resumed') this.#setPaused(event.kind === 'paused', time);

@@ -67,7 +67,10 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
       >`,
   );
   return {
-    note: noteOf(sight, figures, room),
+    note:
+      figures.every(({ isUnobserved }) => isUnobserved === true) && sight.isPast
+        ? ''
+        : noteOf(sight, figures, room),
     heading: html`<div class="track">${bands}</div>
       <div class="track indexes">
         ${placed(columns, index)}${numbers(reports.commit, reports.match, reports.next)}

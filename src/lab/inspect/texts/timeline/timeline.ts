@@ -13,7 +13,7 @@ export const followOn = 'Follow, on';
 export const diagram = 'space-time diagram';
 export const nothingYet = 'No events recorded yet.';
 export const incomplete = 'This tab missed events in the grey periods.';
-export const whyIncomplete = 'It was hidden or fell behind. Export has the full trace.';
+export const whyIncomplete = 'It was hidden or busy. Export reads the stored trace.';
 export const choose = 'Select an event to see its possible causes and effects. Shift-drag to mark a range.';
 
 export const whereSent = 'Go to send event';

@@ -6,7 +6,7 @@ import { momentOf, Moments } from '../../../../../src/lab/playback/moments.ts';
 import { gapBefore, type NodeFaults } from '../../../../../src/lab/real/tabs/event-gap.ts';
 import type { TraceEvent } from '../../../../../src/instruments/trace/events/event.ts';
 import { A, eventOf } from '../../../../support/trace-events.ts';
-import { clusterOf } from '../../../../ui/cluster-of.ts';
+import { clusterOf, withStates } from '../../../../ui/cluster-of.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';
 
 const at = (time: number, detail: Parameters<typeof eventOf>[0]): TraceEvent => ({
@@ -64,7 +64,7 @@ it('a restart ends the faults, and is a gap only if the page was hidden', () => 
 });
 
 it('rewinding shows no reports for the time in which the page was hidden or frozen', () => {
-  const cluster = clusterOf(3);
+  const cluster = withStates(clusterOf(3), { B: 'gone' });
   const seen = momentOf({ ...cluster, rules: [], live: { ...cluster.live, isObserved: true } }, 0);
   const moments = new Moments();
   moments.add(seen);
@@ -73,4 +73,13 @@ it('rewinding shows no reports for the time in which the page was hidden or froz
   expect([500, 1500, 2500, 9000].map((time) => momentAt(moments, time, [])?.nodes.length)).toEqual([
     3, 0, 3, 0,
   ]);
+});
+
+it('a node that reported as a learner becomes a follower when it is promoted', () => {
+  const events = [
+    at(10, { kind: 'commit' }),
+    { ...at(20, { kind: 'configuration', voters: ['A'] }), name: 'A' },
+  ];
+  const [lane] = timelineModel(events, new Map([[A, 'learner']]), 30).lanes;
+  expect(lane?.roles.map(({ role }) => role)).toEqual(['learner', 'follower']);
 });
