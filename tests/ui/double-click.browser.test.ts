@@ -1,5 +1,5 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { userEvent } from 'vitest/browser';
+import { page, userEvent } from 'vitest/browser';
 import { guardDoubleClicks } from '../../src/lab/shell/double-click.ts';
 import { isolationOf } from './cluster-of.ts';
 import { button, openPageForEachTest, resize, show } from './stage-page.ts';
@@ -16,6 +16,21 @@ test.each([1280, 390])('Reload all tabs never takes the position of Heal all at 
   await expect.element(button('Reload all tabs')).toBeEnabled();
   expect(button('Reload all tabs').element().getBoundingClientRect().top).toBeGreaterThan(heal.bottom);
 });
+
+test.each([1280, 390, 320])(
+  'Reload all tabs keeps its position while the stage is frozen at %i px',
+  async (width) => {
+    const rectOf = (name: string): DOMRect => button(name).element().getBoundingClientRect();
+    await resize(width, 800);
+    await expect.element(button('Reload all tabs')).toBeVisible();
+    const { right } = rectOf('Reload all tabs');
+    await button('Freeze').click();
+    await expect.element(button('Live')).toBeVisible();
+    expect(rectOf('Reload all tabs').right).toBeCloseTo(right, 0);
+    expect(right).toBeLessThan(rectOf('Details').left);
+    expect(page.getByRole('slider').element().clientWidth).toBeGreaterThan(24);
+  },
+);
 
 test.each(['button', 'wa-button'])(
   'a double click does not press the %s that replaces the first',

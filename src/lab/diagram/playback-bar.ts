@@ -37,6 +37,12 @@ export class PlaybackBar extends LitElement {
     controls,
     barStyles,
     css`
+      :host {
+        container-type: inline-size;
+      }
+      input {
+        inline-size: 0;
+      }
       .reload {
         flex: none;
         block-size: var(--control);
@@ -52,7 +58,11 @@ export class PlaybackBar extends LitElement {
         cursor: not-allowed;
         opacity: 0.5;
       }
-      @media (width < 30rem) {
+      @container (width < 24rem) {
+        /* The Live button needs the space of the time. */
+        output:has(+ wa-button) {
+          display: none;
+        }
         .reload {
           inline-size: 3.75rem;
           padding: 0 var(--gap-1);
