@@ -96,8 +96,10 @@ async function buildModules() {
   await write({ lab: 'src/lab/model/api.ts' }, [builtLibrary(), types()]);
   await writeFile(join(outDir, 'lab.js'), 'export {};\n');
   await buildKits(outDir, external, COMPACT);
-  const library = join(outDir, 'index.d.ts');
-  await writeFile(library, DISPOSABLE + (await readFile(library, 'utf8')));
+  for (const name of ['index.d.ts', 'lab.d.ts']) {
+    const file = join(outDir, name);
+    await writeFile(file, DISPOSABLE + (await readFile(file, 'utf8')));
+  }
   await buildLibrary(outDir, { alsoBuiltIn: builtIn });
 }
 
