@@ -7,24 +7,25 @@ import { reportCpuTimes } from './testing/cpu-times.mjs';
 import { describeFailure, playwrightFailures, vitestFailures } from './testing/failures.mjs';
 import { ROOT, setUp } from './setup/setup.mjs';
 import { GROUPS, groupsIn, QUICK_GROUPS } from './testing/groups.mjs';
+import { primaryTests, secondaryTests, testsOfNodeCode } from './testing/subjects.mjs';
 
 const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --node | --unit | --e2e | --nemesis] [ARGUMENT...]
        npm run test:quick [-- ARGUMENT...]
        npm run test:watch [-- ARGUMENT...]
        npm run test:mutants [-- [--save] ARGUMENT...]
 
-Installs missing packages and a missing browser, and builds the page. Then runs the unit tests, some seeds
-of the simulator, and the main tests in real tabs. This takes about five minutes on two cores.
+Installs missing packages and a missing browser, and builds the page. Then runs the cluster's unit tests,
+some seeds of the simulator, and the main tests in real tabs. This takes about five minutes on two cores.
 
   --all       all tests (npm run test:all); CONTRIBUTING.md lists what they need
   --sweeps    the long runs of the simulator, and its mutants
-  --rest      all tests that npm test and --sweeps leave out
+  --rest      all tests that npm test and --sweeps leave out, such as those of the room library
   --node      the tests of the code that users run in Node, and the installed package, to try another version of Node
   --unit      all tests that need no built page (vitest, in Node and in a browser)
   --e2e       all tests of the built page in a browser (playwright)
   --nemesis   only the nemesis test, for 90 seconds with each algorithm instead of 20
 
-  test:quick    runs the unit tests of npm test and the simulator's mutants, without a browser
+  test:quick    runs the unit tests of the cluster and the library, and the simulator's mutants, without a browser
   test:watch    runs the same tests, then the affected tests after each change, also slow ones, until Ctrl-C
   test:mutants  runs the simulator's mutants; --save stores the seed that caught each one, so that later searches start there
 
@@ -38,19 +39,6 @@ const projects = (names) => names.map((name) => `--project=${name}`);
 const MAIN = projects(groupsIn('main'));
 /** Playwright matches this against each test's file name, title and tags. */
 const MAIN_E2E = String.raw`@main|\.spec\.ts`;
-/** The tests of the server, the commands, the test kits and the Vite plugin. All other code runs in browsers. */
-const OF_NODE_CODE = [
-  'bindings',
-  'check',
-  'config',
-  'scripts',
-  'signaling',
-  'sim',
-  'testing',
-  'text',
-  'tools',
-  'trace',
-].map((folder) => `tests/unit/${folder}/`);
 /** A run that names files also gets the slow tests among them. */
 const quick = (args) => [
   ...projects(args.some((arg) => !arg.startsWith('-')) ? Object.keys(GROUPS) : QUICK_GROUPS),
@@ -59,10 +47,14 @@ const quick = (args) => [
 
 /** The arguments of each suite, for each way to run tests. */
 const RUNS = {
-  main: () => ({ unit: MAIN, e2e: [`--grep=${MAIN_E2E}`] }),
-  '--rest': () => ({ unit: projects([...groupsIn('rest'), 'browser']), e2e: [`--grep-invert=${MAIN_E2E}`] }),
+  main: () => ({ unit: [...MAIN, ...primaryTests()], e2e: [`--grep=${MAIN_E2E}`] }),
+  '--rest': () => ({
+    unit: [...MAIN, ...secondaryTests()],
+    slow: projects([...groupsIn('rest'), 'browser']),
+    e2e: [`--grep-invert=${MAIN_E2E}`],
+  }),
   '--sweeps': () => ({ unit: projects(groupsIn('sweeps')) }),
-  '--node': () => ({ unit: [...MAIN, ...OF_NODE_CODE], e2e: ['package.e2e'] }),
+  '--node': () => ({ unit: [...MAIN, ...testsOfNodeCode()], e2e: ['package.e2e'] }),
   '--all': () => ({ unit: [], e2e: [] }),
   '--quick': (args) => ({ unit: quick(args) }),
   '--mutants': (args) => ({ unit: ['--project=mutants', ...args.filter((arg) => arg !== '--save')] }),
@@ -71,26 +63,29 @@ const RUNS = {
   '--nemesis': (args) => ({ e2e: ['nemesis', ...args] }),
 };
 
+const VITEST = {
+  cli: 'node_modules/vitest/vitest.mjs',
+  args: [
+    'run',
+    '--reporter=default',
+    '--reporter=json',
+    '--outputFile.json=logs/vitest.json',
+    '--reporter=./scripts/testing/meter-browser-tests.mjs',
+    '--reporter=./scripts/testing/report-unhandled.mjs',
+  ],
+  report: 'logs/vitest.json',
+  count: countVitest,
+  failures: vitestFailures,
+};
+
 const SUITES = {
-  unit: {
-    cli: 'node_modules/vitest/vitest.mjs',
-    args: [
-      'run',
-      '--reporter=default',
-      '--reporter=json',
-      '--outputFile.json=logs/vitest.json',
-      '--reporter=./scripts/testing/meter-browser-tests.mjs',
-      '--reporter=./scripts/testing/report-unhandled.mjs',
-    ],
-    env: {},
-    report: 'logs/vitest.json',
-    count: countVitest,
-    failures: vitestFailures,
-  },
+  // In production mode, Vitest cannot load the tests for jsdom. The slow groups have none of them.
+  unit: { ...VITEST, env: { NODE_ENV: 'test' } },
+  slow: { ...VITEST, env: { NODE_ENV: 'production' } },
   e2e: {
     cli: 'node_modules/@playwright/test/cli.js',
     args: ['test', '--reporter=list,json'],
-    env: { PLAYWRIGHT_JSON_OUTPUT_FILE: join(ROOT, 'logs/playwright.json') },
+    env: { NODE_ENV: 'production', PLAYWRIGHT_JSON_OUTPUT_FILE: join(ROOT, 'logs/playwright.json') },
     report: 'logs/playwright.json',
     count: countPlaywright,
     failures: playwrightFailures,
@@ -159,9 +154,7 @@ async function runSuite(name, extraArgs) {
   const { cli, args, env, report, count, failures } = SUITES[name];
   const reportFile = join(ROOT, report);
   rmSync(reportFile, { force: true });
-  // In production mode, Vitest cannot load the tests for jsdom. `--rest` has none of them.
-  const mode = { NODE_ENV: name === 'unit' && option !== '--rest' ? 'test' : 'production' };
-  const { code, signal } = await runNode([join(ROOT, cli), ...args, ...extraArgs], { ...env, ...mode });
+  const { code, signal } = await runNode([join(ROOT, cli), ...args, ...extraArgs], env);
   if (statSync(reportFile, { throwIfNoEntry: false }) === undefined) {
     console.error(describeFailure({ title: `${cli} wrote no report (exit code ${code}, signal ${signal})` }));
     return { passed: 0, failed: 1, skipped: 0 };

@@ -5,7 +5,8 @@
 /**
  * The groups that run in Node.
  *
- * - `part`: `npm test` runs `main`. `--rest` and `--sweeps` run the others. CI runs the sweeps at a low priority.
+ * - `part`: `npm test` runs `main`, except for the secondary tests in subjects.mjs. `--rest` and `--sweeps` run the
+ *   others. CI runs the sweeps at a low priority.
  * - `sharesProcess`: its files run one after the other in one process.
  * - `isBundled`: each file runs as one bundle, which computes faster.
  */

@@ -79,60 +79,58 @@ test('transactions are atomic across tabs', async ({ context, server }) => {
   expect(ping).toMatchObject({ ok: true });
 });
 
-test(
-  'separate browsers join by the link; a fourth tab learns, a duplicated tab is a new member',
-  MAIN,
-  async ({ server, otherBrowser }) => {
-    const contexts = await Promise.all([1, 2, 3].map(otherBrowser));
-    const [home, ...others] = contexts;
-    if (home === undefined) throw new Error('three contexts');
-    const founder = await Tab.open(home, server.url);
-    await founder.ready();
-    const link = founder.page.url();
-    expect(link).toMatch(/#c=[\w-]{22}$/);
-    const tabs = [founder];
-    for (const context of others) {
-      const tab = await Tab.open(context, link);
-      await tab.ready();
-      tabs.push(tab);
-    }
-    await agreedLeader(tabs);
-    expect(await founder.put('greeting', 'hello')).toMatchObject({ outcome: 'ok' });
+test('separate browsers join by the link; a fourth tab learns, a duplicated tab is a new member', async ({
+  server,
+  otherBrowser,
+}) => {
+  const contexts = await Promise.all([1, 2, 3].map(otherBrowser));
+  const [home, ...others] = contexts;
+  if (home === undefined) throw new Error('three contexts');
+  const founder = await Tab.open(home, server.url);
+  await founder.ready();
+  const link = founder.page.url();
+  expect(link).toMatch(/#c=[\w-]{22}$/);
+  const tabs = [founder];
+  for (const context of others) {
+    const tab = await Tab.open(context, link);
+    await tab.ready();
+    tabs.push(tab);
+  }
+  await agreedLeader(tabs);
+  expect(await founder.put('greeting', 'hello')).toMatchObject({ outcome: 'ok' });
 
-    const fourth = await Tab.open(home, link);
-    expect(await fourth.ready()).toMatchObject({ role: 'learner', name: 'D' });
-    expect(await fourth.get('greeting')).toEqual({ outcome: 'ok', value: 'hello' });
-    expect(await fourth.put('from', 'a learner')).toMatchObject({ outcome: 'ok' });
+  const fourth = await Tab.open(home, link);
+  expect(await fourth.ready()).toMatchObject({ role: 'learner', name: 'D' });
+  expect(await fourth.get('greeting')).toEqual({ outcome: 'ok', value: 'hello' });
+  expect(await fourth.put('from', 'a learner')).toMatchObject({ outcome: 'ok' });
 
-    // What a browser does when a tab is duplicated: a new tab with a copy of the session storage.
-    const opened = home.waitForEvent('page');
-    await founder.page.evaluate(() => void window.open(location.href));
-    const duplicate = new Tab(await opened);
-    await untilLoaded(duplicate.page);
-    const copied = await duplicate.page.evaluate(() => sessionStorage.getItem('tabraft.member'));
-    const status = await duplicate.ready();
-    expect(status).toMatchObject({ role: 'learner', name: 'E' });
-    expect(status.memberId).not.toBe((await founder.status()).memberId);
-    expect(copied).not.toBeNull();
-    expect((await founder.status()).members).toHaveLength(5);
-  },
-);
+  // What a browser does when a tab is duplicated: a new tab with a copy of the session storage.
+  const opened = home.waitForEvent('page');
+  await founder.page.evaluate(() => void window.open(location.href));
+  const duplicate = new Tab(await opened);
+  await untilLoaded(duplicate.page);
+  const copied = await duplicate.page.evaluate(() => sessionStorage.getItem('tabraft.member'));
+  const status = await duplicate.ready();
+  expect(status).toMatchObject({ role: 'learner', name: 'E' });
+  expect(status.memberId).not.toBe((await founder.status()).memberId);
+  expect(copied).not.toBeNull();
+  expect((await founder.status()).members).toHaveLength(5);
+});
 
-test(
-  'a link to a cluster that is not there does not become this browser’s cluster',
-  MAIN,
-  async ({ context, server }) => {
-    const own = await Tab.open(context, server.url);
-    const { clusterId } = await own.ready();
-    const stray = await Tab.open(context, `${server.url}#c=${'A'.repeat(22)}`);
-    await expect(stray.page.getByText(/Looking for another tab/).first()).toBeVisible();
-    expect((await stray.status()).clusterId).not.toBe(clusterId);
-    const next = await Tab.open(context, server.url);
-    expect((await next.ready()).clusterId).toBe(clusterId);
-  },
-);
+test('a link to a cluster that is not there does not become this browser’s cluster', async ({
+  context,
+  server,
+}) => {
+  const own = await Tab.open(context, server.url);
+  const { clusterId } = await own.ready();
+  const stray = await Tab.open(context, `${server.url}#c=${'A'.repeat(22)}`);
+  await expect(stray.page.getByText(/Looking for another tab/).first()).toBeVisible();
+  expect((await stray.status()).clusterId).not.toBe(clusterId);
+  const next = await Tab.open(context, server.url);
+  expect((await next.ready()).clusterId).toBe(clusterId);
+});
 
-test('the relay stands in where channels cannot be transferred', MAIN, async ({ context, server }) => {
+test('the relay stands in where channels cannot be transferred', async ({ context, server }) => {
   const tabs = await openCluster(context, `${server.url}?channel=relay`, 3);
   for (const tab of tabs) {
     await directTo(tab, 2);
@@ -141,7 +139,7 @@ test('the relay stands in where channels cannot be transferred', MAIN, async ({ 
   }
 });
 
-test('limits and nonsense get clear answers', MAIN, async ({ context, server }) => {
+test('limits and nonsense get clear answers', async ({ context, server }) => {
   const [tab] = await openCluster(context, server.url, 1);
   if (tab === undefined) throw new Error('one tab');
   const long = await tab.put('k'.repeat(1025), 'v');

@@ -1,10 +1,10 @@
-import { agreedLeader, expect, MAIN, test, type Tab } from '../support/fixtures.ts';
+import { agreedLeader, expect, test, type Tab } from '../support/fixtures.ts';
 import { shareCluster } from '../support/shared-cluster.ts';
 import { missingWrites, Writer } from '../support/writer.ts';
 
 const cluster = shareCluster();
 
-test('every tab is reloaded in turn under a stream of writes', MAIN, async () => {
+test('every tab is reloaded in turn under a stream of writes', async () => {
   const tabs = await cluster.tabs();
   let available: readonly Tab[] = tabs;
   const writer = new Writer('reload', () => available);

@@ -37,7 +37,7 @@ async function three(tabs: readonly Tab[]): Promise<readonly [Tab, Tab, Tab]> {
 
 const cluster = shareCluster();
 
-test('each preset cuts the links that it names, in every tab, and another tab heals it', MAIN, async () => {
+test('each preset cuts the links that it names, in every tab, and another tab heals it', async () => {
   const tabs = await cluster.tabs();
   const [a, b, c] = await three(tabs);
   const cases: readonly {
@@ -124,58 +124,54 @@ test('each preset cuts the links that it names, in every tab, and another tab he
   }
 });
 
-test(
-  'held messages come late, all counters tell, and a follower that was cut off catches up',
-  MAIN,
-  async () => {
-    const tabs = await cluster.tabs();
-    const leader = await agreedLeader(tabs);
-    const leads = (await leader.status()).name ?? '';
-    const [follower, other] = tabs.filter((tab) => tab !== leader);
-    if (follower === undefined || other === undefined) throw new Error('three tabs');
-    const follows = (await follower.status()).name ?? '';
-    const rule = { id: 'hold', kind: 'hold', from: leads, to: follows, messages: ['appendRequest'] } as const;
-    await other.page.evaluate(
-      (set) => window.tabraft.faults.set({ ...set, messages: [...set.messages] }),
-      rule,
-    );
-    const before = await follower.get('key', 'local');
-    expect(await leader.put('key', 'held')).toMatchObject({ outcome: 'ok' });
-    await expect.poll(async () => (await link(other, leads, follows)).held).toBeGreaterThan(0);
-    expect(await follower.get('key', 'local')).toEqual(before);
-    await clear(follower);
-    await expect.poll(() => follower.get('key', 'local')).toEqual({ outcome: 'ok', value: 'held' });
+test('held messages come late, all counters tell, and a follower that was cut off catches up', async () => {
+  const tabs = await cluster.tabs();
+  const leader = await agreedLeader(tabs);
+  const leads = (await leader.status()).name ?? '';
+  const [follower, other] = tabs.filter((tab) => tab !== leader);
+  if (follower === undefined || other === undefined) throw new Error('three tabs');
+  const follows = (await follower.status()).name ?? '';
+  const rule = { id: 'hold', kind: 'hold', from: leads, to: follows, messages: ['appendRequest'] } as const;
+  await other.page.evaluate(
+    (set) => window.tabraft.faults.set({ ...set, messages: [...set.messages] }),
+    rule,
+  );
+  const before = await follower.get('key', 'local');
+  expect(await leader.put('key', 'held')).toMatchObject({ outcome: 'ok' });
+  await expect.poll(async () => (await link(other, leads, follows)).held).toBeGreaterThan(0);
+  expect(await follower.get('key', 'local')).toEqual(before);
+  await clear(follower);
+  await expect.poll(() => follower.get('key', 'local')).toEqual({ outcome: 'ok', value: 'held' });
 
-    for (const [kind, counter] of [
-      ['drop', 'dropped'],
-      ['delay', 'delayed'],
-      ['duplicate', 'duplicated'],
-      ['reorder', 'reordered'],
-    ] as const) {
-      const set = { id: kind, kind, from: leads, to: follows, probability: 0.5 };
-      await leader.page.evaluate(
-        ([plain, isLate]) => window.tabraft.faults.set(isLate ? { ...plain, delayMs: [5, 50] } : plain),
-        [set, kind === 'delay'] as const,
-      );
-      await expect.poll(async () => (await link(other, leads, follows))[counter]).toBeGreaterThan(0);
-      await clear(other);
-    }
-    await leader.page.evaluate(() =>
-      window.tabraft.faults.set({
-        id: 'slow',
-        kind: 'delay',
-        messages: ['ping', 'pong'],
-        delayMs: [100, 120],
-      }),
+  for (const [kind, counter] of [
+    ['drop', 'dropped'],
+    ['delay', 'delayed'],
+    ['duplicate', 'duplicated'],
+    ['reorder', 'reordered'],
+  ] as const) {
+    const set = { id: kind, kind, from: leads, to: follows, probability: 0.5 };
+    await leader.page.evaluate(
+      ([plain, isLate]) => window.tabraft.faults.set(isLate ? { ...plain, delayMs: [5, 50] } : plain),
+      [set, kind === 'delay'] as const,
     );
-    const ping = await follower.page.evaluate((to) => window.tabraft.ping(to), leads);
-    expect(ping.ok && ping.rttMs).toBeGreaterThan(199);
+    await expect.poll(async () => (await link(other, leads, follows))[counter]).toBeGreaterThan(0);
     await clear(other);
-    const { sent, delivered } = await link(other, leads, follows);
-    expect(sent).toBeGreaterThan(0);
-    expect(delivered).toBeGreaterThan(0);
-  },
-);
+  }
+  await leader.page.evaluate(() =>
+    window.tabraft.faults.set({
+      id: 'slow',
+      kind: 'delay',
+      messages: ['ping', 'pong'],
+      delayMs: [100, 120],
+    }),
+  );
+  const ping = await follower.page.evaluate((to) => window.tabraft.ping(to), leads);
+  expect(ping.ok && ping.rttMs).toBeGreaterThan(199);
+  await clear(other);
+  const { sent, delivered } = await link(other, leads, follows);
+  expect(sent).toBeGreaterThan(0);
+  expect(delivered).toBeGreaterThan(0);
+});
 
 test('rules outlive the tab that set them, reach who comes later, and a reload', async () => {
   const tabs = await cluster.tabs();

@@ -8,7 +8,7 @@ import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import type { Status, Tabraft } from '../../../src/lab/model/api.ts';
 import { RealBrowser, untilLoaded } from '../../../src/cli/drive/browser.ts';
 
-/** Marks the tests of `npm test`: a cluster forms, survives faults and reloads, is consistent, and works offline. */
+/** Marks a test that `npm test` runs in addition to the `.spec.ts` files. */
 export const MAIN = { tag: '@main' };
 
 export const ROOT = join(import.meta.dirname, '../../..');

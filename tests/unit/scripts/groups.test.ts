@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
 import { E2E_GROUPS, GROUPS, placeOf } from '../../../scripts/testing/groups.mjs';
+import { primaryTests, secondaryTests, testsOfNodeCode } from '../../../scripts/testing/subjects.mjs';
 import { testFiles } from '../../support/test-files.ts';
 
 test.each([
@@ -33,6 +34,17 @@ test('each file with tests is in a tier', () => {
     testFiles().filter((file) => placeOf(file) === null),
     advice,
   ).toEqual([]);
+});
+
+test('each Vitest file is either primary or secondary', () => {
+  const parts = [primaryTests(), secondaryTests()];
+  const partsOf = (file: string) => parts.filter((filters) => filters.some((path) => file.includes(path)));
+  expect(testFiles().filter((file) => file.endsWith('.test.ts') && partsOf(file).length !== 1)).toEqual([]);
+});
+
+test('each subject for the oldest Node has tests', () => {
+  const files = testFiles();
+  expect(testsOfNodeCode().filter((path) => !files.some((file) => file.startsWith(path)))).toEqual([]);
 });
 
 test('each group has a file', () => {

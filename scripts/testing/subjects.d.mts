@@ -1,0 +1,3 @@
+export function primaryTests(): string[];
+export function secondaryTests(): string[];
+export function testsOfNodeCode(): string[];
