@@ -48,7 +48,7 @@ export interface ServerOptions {
 
 export interface RunningServer {
   port: number;
-  /** Null: it does not answer STUN. */
+  /** The STUN port, or null if STUN is off. */
   stunPort: number | null;
   close(): Promise<void>;
 }
@@ -57,7 +57,7 @@ export interface RunningServer {
 export class StartProblem extends Error {
   constructor(
     message: string,
-    /** Options of the command that avoid the problem, if there are any. */
+    /** Command-line options that would avoid the problem, if there are any. */
     readonly wayOut: string | null = null,
   ) {
     super(message);
@@ -76,7 +76,7 @@ const RESPONSE_TIMEOUT_MS = 5000;
  */
 const KEEP_ALIVE_MS = 620_000;
 
-/** Only an app knows where its code and its data come from, so it gets no Content-Security-Policy. */
+/** An app is served without a Content-Security-Policy, because the server cannot know which sources it needs. */
 const APP_HEADERS = { 'X-Content-Type-Options': 'nosniff' };
 
 const LAB_HEADERS = {

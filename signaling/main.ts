@@ -124,7 +124,7 @@ async function findCertificate({ here, elsewhere }: Reach, directory: string): P
   }
 }
 
-/** Tells people where the page is and what they should know before they open it. */
+/** The startup message: the page's URLs, and any advice on certificates and network access. */
 function greeting(
   { here, elsewhere }: Reach,
   { port, stunPort }: RunningServer,

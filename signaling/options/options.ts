@@ -12,17 +12,17 @@ import type { HttpServer } from '../requests/upgrades.ts';
 /** Where a signaling server listens, and its limits. */
 export interface SignalingOptions {
   /**
-   * The server whose upgrades to `path` the signaling server takes. The app's own listeners get all other upgrades. If
-   * there are none, a WebSocket gets 404, and any other upgrade is an ordinary request. Without `server`, the app calls
-   * `handleUpgrade`.
+   * The HTTP server to attach to. The signaling server handles its upgrade requests for `path`. The app's own listeners
+   * get all other upgrades. If there are none, a WebSocket gets 404, and any other upgrade is an ordinary request.
+   * Without `server`, the app calls `handleUpgrade`.
    */
   server?: HttpServer;
-  /** The path at which clients connect, without a query, or several. Default: `/signaling`. */
+  /** The path or paths at which clients connect, without a query string. Default: `/signaling`. */
   path?: string | readonly string[];
   /**
-   * The origins whose pages may connect, such as `https://example.org` or `app://bundle`, besides the server's own: pages
-   * whose address has the same host name, at any port, and pages from this machine. `*` admits all pages. Default: none
-   * besides its own.
+   * Additional origins whose pages may connect, such as `https://example.org` or `app://bundle`. `*` allows all. The
+   * server's own pages need no entry: those with the same host name on any port, and those from this machine. Default:
+   * none.
    */
   origins?: readonly string[];
   /**
@@ -40,8 +40,8 @@ export interface SignalingOptions {
   /** Limits on what clients may use. A missing limit has its default. */
   limits?: Partial<SignalingLimits>;
   /**
-   * The Redis or Valkey over which several servers share their rooms, such as `redis://10.0.0.5`. Needs the package
-   * `@redis/client`. Default: there is only this server.
+   * The URL of the Redis or Valkey server through which several servers share their rooms, such as `redis://10.0.0.5`.
+   * Needs the package `@redis/client`. Default: there is only this server.
    */
   redis?: string | null;
   /** Whether the server carries the encrypted traffic of tabs that cannot connect directly. Default: true. */
@@ -55,8 +55,8 @@ export interface SignalingOptions {
   /** The secret from which the server makes credentials for the TURN servers in `iceServers` that have none. */
   turnSecret?: string | null | undefined;
   /**
-   * Answers STUN over UDP, and tells the pages so. True: on port 3478 of all addresses of this machine. If the port cannot
-   * be used, the server logs an error and runs without STUN. Default: false.
+   * Runs a STUN server over UDP, and advertises it to pages. `true` listens on port 3478 of all addresses of this
+   * machine. If the port cannot be used, the server logs an error and runs without STUN. Default: false.
    */
   stun?: boolean | { readonly port?: number; readonly host?: string };
 }
@@ -65,11 +65,14 @@ export interface SignalingOptions {
 export interface SignalingLimits {
   /** The largest text frame. A larger one is rejected as `too-large` and its connection is closed. Default: 65536. */
   frameBytes: number;
-  /** The number of rooms. A cluster has one, and a second one for guests. One address can open `connectionsPerAddress` of them. Default: 10000. */
+  /**
+   * The maximum number of signaling rooms. A cluster uses one, plus a second if it has guests. One IP address can open
+   * up to `connectionsPerAddress` rooms. Default: 10000.
+   */
   rooms: number;
-  /** The number of tabs in one cluster. No page accepts a list of more than 1024. Default: 500. */
+  /** The maximum number of tabs in one cluster. Pages reject peer lists longer than 1024. Default: 500. */
   peersPerRoom: number;
-  /** The number of guests of one cluster. They do not count for `peersPerRoom`. Default: 500. */
+  /** The maximum number of guests in one cluster. They do not count towards `peersPerRoom`. Default: 500. */
   guestsPerRoom: number;
   /** The maximum byte rate from one guest. Each message counts as its length plus 512 bytes. Default: 262144. */
   guestBytesPerSecond: number;
@@ -99,7 +102,7 @@ export interface SignalingLimits {
   sendBufferBytes: number;
   /** The time between pings. A connection that leaves two in a row unanswered is closed. Default: 15000. */
   heartbeatMs: number;
-  /** The time for a connection to close after it was told to. It is then terminated. Default: 1000. */
+  /** How long a client has to complete the closing handshake before its connection is terminated. Default: 1000. */
   closeGraceMs: number;
   /**
    * The byte rate of the relay for the pages of one room. A frame counts 512 bytes more than its length. Senders over a
@@ -148,7 +151,7 @@ const DEFAULT_LIMITS: Readonly<SignalingLimits> = {
   stunServerRequestsPerSecond: 10_000,
 };
 
-/** The longest time that Node's timers accept, in ms. It is also enough for all other limits. */
+/** The upper bound for every limit. It is the longest delay, in milliseconds, that Node's timers accept. */
 const MAX_LIMIT = 2 ** 31 - 1;
 const STUN_PORT = 3478;
 const OPTIONS = [
@@ -175,7 +178,7 @@ export interface CheckedOptions {
   server: HttpServer | null;
   paths: readonly string[];
   origins: readonly string[];
-  /** Null: any. */
+  /** Null if any host name is allowed. */
   allowedHosts: readonly string[] | null;
   limits: Readonly<SignalingLimits>;
   redis: string | null;
@@ -201,7 +204,7 @@ export function checkOptions(options: SignalingOptions): CheckedOptions {
     stun = false,
     trustProxy = false,
   } = given;
-  // An Express app accepts listeners too, but would never report an upgrade.
+  // Check the class, because an Express app also has an `on` method, but never emits `upgrade`.
   if (server !== null && !(server instanceof Server)) {
     throw problem('server', 'expected a server of node:http or node:https, such as app.listen() returns');
   }

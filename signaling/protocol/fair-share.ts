@@ -1,7 +1,8 @@
 /**
- * Chooses which holder to evict for a newcomer when a signaling room or a member is at capacity. It picks the newest
- * holder in the largest group, so that one group cannot lock out the others. Returns null if that group would end up
- * smaller than the newcomer's, because the two would then keep evicting each other. `holders` is sorted oldest first.
+ * Chooses which current guest (a holder) to evict for a newcomer when a signaling room or a member is at capacity. It
+ * picks the newest holder in the largest group, so that one group cannot lock out the others. Returns null if that
+ * group would end up smaller than the newcomer's, because the two would then keep evicting each other. `holders` is
+ * sorted oldest first.
  */
 export function whoMakesRoom<T, Group>(
   holders: readonly T[],

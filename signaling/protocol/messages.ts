@@ -16,8 +16,8 @@ export const GUEST_ROOM_PREFIX = 'guests-';
 export const HOST_PREFIX = 'host-';
 
 /**
- * The largest frame. A larger one is rejected and its connection is closed. The largest payload fits in, with its
- * envelope.
+ * The maximum size of a text frame: enough for the largest payload and its envelope. A larger frame is rejected, and
+ * its connection is closed.
  */
 export const MAX_FRAME_BYTES = 64 * 1024;
 export const MAX_PAYLOAD_CHARS = 48 * 1024;
@@ -47,7 +47,7 @@ export const REJECTION_CODES = [
   'join-timeout',
   /** Another connection joined the room with the same peer id. This one is closed. */
   'replaced',
-  /** The connection is closed. */
+  /** The client has violated the protocol too often. The connection is closed. */
   'too-many-violations',
   /** The page's origin is neither the server's own nor on its list. The connection is closed. */
   'foreign-origin',
@@ -71,7 +71,7 @@ export const Id = v.pipe(
   v.regex(/^[A-Za-z0-9_-]{16,64}$/, 'expected 16 to 64 of A-Z a-z 0-9 _ -'),
 );
 
-/** A payload that a client has sealed, in base64 or base64url. */
+/** A payload encrypted by a client, in base64 or base64url. */
 export const Payload = v.pipe(
   v.string(),
   v.maxLength(MAX_PAYLOAD_CHARS, `expected at most ${MAX_PAYLOAD_CHARS} characters`),
@@ -121,7 +121,7 @@ const ServerMessageSchema = v.variant('type', [
   v.object({ type: v.literal('peer-joined'), peer: Id }),
   v.object({ type: v.literal('peer-left'), peer: Id }),
   v.object({ type: v.literal('relayed'), from: Id, payload: Payload }),
-  /** `ice` replaces the earlier one, whose credentials will expire. */
+  /** `ice`, if present, replaces the page's ICE servers before their credentials expire. */
   v.object({ type: v.literal('pong'), ice: v.exactOptional(IceSchema) }),
   v.object({
     type: v.literal('refused'),
@@ -131,7 +131,7 @@ const ServerMessageSchema = v.variant('type', [
 ]);
 export type ServerMessage = v.InferOutput<typeof ServerMessageSchema>;
 
-/** `isUnknown`: only a later release knows the type of the message. */
+/** The result of parsing. `isUnknown` is true for an unrecognized message type, presumably from a later release. */
 export type Parsed<M> = { ok: true; message: M } | { ok: false; isUnknown: boolean; reason: string };
 
 export function parseClientMessage(text: string): Parsed<ClientMessage> {

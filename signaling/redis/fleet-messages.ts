@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { readCircuitFrame, writeCircuitFrame } from '../protocol/circuit-frames.ts';
 import { Id, Payload, REJECTION_CODES } from '../protocol/messages.ts';
 
-/** The messages between the servers of one fleet. A server ignores types that it does not know. */
+/** The messages between signaling servers that share rooms through Redis (a fleet). Unknown types are ignored. */
 
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 /** A page in a room, and the time at which it joined. `circuits`: the page and its server accept the relay's frames. */

@@ -11,7 +11,7 @@ import {
 } from './fleet-messages.ts';
 import type { Bus, BusChannels, BusHandlers } from './redis.ts';
 
-/** The rooms of this server, as the fleet uses them. */
+/** The interface through which `Fleet` accesses this server's rooms. */
 export interface OwnRooms {
   places(): PeerPlace[];
   onJoinedElsewhere(place: PeerPlace): void;
@@ -22,7 +22,7 @@ export interface OwnRooms {
   onUndelivered(room: string, peer: string, rejection: JoinRejection): void;
 }
 
-/** The relay of this server, as the fleet uses it. */
+/** The interface through which `Fleet` accesses this server's relay. */
 export interface OwnRelay {
   /** Queues a frame that names its sender for a peer of this server. Returns the reason if it drops the frame. */
   deliver(route: FleetRoute, frame: Buffer): DropReason | null;
@@ -36,9 +36,9 @@ interface OtherServer {
   count: number | null;
   /** The ticks in a row without a message from that server. */
   silences: number;
-  /** The silent ticks in which the bus worked. Only these show that the other server is gone. */
+  /** Like `silences`, but counts only ticks in which Redis was reachable, so an outage does not evict the server. */
   absences: number;
-  /** The places, by room and peer. */
+  /** That server's peers, by room and peer id. */
   rooms: Map<string, Map<string, PeerPlace>>;
   /** The parts of a new copy that have arrived so far. */
   parts: PeerPlace[];
@@ -131,7 +131,7 @@ export class Fleet {
     return true;
   }
 
-  /** The other server that has the receiver, if the receiver accepts the relay's frames. */
+  /** The id of the server to which the receiver is connected, provided that the receiver accepts relay frames. */
   circuitServerOf({ room, to }: FleetRoute): string | undefined {
     const found = this.#find(room, to);
     return found?.place.circuits === true ? found.server : undefined;
@@ -142,7 +142,7 @@ export class Fleet {
     return this.#bus.publish(frameChannelOf(server), writeFleetFrame(this.#id, route, frame));
   }
 
-  /** The other servers keep this server's places for a while, so that its pages can reconnect to them. */
+  /** Disconnects without notice. Other servers keep listing this server's pages, giving them time to reconnect. */
   close(): void {
     clearInterval(this.#timer);
     this.#bus.close();
@@ -173,7 +173,7 @@ export class Fleet {
     for (const server of this.#servers.values()) server.silences += 1;
   }
 
-  /** This server has received its own `alive`, so the bus works. */
+  /** Called when this server receives its own heartbeat, which proves that the bus works. Evicts silent servers. */
   #onEcho(): void {
     for (const [id, server] of this.#servers) {
       server.absences += 1;
@@ -221,7 +221,7 @@ export class Fleet {
         return;
       case 'joined':
       case 'left':
-        // The next full copy contains this change.
+        // Ignore the change while a full copy is pending, because that copy will include it.
         if (server.count === null) return;
         if (message.count === server.count + 1) this.#change(message, server);
         else this.#ask(message.from, server);
@@ -290,7 +290,7 @@ export class Fleet {
     rooms.set(place.room, peers.set(place.peer, place));
   }
 
-  /** A page that has moved to another server has not left. */
+  /** Reports that a peer has left, unless it is still connected to another server. */
   #onLeft(room: string, peer: string): void {
     if (!this.peersOf(room).has(peer)) this.own.onLeftElsewhere(room, peer);
   }

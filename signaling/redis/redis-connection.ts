@@ -99,7 +99,7 @@ export class RedisConnection {
   }
 
   #onError(client: Client, error: unknown): void {
-    // A destroyed client rejects its pending commands.
+    // Ignore errors from a destroyed client, which rejects all its pending commands.
     if (!client.isOpen) return;
     this.#isReady = false;
     this.handlers.onError(error);
@@ -115,7 +115,7 @@ function createClient(redis: typeof Redis, url: string) {
     socket: {
       ...tlsOptionsOf(new URL(url)),
       connectTimeout: PING_MS,
-      // Ends a handshake that gets no reply. Nothing else is written during it.
+      // Times out an unanswered handshake. This works because no pings are written to reset the timer until then.
       socketTimeout: SILENCE_MS,
       reconnectStrategy: (retries: number) => backoffMs(RECONNECT_MS, retries),
     },

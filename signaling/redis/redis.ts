@@ -3,7 +3,7 @@ import type * as Redis from '@redis/client';
 import type { ServerLog } from '../requests/log.ts';
 import { RedisConnection } from './redis-connection.ts';
 
-/** Passes texts and frames between servers. */
+/** Passes text messages and binary frames between servers. */
 export interface Bus {
   /** Whether the bus can publish and is subscribed to its channels. */
   readonly isReady: boolean;
@@ -59,7 +59,7 @@ export function openRedis(
     onReady();
   };
   const publisher = new RedisConnection(redis, url, { onReady: onConnected, onError });
-  // A subscribed connection cannot publish.
+  // Subscribe on a second connection, because a subscribed Redis connection cannot publish.
   const listener = new RedisConnection(redis, url, {
     prepare: async (client) => {
       await client.subscribe(channels.frames, onFrame, true);

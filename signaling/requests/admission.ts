@@ -22,12 +22,12 @@ interface AdmissionOptions {
   readonly names: readonly string[] | null;
   /** Advice on how to add an origin to the list. It ends a sentence of the rejection. */
   readonly advice: (origin: string) => string;
-  /** Advice on how to add a name of the server. Absent: the operator adds the origin with that name. */
+  /** Returns advice on how to allow a host name. If absent, the advice is to allow the corresponding origin. */
   readonly nameAdvice?: (name: string) => string;
   readonly log: ServerLog;
 }
 
-/** Bounds what a client can put into the log or into a response. */
+/** Limits on the number of rejections logged, and on the length of the client-supplied strings that they quote. */
 const MAX_LOGGED = 20;
 const MAX_SHOWN = 120;
 
@@ -53,7 +53,7 @@ export class Admission {
     if (listed.includes('*') || listed.includes(originOf(origin) ?? '')) return null;
     const page = nameIn(origin);
     if (page !== null && isOfThisMachine(page)) return null;
-    // The page has the host name that it connects to. That proves nothing if a foreign site controls the name.
+    // The page's host name matches the server's. Still check that name, because DNS rebinding could produce a match.
     if (page !== null && ownNames(request).includes(page)) return this.judgeHost(request);
     return this.#log({ code: 'foreign-origin', reason: this.#whyForeign(origin) });
   }
@@ -131,7 +131,8 @@ function nameIn(address: string): string | null {
 }
 
 /**
- * Includes `localhost` of another machine. A page from there belongs to that machine's user, and not to a public site.
+ * Whether a host name refers to this machine. `localhost` passes even for a remote client, because such a page is that
+ * user's own, and not a public site.
  */
 function isOfThisMachine(name: string): boolean {
   if (name === 'localhost' || name.endsWith('.localhost') || name === '::1' || /^127(\.\d+){3}$/.test(name))

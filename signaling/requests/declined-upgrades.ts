@@ -17,7 +17,7 @@ interface ParsedSocket extends Socket {
 
 /**
  * Makes a server treat the chosen upgrades as ordinary requests, as Node does if a server has no listener for upgrades
- * (RFC 9110, section 7.8). The returned function ends this.
+ * (RFC 9110, section 7.8). Returns a function that removes the hook.
  */
 export function declineUpgrades(server: ChoosingServer, shouldDecline: Choice): () => void {
   let isOver = false;

@@ -15,7 +15,7 @@ export function bytesOf(address: string): number[] {
   return MAPPED_IPV4.every((byte, at) => bytes[at] === byte) ? bytes.slice(MAPPED_IPV4.length) : bytes;
 }
 
-/** Addresses with the same key share the limits of one address. One IPv6 client can choose any address of its /64. */
+/** The key for per-address limits. For IPv6 it is the /64 prefix, because a client can use any address in it. */
 export function limitKeyOf(address: string): string {
   return bytesOf(address).slice(0, 8).join('.');
 }

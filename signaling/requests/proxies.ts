@@ -7,7 +7,7 @@ import { limitKeyOf } from './ip-address.ts';
 /** Whether an address belongs to a trusted proxy. Hop 0 is the one that has connected to the server. */
 export type ProxyTrust = (address: string, hop: number) => boolean;
 
-/** `proxy-addr` also reads `1` as the address 0.0.0.1, which would hide a number that was given as a string. */
+/** Used to reject a proxy count given as a string, because `proxy-addr` would read "1" as the address 0.0.0.1. */
 const DIGITS = /^\d+$/;
 
 const PROXY_HEADERS = ['x-forwarded-for', 'x-forwarded-host', 'x-real-ip', 'forwarded'];
@@ -37,19 +37,22 @@ export function clientAddressOf(request: IncomingMessage, trust: ProxyTrust | nu
   return addressIn(named) ?? request.socket.remoteAddress ?? null;
 }
 
-/** The key under which a request's client counts for the limits of one address. */
+/** The key under which the request's client is counted for per-address limits. */
 export function clientKeyOf(request: IncomingMessage, trust: ProxyTrust | null): string {
   const address = clientAddressOf(request, trust);
   return address === null ? 'unknown' : limitKeyOf(address);
 }
 
-/** Also detects a TLS proxy that adds no header: an HTTPS page cannot open a plain WebSocket to another machine. */
+/**
+ * Whether the request appears to have passed through a proxy. An HTTPS origin on a plain socket also indicates one,
+ * because an HTTPS page cannot open an unencrypted WebSocket to another machine.
+ */
 export function seemsProxied({ headers, socket }: IncomingMessage): boolean {
   if (PROXY_HEADERS.some((name) => name in headers)) return true;
   return headers.origin?.startsWith('https:') === true && !(socket instanceof TLSSocket);
 }
 
-/** Some proxies add the client's port, which differs for each connection. Null: the entry has no IP address. */
+/** The IP address in an `X-Forwarded-For` entry, without the port that some proxies add. Null if there is none. */
 function addressIn(entry = ''): string | null {
   const address = entry.replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, '$1$2');
   return isIP(address) === 0 ? null : address;

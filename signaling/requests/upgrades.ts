@@ -14,7 +14,7 @@ type TakeUpgrade = (request: IncomingMessage, socket: Duplex, head: Buffer) => b
 const ownListeners = new WeakSet<object>();
 
 /**
- * Offers each upgrade to `take` before the server's listeners get it. The returned function ends this.
+ * Offers each upgrade to `take` before the server's listeners get it. Returns a function that removes the hook.
  *
  * This cannot be a listener itself. Node calls all listeners of an event, and some reject every upgrade that is not for
  * them. The server of `ws`, for example, answers an upgrade to any other path with 400 and closes the socket.
@@ -30,13 +30,14 @@ export function offerUpgrades(server: HttpServer, take: TakeUpgrade): () => void
   };
   emitter.emit = emitRest;
 
-  // Node reports upgrades only to a server that has a listener for them.
+  // Node emits `upgrade` only if there is a listener, so add one. It rejects upgrades that the app does not handle.
   const rejectRest = (_request: IncomingMessage, socket: Duplex): void => {
     if (server.listeners('upgrade')[0] === rejectRest && !hasAppListener(server)) rejectUpgrade(socket);
   };
   ownListeners.add(rejectRest);
   server.on('upgrade', rejectRest);
-  // That listener must not take requests from the app's routes. Java's client offers HTTP/2 in an upgrade, for example.
+  // Pass non-WebSocket upgrades to the app's routes, as if `rejectRest` did not exist. Java's HTTP client, for example,
+  // offers an HTTP/2 upgrade on ordinary requests.
   const stopDeclining = declineUpgrades(
     server,
     (request) => !isWebSocket(request) && !hasAppListener(server),

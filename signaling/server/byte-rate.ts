@@ -1,6 +1,6 @@
 import { MAX_CIRCUIT_FRAME_BYTES } from '../protocol/circuit-frames.ts';
 
-/** The burst size, in milliseconds of the rate. */
+/** The burst size: a full bucket holds this many milliseconds' worth of bytes. */
 const BURST_MS = 1000;
 /** The largest debt of a key. Without this cap, senders that keep reconnecting could run up any debt. */
 const MAX_DEBT_MS = 60_000;

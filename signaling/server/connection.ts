@@ -21,12 +21,14 @@ const NOTICE_MS = 5000;
 export class ClientConnection {
   /** Null until the connection joins a room, and after it leaves. Only `Rooms` sets it. */
   place: PeerPlace | null = null;
-  /** The cost of the relay's frames that wait for this page. Only `RelayQueues` sets it. */
+  /** The size of the relay frames queued for this page, including overhead. Only `RelayQueues` sets it. */
   relayQueueBytes = 0;
   /** Each sender's share of `relayQueueBytes`. Tracked only in guest rooms. */
   readonly relayQueueShares = new Map<string, number>();
   readonly throttle: Throttle;
-  /** When the page last got the ICE servers, by the clock that their credentials use. Infinity: never. */
+  /**
+   * When the page last received the ICE servers, in wall-clock time, by which credentials expire. Infinity if never.
+   */
   iceAtMs = Infinity;
   /** Counts the messages that a correct client never sends. */
   violations = 0;
@@ -41,13 +43,14 @@ export class ClientConnection {
 
   constructor(
     readonly socket: WebSocket,
-    /** Null: the connection does not count for the limit of its address. */
+    /** The key for per-address limits, or null if the connection does not count towards them. */
     readonly address: string | null,
     private readonly limits: Readonly<SignalingLimits>,
     private readonly counts: Counts,
   ) {
     this.#tokens = limits.messagesBurst;
-    // Neither end must mistake a pause for a dead connection. The page's ping may be unread, so send a pong now.
+    // Pings and pongs go unread while the socket is throttled. Treat the page as alive and send it a pong, so that
+    // neither end times out the connection.
     this.throttle = new Throttle(socket, () => {
       this.hear();
       this.send({ type: 'pong' });
@@ -59,7 +62,7 @@ export class ClientConnection {
     });
   }
 
-  /** The page has joined with circuits, and the relay is on. No other page sends or gets a binary frame. */
+  /** True if the page joined with `circuits` and the relay is on. Only such pages send or receive binary frames. */
   get hasCircuits(): boolean {
     return this.place?.circuits === true;
   }
@@ -115,7 +118,8 @@ export class ClientConnection {
   /** Sends a message of the server, or the frame that closes a circuit. */
   send(message: ServerMessage | Uint8Array): void {
     if (this.#isDismissed) return;
-    // The queue is full although relayed messages were rejected, so the client does not read at all.
+    // Relayed messages are rejected before the queue overflows, so an overflow means that the client has stopped
+    // reading. Terminate the connection in that case.
     if (this.hasRoomFor(0))
       this.socket.send(message instanceof Uint8Array ? message : JSON.stringify(message));
     else this.socket.terminate();

@@ -37,7 +37,7 @@ export interface RelayCounts {
 /** The packets at the STUN port since the start. */
 export interface StunCounts {
   answered: number;
-  /** Requests over a rate. */
+  /** Requests dropped because they exceeded a rate limit. */
   limited: number;
   /** Packets other than Binding requests. */
   ignored: number;

@@ -27,7 +27,7 @@ export class GuestRates {
     guest.notify({ code: 'rate-limited', reason });
   }
 
-  /** Frees the byte rates of idle guests and rooms. */
+  /** Discards the rate-limit state of idle guests and rooms. */
   sweep(): void {
     for (const rate of [this.#own, this.#room]) rate.sweep(performance.now());
   }

@@ -17,7 +17,7 @@ export function roleOf(room: string, peer: string): PeerRole {
   return peer.startsWith(HOST_PREFIX) ? 'host' : 'guest';
 }
 
-/** Members reach each other. Guests reach only hosts, and hosts only guests. */
+/** Whether `from` may send to `to`. Members can reach each other, guests only hosts, and hosts only guests. */
 export function reaches(room: string, from: string, to: string): boolean {
   const role = roleOf(room, from);
   return role === 'member' || role !== roleOf(room, to);

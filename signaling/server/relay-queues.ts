@@ -46,15 +46,15 @@ export class RelayQueues {
   }
 
   #release(receiver: ClientConnection, bytes: number): void {
-    // If the connection was closed for its long queue, that queue is already released.
+    // Never go below zero: `#closeSlowest` may already have released this connection's whole queue.
     const released = Math.min(bytes, receiver.relayQueueBytes);
     receiver.relayQueueBytes -= released;
     this.counts.queuedBytes -= released;
   }
 
   /**
-   * Dropping the newest frame would let slow readers starve all others. The longest queue is at least as long as that
-   * frame, so closing one connection is enough.
+   * Closes the connection with the longest queue when the total limit is exceeded. Dropping the new frame instead would
+   * let slow readers starve all others. One connection is enough, since its queue is at least as large as that frame.
    */
   #closeSlowest(receiver: ClientConnection): void {
     let slowest = receiver;

@@ -75,7 +75,7 @@ export class Relay implements OwnRelay {
       connection.notify({ code: 'peer-busy', reason: `${to} is not reading its frames` });
   }
 
-  /** Frees the byte rates of idle rooms and addresses. */
+  /** Discards the rate-limit state of idle rooms and addresses. */
   sweep(): void {
     for (const rate of Object.values(this.#rates)) rate.sweep(performance.now());
   }
@@ -111,8 +111,8 @@ export class Relay implements OwnRelay {
   }
 
   /**
-   * Counts a drop. Returns null for a frame that closes its circuit: responding to such a frame with another could
-   * cause a loop.
+   * Counts a dropped frame, and returns the reason to report to its sender. Returns null for a frame that closes a
+   * circuit, because the report is also such a frame and could cause a loop.
    */
   #drop(frame: Buffer, reason: DropReason): DropReason | null {
     this.counts.drops[reason] += 1;

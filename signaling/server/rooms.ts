@@ -116,7 +116,7 @@ export class Rooms implements OwnRooms {
     const older = this.#rooms.get(room)?.get(peer);
     const place = older?.place ?? null;
     if (older !== undefined && place !== null) {
-      // The other server learns of this newer connection, and closes its own.
+      // Keep the local connection if it is newer. The other server closes its own once it learns of this one.
       if (place.joinedAt >= joinedAt) return;
       this.#remove(place);
       older.place = null;
@@ -162,8 +162,8 @@ export class Rooms implements OwnRooms {
   }
 
   /**
-   * The peers of all servers that have a role, in the order in which they joined. Pages connect to a limited number of others, and the
-   * oldest ones are most likely to vote.
+   * The room's peers with the given role, across all servers, oldest first. The order matters because a page connects
+   * to only a limited number of peers, and the oldest are the most likely to be voters.
    */
   #peersIn(name: string, role: PeerRole): string[] {
     const hasRole = (peer: string): boolean => roleOf(name, peer) === role;

@@ -41,7 +41,7 @@ const VIOLATIONS: ReadonlySet<RefusalCode> = new Set([
 /** TURN credentials last a day, so hourly renewal always leaves a page most of that time. */
 const ICE_RENEWAL_MS = 60 * 60 * 1000;
 
-/** Guests may fill this part of the connections of an address. The rest stays for members behind the same router. */
+/** The fraction of an address's connection limit that guests may use. The rest is reserved for members. */
 const GUESTS_SHARE = 3 / 4;
 
 const SHUTTING_DOWN: JoinRejection = {
@@ -90,18 +90,16 @@ export function createSignalingServer(options: SignalingOptions = {}): Signaling
   return signaling;
 }
 
-/** An app that has the plugin for Vite does not call `createSignalingServer` itself. */
+/** Names an option for an error message. Includes the Vite plugin's form, for apps that start the server that way. */
 function optionOf(name: keyof SignalingOptions): string {
   return `the option ${name} of createSignalingServer, or signaling.${name} of tabraft/vite`;
 }
 
-/**
- * The settings that differ between an app's server and the command. The command reads its configuration for each page.
- */
+/** The settings that differ between an embedded server and the CLI, which rereads its configuration for each page. */
 interface Surroundings {
   readonly admission: Admission;
   readonly ice: () => IceSettings;
-  /** The option with which the operator names the proxies, for a warning. */
+  /** The name of the option that configures trusted proxies, for use in a warning. */
   readonly proxyOption: string;
   readonly log: ServerLog;
 }
@@ -115,7 +113,7 @@ export class Server implements SignalingServer {
   /** Null: the server trusts no proxy. */
   readonly #trust: ProxyTrust | null;
   readonly #rooms: Rooms;
-  /** Null: it is off. */
+  /** Null if the relay is off. */
   readonly #relay: Relay | null;
   readonly #guestRates: GuestRates;
   readonly #sockets: WebSocketServer;
@@ -161,7 +159,7 @@ export class Server implements SignalingServer {
     this.#detach = server && offerUpgrades(server, (...upgrade) => this.handleUpgrade(...upgrade));
   }
 
-  /** Waits for the HTTP server to listen. Until then its predecessor may hold the port, as in a restart of Vite. */
+  /** Starts STUN once the HTTP server listens. When Vite restarts, the old server may hold the port until then. */
   startStunWith(server: HttpServer | null, address: StunAddress): void {
     const start = (): void => {
       if (this.#isClosing) return;
@@ -177,7 +175,7 @@ export class Server implements SignalingServer {
     if (!this.#paths.includes(parseTarget(request.url).path)) return false;
     const rejection = this.surroundings.admission.judgePage(request);
     if (rejection === null) this.#warnOfProxy(request);
-    // A rejected page still gets a connection, because browsers hide why an upgrade has failed.
+    // Upgrade even a rejected request, and send the reason as a message, because browsers hide why an upgrade failed.
     this.#sockets.handleUpgrade(request, socket, head, (webSocket) => {
       if (rejection === null) this.#accept(webSocket, clientKeyOf(request, this.#trust));
       else this.#open(webSocket, null).dismiss(rejection);

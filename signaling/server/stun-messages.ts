@@ -16,7 +16,7 @@ const MESSAGE_INTEGRITY_SHA256 = 0x001c;
 const XOR_MAPPED_ADDRESS = 0x0020;
 /** Attribute types below this value are comprehension-required (section 14). */
 const FIRST_OPTIONAL = 0x8000;
-/** The required attributes that the RFC defines (section 18.3). The server expects none, so it ignores them. */
+/** The comprehension-required attributes defined in section 18.3. The server accepts and ignores them. */
 const KNOWN = new Set([0x01, 0x06, 0x08, 0x09, 0x0a, 0x14, 0x15, 0x1c, 0x1d, 0x1e, 0x20]);
 
 /** Error 420, as its class and its number. It has no reason phrase, to keep the response short. */

@@ -9,12 +9,11 @@ import { bindingResponse, parseBindingRequest } from './stun-messages.ts';
 
 /** Tells pages the address at which the internet sees them, so that tabs in different networks can connect directly. */
 export class StunResponder {
-  /** Null: it does not listen. */
+  /** The UDP port, or null while the responder is not listening. */
   port: number | null = null;
   #socket: Socket | null = null;
   /**
-   * The responses in the current second, by source. Only a response adds an entry, so the server's rate bounds the
-   * size.
+   * The number of responses to each address in the current second. The server-wide rate limit bounds the map's size.
    */
   readonly #responses = new Map<string, number>();
   #answersOfAll = 0;

@@ -1,6 +1,6 @@
-/** A shorter wait is carried over to the next frame, so a light sender is never paused. */
+/** The shortest pause. Shorter delays are carried over to the next frame, so a light sender is never paused. */
 const LEAST_PAUSE_MS = 10;
-/** A page waits 1.5 seconds for a pong after its network has changed. This must be shorter. */
+/** The keep-alive interval. It must be below the 1.5 seconds that a page waits for a pong after a network change. */
 const ALIVE_MS = 500;
 
 /** Reads a socket more slowly. TCP then slows the sender down, and nothing is lost. */
@@ -12,7 +12,9 @@ export class Throttle {
 
   constructor(
     private readonly socket: { pause(): void; resume(): void },
-    /** Called a few times a second while the socket is slowed down. Its pings and pongs then wait behind its frames. */
+    /**
+     * Called a few times a second during throttling, when the client's pings and pongs are stuck behind unread frames.
+     */
     private readonly keepAlive: () => void,
   ) {}
 

@@ -13,7 +13,7 @@ import { respond } from './services.ts';
 /** The error codes for a path that leads to no file. */
 const MISSING = new Set(['ENOENT', 'ENOTDIR', 'ENAMETOOLONG', 'ELOOP']);
 
-/** A part of the path starts with a dot. `.well-known` is exempt, because it is public. */
+/** Matches a path with a segment that starts with a dot, except for `.well-known`, which is public. */
 const HIDDEN = /\/\.(?!well-known\/)/;
 
 /** The files of an app's build, with `index.html` for the routes that the app handles in the page. */
@@ -33,13 +33,15 @@ export class AppFiles {
     if (await this.#send(isFolder ? [`${name}index.html`] : [name, `${name}.html`], request, response))
       return;
     if (!isFolder && (await this.#find(`${name}/index.html`)) !== null) {
-      // Relative URLs in that page need the slash. A relative redirect also works beneath a proxy's path.
+      // Redirect to add the trailing slash, which the page's relative URLs need. The redirect is itself relative, so
+      // that it works behind a proxy with a path prefix.
       const location = `.${path.slice(path.lastIndexOf('/'))}/${query}`;
       response.writeHead(302, { Location: location, 'Cache-Control': 'no-cache' }).end();
       return;
     }
     response.setHeader('Vary', 'Accept');
-    // A missing script or image must not get a page. A route may have a dot too, but then a browser asks for HTML.
+    // Fall back to `index.html` for app routes, but not for missing scripts or images. A path counts as a route if it
+    // has no file extension, or if the request accepts HTML.
     const isRoute = !/\.[^/]*$/.test(name) || request.headers.accept?.includes('text/html') === true;
     if (!isRoute || !(await this.#send(['/index.html'], request, response)))
       respond(response, 404, 'Not found\n');
@@ -70,7 +72,7 @@ export class AppFiles {
     try {
       const stats = await handle.stat();
       const file = { path, tag: tagOf(stats), mediaType, sizeBytes: stats.size, read: () => readFile(path) };
-      // Range offsets refer to the uncompressed file.
+      // Do not compress range responses, because their offsets refer to the uncompressed file.
       const copy = rangeOf(request) === undefined ? await this.#compressor.copyFor(request, file) : null;
       if (copy === null) await streamFile(handle, file, request, response);
       else sendContent(request, response, mediaType, copy);
@@ -80,8 +82,8 @@ export class AppFiles {
   }
 
   /**
-   * Returns null unless the path leads to a visible file inside the folder. The folder may be a link that each deploy
-   * replaces.
+   * Returns null unless the path leads to a visible file inside the folder. The folder is resolved every time, because
+   * it may be a symlink that each deployment replaces.
    */
   async #find(name: string): Promise<string | null> {
     if (!canNameFile(name)) return null;
@@ -103,14 +105,15 @@ export function isInside(folder: string, file: string): boolean {
 }
 
 /**
- * Windows reads a backslash as a separator, and a colon as a drive or an alternate data stream. The stream
- * `logo.png:Zone.Identifier`, for example, holds the URL from which that file was downloaded.
+ * Whether the path is safe to pass to the file system. Windows reads a backslash as a separator, and a colon as a drive
+ * or an alternate data stream. The stream `logo.png:Zone.Identifier`, for example, holds the URL from which that file
+ * was downloaded.
  */
 function canNameFile(path: string): boolean {
   return !path.includes('\0') && !(platform() === 'win32' && /[\\:]/.test(path));
 }
 
-/** A route may have a `%` that starts no escape. */
+/** Percent-decodes a path. Returns it unchanged if that fails, because an app route may contain a literal `%`. */
 function decode(path: string): string {
   try {
     return decodeURIComponent(path);
@@ -149,12 +152,12 @@ function rangeOf({ method, headers }: IncomingMessage): string | undefined {
   return method === 'GET' ? headers.range : undefined;
 }
 
-/** Includes `ctime`, because some builds give all files a fixed `mtime`, and `index.html` often keeps its size. */
+/** The file's ETag. It includes `ctime`, because some builds use a fixed `mtime`, and an edit may keep the size. */
 function tagOf({ size, mtimeMs, ctimeMs }: Stats): string {
   return `"${size}-${mtimeMs}-${ctimeMs}"`;
 }
 
-/** Safari plays audio and video only from a server that supports ranges. Null: the header names no single range. */
+/** Parses a `Range` header. Null unless it names a single range. Safari needs ranges to play audio and video. */
 function partIn(range: string | undefined, size: number): { start: number; end: number } | null {
   const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/.exec(range ?? '') ?? [];
   if (first === '') return last === '' ? null : { start: Math.max(0, size - Number(last)), end: size - 1 };

@@ -124,7 +124,7 @@ function covers(certificate: X509Certificate, name: string): boolean {
   return certificate.checkHost(name, { subject: 'never' }) !== undefined;
 }
 
-/** A copy or a restored backup may have other permissions. */
+/** Makes the key readable only by its owner. Copying or restoring the file may have changed its permissions. */
 async function protect({ key }: PairFiles): Promise<void> {
   await chmod(key, 0o600);
 }

@@ -14,7 +14,10 @@ interface Encoding {
   decompress(content: Buffer, options: { maxOutputLength: number }): Promise<Buffer>;
 }
 
-/** The first visitor waits for the compression. The highest quality, 11, saves another tenth, and is far slower. */
+/**
+ * A medium quality, because the first visitor waits for compression. The maximum, 11, saves another tenth but is far
+ * slower.
+ */
 const BROTLI_OPTIONS = { params: { [constants.BROTLI_PARAM_QUALITY]: 6 } };
 
 /** In order of preference. */
@@ -57,9 +60,9 @@ interface EncodingNegotiator {
   encodings(available: readonly string[], options: { preferred: readonly string[] }): string[];
 }
 
-/** A smaller file fits into one packet anyway. */
+/** Smaller files are not compressed, because they fit into one packet anyway. */
 const MIN_FILE_BYTES = 1024;
-/** A file is in memory while the server compresses it. */
+/** Larger files are not compressed, because compression loads the whole file into memory. */
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 const MAX_KEPT_BYTES = 128 * 1024 * 1024;
 /** The overhead charged per entry, so that the byte limit also bounds the number of entries. */
@@ -75,7 +78,7 @@ export class Compressor {
 
   constructor(private readonly maxKeptBytes = MAX_KEPT_BYTES) {}
 
-  /** Null: the client gets the file as it is. */
+  /** Returns the file in the best encoding that the client accepts, or null to send it uncompressed. */
   async copyFor(
     request: Pick<IncomingMessage, 'headers'>,
     file: FileVersion,

@@ -3,10 +3,13 @@ import type { Target } from '../requests/request-target.ts';
 // Some mail gateways and chat apps turn the `#` of a link into `%23`. The browser then sends the fragment to the server,
 // and the page would open without it.
 
-/** The fragment of a member's or a guest's link, also after a route of the app. Apps use `%23` in other routes too. */
+/**
+ * Matches the fragment of a member or guest link, optionally after an app route. The pattern is strict, because apps
+ * may use `%23` in their own routes.
+ */
 export const INVITATION = /^[!/]*(?:c=|g=[\w-]{40})|^[!/].*[^\w-](?:c=[\w-]{22}|g=[\w-]{40})/i;
 
-/** The lab's links also name a class, a story or a simulated moment. */
+/** Matches any `name=` fragment, because the lab's links can also name a class, a story or a simulated moment. */
 export const LAB_FRAGMENT = /^[!/]*\w+=/;
 
 /** A `#` that was encoded once or more, and the text up to the next one. */
@@ -20,7 +23,8 @@ const ENCODED_ASCII = /%(?:25)*([0-7][\da-f])/gi;
 export function restoreLink({ path, query }: Target, fragment: RegExp): string | null {
   const target = path + query;
   for (const { 0: whole, 1: text = '', index } of target.matchAll(ENCODED_HASH)) {
-    // A parameter may hold a whole link on purpose, as in `/login?next=%2F%23c%3D…`. Its `=` is then encoded too.
+    // Do not decode within the query, where a parameter may deliberately contain a link, as in
+    // `/login?next=%2F%23c%3D…`. Its `=` is encoded too, so such a link does not match.
     const isInQuery = index > path.length;
     if (!fragment.test(isInQuery ? text : decode(text))) continue;
     const folderEnd = path.lastIndexOf('/', index) + 1;

@@ -1,8 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 /**
- * Vite's name for a script: `assets/worker-Bp6_cadG.js`. A worker can use its preloaded script only if that needs no revalidation.
- * The time is short, because a person may have chosen such a name too.
+ * Matches Vite's content-hashed script names, such as `assets/worker-Bp6_cadG.js`. These scripts are cacheable, because
+ * a worker can use a preloaded script only if it needs no revalidation. The cache lifetime is short, in case a name
+ * only looks like a hash.
  */
 const HASHED_SCRIPT = /^[^?]*\/assets\/[^/?]+-(?![a-z-]{8})[\w-]{8}\.js$/;
 const HASHED_SECONDS = 600;
@@ -62,7 +63,7 @@ function matchesStrongly(header: string, tag: string): boolean {
   return header === '*' || (!tag.startsWith('W/') && tagsIn(header).includes(tag));
 }
 
-/** A proxy that compresses puts `W/` before the tag. */
+/** Compares ETags without their `W/` prefix, which a compressing proxy may have added. */
 function matchesWeakly(header: string, tag: string): boolean {
   const opaque = (one: string): string => one.replace(/^W\//, '');
   return header === '*' || tagsIn(header).map(opaque).includes(opaque(tag));

@@ -9,7 +9,7 @@ import { mediaTypeOf } from './media-types.ts';
 import { parseTarget } from '../requests/request-target.ts';
 import { respond } from './services.ts';
 
-/** Built files have plain names. Nothing is decoded and no part starts with a dot, so no path leaves the folder. */
+/** The paths that may be served. Escapes and segments that start with a dot are excluded, to prevent path traversal. */
 const PLAIN_PATH = /^(?:\/[\w-][\w.-]*)*\/?$/;
 
 /** The error codes for a missing file. */
@@ -21,7 +21,7 @@ const IN_USE = new Set(['EBUSY', 'EPERM']);
 const SETTLED_MS = 100;
 /** How long a request waits for a file that is being written. */
 const MAX_WAIT_MS = 3000;
-/** A browser that finds no page asks again after this time. */
+/** How soon a browser retries while the page is being built. */
 const REFRESH_SECONDS = 2;
 
 interface Copy {
@@ -31,8 +31,8 @@ interface Copy {
 }
 
 /**
- * The files of a built page. A build may delete, replace and write them at any time. A response therefore has one
- * complete version of a file, or an error.
+ * Serves the files of the built page. A build may rewrite them at any time, so this class ensures that each response
+ * contains either one complete version of a file or an error.
  */
 export class PageFiles {
   /** Clients that read slowly share one copy of a file. The copy is freed when the last of them ends. */
@@ -46,7 +46,7 @@ export class PageFiles {
     const name = path.endsWith('/') ? `${path}index.html` : path;
     const file = join(this.folder, name);
     const copy = PLAIN_PATH.test(path) ? await this.#read(file) : 'missing';
-    // The server has started with a page. If it is gone, a build has deleted it and will write another one.
+    // `index.html` existed at startup, so if it is missing now, a build is in progress. Ask the browser to retry.
     if (copy === 'changing' || (copy === 'missing' && name === '/index.html')) {
       response.setHeader('Retry-After', REFRESH_SECONDS);
       response.setHeader('Refresh', REFRESH_SECONDS);

@@ -163,7 +163,7 @@ function iceOf(config: Config | null): IceSettings {
   return { iceServers: config?.iceServers ?? [], turnSecret: config?.signaling.turnSecret ?? null };
 }
 
-/** A repeated key only causes a warning, because servers of earlier releases run with such files. */
+/** A parsed configuration file. Duplicate keys are only warnings, because earlier releases accepted them. */
 type ConfigFile = Checked<Config> & { readonly warnings: readonly string[] };
 
 /** Reads and checks a configuration file. Null: the defaults. `turnSecret` takes precedence over the file's. */

@@ -13,7 +13,7 @@ export class UnansweredRequests {
     });
   }
 
-  /** Resolves once there are none, or after the timeout. */
+  /** Resolves once no response is in flight, or after the timeout. */
   async settled(timeoutMs: number): Promise<void> {
     if (this.#responses.size === 0) return;
     await new Promise<void>((resolve) => {

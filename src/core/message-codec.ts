@@ -44,7 +44,7 @@ import {
   type OperationResult,
 } from './raft/message.ts';
 
-/** More than any number of elections can reach, and well below the largest exact integer. */
+/** The largest term accepted. No real cluster reaches it, and it is well below the largest safe integer. */
 const MAX_TERM = 2 ** 52;
 const MAX_REASON_BYTES = 4096;
 const MAX_CHANGES = 2 * MAX_MEMBERS;
@@ -179,8 +179,8 @@ const FORMS = [
 const BY_TAG = new Map(FORMS.map((each) => [each.tag, each]));
 
 /**
- * Messages that a server may send before it hears of its first election, while its term is 0. It can ask, or respond
- * that it cannot help. All messages of an election or from a leader, and their responses, have a later term.
+ * The messages that a server may send in term 0, before it has learned of any election: requests, and rejections of
+ * requests. Messages from candidates and leaders, and all other responses to them, have a higher term.
  */
 const MAY_HAVE_TERM_0: ReadonlySet<MessageType> = new Set<MessageType>([
   'preVoteResponse',
@@ -195,7 +195,7 @@ export function encodeMessage(message: Message): Uint8Array<ArrayBuffer> {
   return encoded((writer) => writeMessage(writer, message));
 }
 
-/** `omitsEnds`: the reader knows them from its link. */
+/** Writes a message. `omitsEnds` leaves out the sender and receiver, if the link already identifies them. */
 export function writeMessage(writer: Writer, message: Message, omitsEnds = false): void {
   const { tag, fields } =
     FORMS.findLast((each) => each.type === message.type && each.fits(message)) ??
@@ -213,7 +213,7 @@ export function decodeMessage(encodedMessage: Uint8Array): Message {
   return readMessage(new Reader(encodedMessage));
 }
 
-/** Reads a message that fills the rest of the input. `ends`: the writer has omitted them. */
+/** Reads a message that fills the remaining input. `ends` supplies the sender and receiver if they were omitted. */
 export function readMessage(reader: Reader, ends: Ends | null = null): Message {
   const message = readNextMessage(reader, ends);
   reader.end();

@@ -10,8 +10,8 @@ interface Probe {
   /** The sender's browser has no space left. Only servers that read `FULL_DISK_VERSION` get this. */
   readonly isDiskFull?: true;
   /**
-   * The message belongs to a round of a quiescent room, and `nonce` numbers that round. Only nodes that announce
-   * `rests` get this.
+   * Present in the ping rounds of a quiescent room, where `nonce` is the round number. Sent only to nodes that have
+   * announced the `rests` capability.
    */
   readonly rest?: IdleNote;
 }
@@ -26,7 +26,7 @@ export interface IdleNote {
   readonly lease: number;
 }
 
-/** The driver's own test of a link. It passes the proxies like any other message. */
+/** A message with which the driver tests a link. It passes through the fault proxies like any other message. */
 export type PingMessage = (Probe & { readonly type: 'ping' }) | (Probe & { readonly type: 'pong' });
 
 /** Every message that crosses a link between two members. A fault rule can name each of them. */

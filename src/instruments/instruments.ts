@@ -36,8 +36,8 @@ interface Outgoing extends Pick<Message, 'from' | 'to' | 'type'> {
 }
 
 /**
- * What the lab and the test kits add to a node: faults for outgoing messages, a trace of what the node does, and a recording of its
- * inputs.
+ * The instrumentation that the lab and the test kits add to a node: fault injection for outgoing messages, an event
+ * trace, and a recording of its inputs.
  */
 export class Instruments implements NodeHooks {
   readonly proxy: MessageProxy<Outgoing>;

@@ -16,7 +16,7 @@ import type { OperationTrace } from './trace/events/operations.ts';
 import type { Stamp, Tracer } from './trace/log/tracer.ts';
 import { actOf } from './proxy-acts.ts';
 
-/** More entries are split into several events, so that the line of each fits into one message to another tab. */
+/** The maximum number of entries in an `append` event, so that its JSON line fits into a message to another tab. */
 const MAX_EVENT_ENTRIES = 500;
 
 /** Records what happens in a node as typed events. */
@@ -46,7 +46,9 @@ export class NodeTrace {
     return this.tracer.now();
   }
 
-  /** Records a step at `time`, before its effects are carried out, so that their events follow it. */
+  /**
+   * Records a step of the core. Call it before performing the effects, so that their events come later in the trace.
+   */
   onStep(effects: readonly Effect[], time: number): void {
     for (const effect of effects) {
       if (effect.type === 'trace') this.#onRaftEvent(effect.event, time);
@@ -100,7 +102,7 @@ export class NodeTrace {
     this.tracer.record({ kind: 'refused', what, from, reason });
   }
 
-  /** `begun`: when the batch was handed to the storage. */
+  /** Records a completed write. `begun` is the time at which the batch was handed to storage. */
   onWritten({ entries, registers }: WriteBatch, begun: number): void {
     const now = this.now();
     const ms = millis(now - begun);

@@ -3,7 +3,7 @@ import { MAX_TEXT_BYTES } from '../kv/limits.ts';
 import { readMemberId, writeMemberId } from '../raft/entry-codec.ts';
 import type { Found, Register } from './register.ts';
 
-/** More than any number of writes can reach, and well below the largest exact integer. */
+/** The largest tag counter accepted. No real cluster reaches it, and it is well below the largest safe integer. */
 const MAX_COUNTER = 2 ** 52;
 const MAX_REGISTERS = 1_000_000;
 

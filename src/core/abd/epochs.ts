@@ -62,7 +62,7 @@ export function nextEpoch(epoch: Epoch, voters: readonly MemberId[]): EpochComma
 export class EpochMachine {
   #epoch: Epoch = NO_EPOCH;
 
-  /** A new object after each change. */
+  /** The current epoch. Each change replaces the object, so callers can detect changes by identity. */
   get epoch(): Epoch {
     return this.#epoch;
   }

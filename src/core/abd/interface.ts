@@ -46,12 +46,12 @@ export type RegisterEffect =
    */
   | { readonly type: 'send'; readonly message: RegisterMessage; readonly awaits: number }
   | { readonly type: 'reply'; readonly request: RequestId; readonly result: RegisterResult }
-  /** This replica is ready for the epoch, and the log should record that. The effect is repeated until the log does. */
+  /** Record in the log that this replica is ready for the epoch. The effect repeats until the log has that record. */
   | { readonly type: 'ready'; readonly epoch: number };
 
 export interface RegisterOptions {
   readonly id: MemberId;
-  /** Operations in progress. More are rejected as `overloaded`. */
+  /** The maximum number of operations in progress. Additional ones are rejected as `overloaded`. */
   readonly maxOperations: number;
   /** A message without a response is sent again after this many ticks. */
   readonly resendTicks: number;

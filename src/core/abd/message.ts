@@ -39,8 +39,8 @@ export interface RegisterStoreResponse extends Envelope {
 }
 
 /**
- * A replica of the new `epoch` asks a replica of the previous one for all keys after `after`, in order. The replica
- * that responds has sealed its epoch for good.
+ * A replica of the new `epoch` asks a replica of the previous one for all keys after `after`, in order. By responding,
+ * a replica seals the previous epoch: it never accepts a write in that epoch again.
  */
 export interface RegisterTransferRequest extends Envelope {
   readonly type: 'registerTransferRequest';

@@ -83,8 +83,8 @@ export class Operations {
   }
 
   /**
-   * Continues all operations in the new epoch. A value that has a tag keeps it: under a second tag, one write would
-   * be seen as two.
+   * Continues all operations in the new epoch. A write that already has a tag keeps it, because with a new tag the
+   * write would appear to happen twice.
    */
   moveTo(epoch: Epoch): void {
     this.#epoch = epoch;

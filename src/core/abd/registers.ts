@@ -21,7 +21,7 @@ import { RegisterSpace } from './size-limit.ts';
 import { REGISTER_RULES, type RegisterRules } from './rules.ts';
 import { RegisterTransfer, type TransferProgress } from './transfer.ts';
 
-/** `sequence`: the `persist` effect that makes the register durable. */
+/** A register in this replica. `sequence` identifies the `persist` effect that makes it durable. */
 interface Held extends Register {
   readonly sequence: number;
 }
@@ -255,9 +255,9 @@ export class Registers {
   }
 
   /**
-   * Hands over this replica's registers of the previous epoch, and seals that epoch here: this replica stores nothing
-   * in it from now on. The replicas that hand over have everything that a majority stored (`handoverQuorumOf`). No
-   * later write can reach a majority there.
+   * Sends one page of this replica's registers to a replica of the new epoch, and seals the previous epoch, so that
+   * this replica accepts no more writes in it. Once `handoverQuorumOf` replicas have done so, their registers include
+   * every completed write, and the remaining replicas are too few to complete another.
    */
   #onTransferRequest(from: MemberId, epoch: number, after: string | null): void {
     const ended = epoch - 1;

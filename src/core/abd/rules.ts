@@ -13,8 +13,8 @@ export interface RegisterRules {
    */
   writesBack(holders: number, quorum: number): boolean;
   /**
-   * The write that must be durable before a replica sends a response of this type. `sequence` is the newest write that
-   * the response reports.
+   * The `persist` effect that must be durable before a replica sends a response of this type. `sequence` identifies the
+   * effect that stores the newest data in the response.
    */
   awaits(sequence: number, type: RegisterMessage['type']): number;
   /** A tag later than all that a majority has ever stored. `known` is the latest one that the query found. */
@@ -28,14 +28,11 @@ export interface RegisterRules {
   /** How many replicas of the previous epoch must hand over their registers. */
   transferQuorum(previous: readonly MemberId[]): number;
   /**
-   * The name under which a response counts, so that all responses of one replica count as one. `responses` is the
-   * number of responses so far.
+   * The key by which responses are deduplicated, so that each replica counts only once towards a quorum. `responses` is
+   * the number of responses so far.
    */
   nameOfResponse(from: MemberId, responses: number): string;
-  /**
-   * The value that an operation stores in the next epoch, if it had begun to store. It is the same value under the same
-   * tag.
-   */
+  /** The value that an operation continues to store after an epoch change. Neither value nor tag may change. */
   carriedOver(stored: Found | null): Found | null;
   /** Whether a write that timed out may have been stored, or may still be. */
   isUncertain(hasStored: boolean): boolean;

@@ -3,7 +3,7 @@ import { inWords } from '../raft/size-limit.ts';
 import type { RegisterOperation } from './interface.ts';
 import type { Register } from './register.ts';
 
-/** The bytes that a register counts besides its strings. This also limits the number of registers. */
+/** The fixed size added to each register's key and value, so that the size limit also bounds their number. */
 const REGISTER_OVERHEAD_BYTES = 64;
 
 type Texts = Pick<Register, 'key' | 'value'>;
@@ -13,8 +13,8 @@ function bytesOf({ key, value }: Texts): number {
 }
 
 /**
- * Counts the size of a replica, and rejects this member's writes if they do not fit. No leader could reject them
- * instead, and a replica must store the writes of other members.
+ * Tracks the size of a replica, and rejects this member's writes if they do not fit. Only the writer can enforce the
+ * limit, because registers have no leader, and a replica must store whatever other members send it.
  */
 export class RegisterSpace {
   #bytes = 0;
@@ -29,7 +29,7 @@ export class RegisterSpace {
 
   /** Why the operation does not fit. Null: it fits. */
   whyNone(operation: RegisterOperation, held: Texts | undefined): string | null {
-    // A deleted register stays as a tombstone, so deleting one that does not exist would add something.
+    // Reads and deletes of existing registers always fit. Deleting a missing one needs space for a tombstone.
     if (operation.kind === 'read' || (operation.value === null && held !== undefined)) return null;
     const growth = bytesOf(operation) - (held === undefined ? 0 : bytesOf(held));
     if (growth <= 0) return null;

@@ -42,7 +42,7 @@ export class RegisterTransfer {
     for (const [id, { after, isDone }] of this.#sources) if (!isDone) this.request(id, after);
   }
 
-  /** The registers of the expected page. A repeated page gives none. */
+  /** Records the source's progress and returns the page's registers. Returns none for a duplicate or stale page. */
   receive({ from, epoch, after, registers, isLast }: RegisterTransferResponse): readonly Register[] {
     const source = this.#sources.get(from);
     if (source === undefined || source.isDone || epoch !== this.epoch || source.after !== after) return [];

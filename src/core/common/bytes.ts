@@ -86,7 +86,7 @@ function isAscii(bytes: Uint8Array, from: number, to: number): boolean {
 /** Appends to a buffer that grows. */
 export class Writer {
   #buffer: Uint8Array<ArrayBuffer>;
-  /** `cut` has handed out the bytes before this position. */
+  /** The start of the current output. Earlier bytes were returned by `cut`, and must not be overwritten. */
   #start = 0;
   #end = 0;
 
@@ -141,7 +141,7 @@ export class Writer {
     this.#end = end;
   }
 
-  /** The caller has reserved the space. */
+  /** Writes one byte. The caller must have reserved the space. */
   #put(byte: number): void {
     this.#buffer[this.#end] = byte;
     this.#end += 1;
@@ -188,9 +188,9 @@ export class Writer {
     return true;
   }
 
-  /** Encodes in place. An array for each string would keep the garbage collector busy. */
+  /** Encodes a string directly into the buffer, to avoid allocating an array for each string. */
   #anyText(value: string): void {
-    // The length comes first, but is known only after the string is encoded.
+    // Leave a gap for the length prefix, which is known only after the string has been encoded.
     this.#reserve(MAX_INTEGER_BYTES);
     this.#end += MAX_INTEGER_BYTES;
     const before = this.length;
@@ -252,8 +252,8 @@ export class Writer {
   #reserve(more: number): void {
     if (this.#end + more <= this.#buffer.length) return;
     const written = this.view();
-    // Bytes that `cut` has handed out stay in the old buffer. If there are none, a single run needs more space, so the
-    // capacity doubles.
+    // Bytes returned by `cut` stay in the old buffer, so a new one of the same size is usually enough. Double the
+    // capacity only if the current output alone has filled the buffer.
     const capacity = this.#buffer.length * (this.#start === 0 ? 2 : 1);
     this.#buffer = new Uint8Array(Math.max(written.length + more, capacity));
     this.#buffer.set(written);
@@ -276,10 +276,10 @@ export function concatenate(
   return whole;
 }
 
-/** A turn rarely writes more than this at once. Only a large snapshot does. */
+/** The largest buffer kept for reuse. Usually only a large snapshot needs more. */
 const MAX_SPARE_BYTES = 4 * 1024 * 1024;
 
-/** Whether to reuse the writer's buffer. A larger one was needed for one rare, large write. */
+/** Whether the writer's buffer is small enough to keep for reuse. */
 export function isWorthKeeping(writer: Writer): boolean {
   return writer.capacity <= MAX_SPARE_BYTES;
 }
@@ -287,7 +287,7 @@ export function isWorthKeeping(writer: Writer): boolean {
 /** Writers for reuse. A call of `encoded` within another one needs its own writer. */
 const spareWriters: Writer[] = [];
 
-/** Lends `use` the bytes that `write` writes. They are valid until `use` returns, because the buffer is reused. */
+/** Calls `use` with the output of `write`. The buffer is reused, so the bytes are valid only until `use` returns. */
 export function lendEncoded<T>(
   write: (writer: Writer) => void,
   use: (bytes: Uint8Array<ArrayBuffer>) => T,
@@ -311,7 +311,7 @@ const codesOf: number[][] = [];
 const SHARED_BYTES = 32 * 1024;
 /** Larger results get a buffer of their own. */
 const MAX_SHARE_BYTES = 1024;
-// The annotation lets a bundle that writes no bytes, such as a guest's, leave out the class.
+// The PURE annotation lets bundlers drop `Writer` from a bundle that never uses it, such as the guest bundle.
 let shared = /* @__PURE__ */ new Writer(SHARED_BYTES);
 
 /**
@@ -391,8 +391,8 @@ export class Reader {
   }
 
   /**
-   * Negative if the next string is smaller than `other`. Null: their common prefix is not ASCII. The position moves
-   * past the length only.
+   * Compares the next string with `other` without decoding it. Returns a negative number if it sorts before `other`, or
+   * null if the comparison reaches a non-ASCII byte. Only the length prefix is consumed.
    */
   compareAscii(other: string): number | null {
     const length = this.#lengthWithin(Number.MAX_SAFE_INTEGER);

@@ -5,7 +5,7 @@ import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
  * version that all of them read (docs/internals/compatibility.md).
  */
 
-/** The version that release 0.0.1 reads. No entry and no snapshot names it. */
+/** The cluster version of release 0.0.1. It is the default, and is never written to an entry or snapshot. */
 export const FIRST_CLUSTER_VERSION = 1;
 
 /**
@@ -33,7 +33,8 @@ export const SHORT_REPLY_VERSION = 4;
 export const FULL_DISK_VERSION = 4;
 
 /**
- * From this cluster version on, a cluster stores its voting policy. A server that reads this version also places votes.
+ * From this cluster version on, a cluster stores its voting policy. A server that supports this version can also choose
+ * the voters according to that policy.
  */
 export const VOTING_VERSION = 5;
 
@@ -46,7 +47,7 @@ export const OFFER_VERSION = 5;
 /** From this cluster version on, a condition can cover a range of keys, and deleting a prefix spares reserved keys. */
 export const RANGE_VERSION = 6;
 
-/** The cluster version of an entry of unknown kind. Only a later release can know it. */
+/** The cluster version assumed for an entry of unknown kind. It is higher than any that this release supports. */
 export const UNKNOWN_CLUSTER_VERSION = Number.MAX_SAFE_INTEGER;
 
 /** The node must stop, because it cannot read what its cluster uses. Its message is for the user. */
@@ -69,9 +70,11 @@ export class NotYetError extends DecodeError {
 }
 
 /**
- * Handles a command in the log that cannot be decoded. Returns the reason if every node ignores the command. In the
- * first cluster version that is always so: release 0.0.1 ignores what it cannot decode, and accepts it as a leader. In
- * later versions leaders reject such commands, so a command of unknown kind shows that this node is too old.
+ * Decides what to do about a log command that cannot be decoded. Returns the error message if every node ignores the
+ * command, or throws `NewerVersionError` if this node is too old for it.
+ *
+ * In the first cluster version, such commands are always ignored, because a leader of release 0.0.1 appends them
+ * unchecked. In later versions leaders reject them, so a command of unknown kind must come from a newer release.
  */
 export function judgeUndecodable(error: unknown, clusterVersion: number): string {
   if (!(error instanceof DecodeError)) throw error;
@@ -83,8 +86,8 @@ export function judgeUndecodable(error: unknown, clusterVersion: number): string
 // ── Snapshots ───────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Starts a snapshot of any cluster version but the first. Release 0.0.1 expects a time here, and no time has these
- * bytes. So it stops before it stores the snapshot.
+ * The first bytes of a snapshot in every cluster version but the first. Release 0.0.1 expects a timestamp here. These
+ * bytes are not a valid one, so that release stops instead of storing a snapshot that it would misread.
  */
 const VERSION_PREFIX = new Uint8Array(8).fill(0xff);
 
@@ -108,8 +111,8 @@ export function versionOfSnapshot(data: Uint8Array): number {
 }
 
 /**
- * A snapshot that holds only its version. A server that reads less than `clusterVersion` gets it, cannot restore it,
- * and stops.
+ * Encodes a snapshot that contains only the cluster version. The leader sends it to a server that does not support that
+ * version, to make the server stop.
  */
 export function encodeVersionOnlySnapshot(clusterVersion: number): Uint8Array {
   return encoded((writer) => writeClusterVersion(writer, clusterVersion));

@@ -8,15 +8,15 @@ import { DecodeError, Writer, type Reader } from './bytes.ts';
 
 /** Below this size, compression takes more CPU time than it saves in all tabs together. */
 const MIN_BYTES = 8192;
-/** A node sends no heartbeat while it compresses, so it compresses nothing larger. */
+/** Larger commands are not compressed, because compression blocks the node and delays its heartbeats. */
 const MAX_BYTES = 512 * 1024;
 /** The fastest level and the smallest tables. Higher settings take twice as long, and save a few percent. */
 const SETTINGS = { level: 1, mem: 0 } as const;
 /** The compressed size must be below this fraction of the original. */
 const WORTHWHILE = 0.75;
 /**
- * Each chunk is compressed separately. The largest value of a default configuration fits into one. If a forged chunk is
- * longer than it says, decoding stops there.
+ * The size of the chunks that are compressed separately. The largest value allowed by default fits into one. Decoding
+ * stops at the first chunk that inflates to more than its declared size.
  */
 const CHUNK_BYTES = 80 * 1024;
 /** A chunk that does not shrink grows by a few bytes. */
@@ -37,7 +37,10 @@ export function compress(bytes: Uint8Array): Uint8Array<ArrayBuffer> | null {
 }
 
 const SAMPLES = 512;
-/** How often two samples are equal: 1 in 15 in a text, 1 in 64 in Base64, 1 in 256 in compressed data. */
+/**
+ * Compression is attempted only if two sampled bytes are equal with more than this probability. Typical values are 1 in
+ * 15 for text, 1 in 64 for Base64, and 1 in 256 for compressed data.
+ */
 const MIN_EQUAL = 1 / 40;
 const counts = new Uint16Array(256);
 
@@ -55,7 +58,7 @@ function isPromising(bytes: Uint8Array): boolean {
   return equalPairs > MIN_EQUAL * ((SAMPLES * (SAMPLES - 1)) / 2);
 }
 
-/** The length of the data that comes next, which `compress` has written. Throws `DecodeError`. */
+/** Reads the uncompressed length at the start of the output of `compress`. Throws `DecodeError`. */
 export function readCompressedLength(reader: Reader): number {
   const length = reader.integer();
   if (length > MAX_BYTES) throw new DecodeError(`${length} compressed bytes, but the limit is ${MAX_BYTES}`);
@@ -65,7 +68,7 @@ export function readCompressedLength(reader: Reader): number {
 /** Reads what `compress` wrote. Throws `DecodeError`, and allocates no more than the size limit. */
 export function readCompressed(reader: Reader): Uint8Array<ArrayBuffer> {
   const length = readCompressedLength(reader);
-  // One more byte shows whether a chunk is longer than it says.
+  // Allocate one extra byte, to detect a chunk that inflates to more than its declared size.
   const whole = new Uint8Array(length + 1);
   for (let at = 0; at < length; at += CHUNK_BYTES) {
     const expected = Math.min(CHUNK_BYTES, length - at);

@@ -37,7 +37,7 @@ export function text(maxBytes: number): Field<string> {
   );
 }
 
-/** Takes no bytes. */
+/** A field with a fixed value, which occupies no bytes. */
 export function constant<const T>(value: T): Field<T> {
   return field<T>(
     () => undefined,
@@ -69,7 +69,7 @@ export function list<T>(item: Field<T>, maxLength: number): Field<readonly T[]> 
   );
 }
 
-/** One byte: the position in `choices`. */
+/** A field for one of several strings, encoded in one byte as its index in `choices`. */
 export function choice<const T extends string>(choices: readonly T[]): Field<T> {
   return field<T>(
     (writer, value) => writer.byte(choices.indexOf(value)),
@@ -96,7 +96,7 @@ export function record<T>(fields: Fields<T>): Field<T> {
   );
 }
 
-/** The position of the value's form in `forms`, then the value in that form. */
+/** A field for a tagged union, encoded as the index of the variant in `forms`, followed by the value. */
 export function variant<T, F extends string>(
   formOf: (value: T) => NoInfer<F>,
   forms: Record<F, Field<T>>,

@@ -12,9 +12,9 @@ const SPREAD = 0x9e3779b1;
 /**
  * A map whose keys are integers from 0 on, for many short-lived entries, such as pending requests.
  *
- * A `Map` creates a new table every few hundred deletions. Once the garbage collector treats one old table as
- * long-lived, that table keeps its replacement alive, and everything that was in either. So short-lived entries are
- * copied to the old generation and marked there.
+ * A `Map` creates a new table every few hundred deletions. Once a discarded table is in the garbage collector's old
+ * generation, it keeps its replacement and the entries of both alive. Short-lived entries are then promoted to the old
+ * generation too, where they are expensive to collect.
  *
  * This map closes the gap in place after a deletion (linear probing; Knuth, vol. 3, §6.4, algorithm R). Its table keeps
  * the largest size that it needed, within limits.

@@ -24,7 +24,7 @@ export function nextInteger(random: Random, min: number, max: number): number {
   return min + Math.floor(nextFraction(random) * (max - min + 1));
 }
 
-/** Undefined: the list is empty. */
+/** Returns a random element, or undefined if the list is empty. */
 export function drawOne<T>(random: Random, list: readonly T[]): T | undefined {
   return list[nextInteger(random, 0, Math.max(0, list.length - 1))];
 }

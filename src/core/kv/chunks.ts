@@ -6,13 +6,13 @@ import { MAX_TEXT_BYTES } from './limits.ts';
 import { OwnerIndex } from './owner-index.ts';
 import { MAX_PACKED_BYTES } from './record-block.ts';
 
-/** Far more than the largest state has. It limits what a corrupt snapshot can do. */
+/** A sanity limit on the key count of a possibly corrupt snapshot. The largest valid state has far fewer keys. */
 const MAX_KEYS = 30_000_000;
 /** `created`, `modified` and `version`. */
 const REVISION_FIELDS = 3;
 /**
- * A record that fills at least this share of its chunk is not copied. A smaller one is, or it would keep the whole
- * chunk in memory.
+ * A record that fills at least this fraction of its chunk is kept as a view of the chunk. Smaller records are copied,
+ * because a view keeps the whole chunk in memory.
  */
 const MIN_KEPT_SHARE = 1 / 5;
 
@@ -28,13 +28,13 @@ export function* itemChunks(
   chunkBytes: number,
 ): Generator<Uint8Array<ArrayBuffer>, void> {
   writer.integer(size);
-  // The start of a snapshot is always new.
+  // The header changes with every snapshot, so it gets a chunk of its own.
   yield writer.finish();
   writer.clear();
   const areRecordsFinal = hasRevisions && firstRevision === 0;
   for (const block of blocks) {
     const { joined } = block;
-    // No chunk ends within this block.
+    // Fast path: copy the whole block, because the chunk is still too short to end within it.
     if (areRecordsFinal && joined !== null && writer.length + joined.length < chunkBytes / 2) {
       writer.raw(joined);
       continue;

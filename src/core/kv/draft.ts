@@ -132,7 +132,7 @@ function rejection(
   return actual === expected ? null : { applied: false, key, measure, actual };
 }
 
-/** Whether the rejection does not come from a condition. The `ELSE` branch does not run then. */
+/** Whether the rejection has a cause other than a failed condition, in which case the `ELSE` branch does not run. */
 const isFinal = (rejection: Rejection): boolean =>
   'measure' in rejection && (rejection.measure === 'session' || rejection.measure === 'room');
 

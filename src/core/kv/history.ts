@@ -1,7 +1,7 @@
 import { DecodeError, Reader, utf16Length, Writer } from '../common/bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
-/** One key, as one entry of the log has changed it. A null value: the key did not exist. */
+/** A change that one log entry made to one key. A null `value` or `previous` means that the key is absent. */
 export interface StoredChange {
   /** The index of the entry. */
   readonly revision: number;
@@ -11,17 +11,20 @@ export interface StoredChange {
 }
 
 export const MAX_CHANGES = 4096;
-/** The size of all texts together, in UTF-16 units. It is replicated, so all releases must count alike. */
+/**
+ * The limit on the total length of keys and values in the history, in UTF-16 code units. The history is replicated, so
+ * all releases must compute this size in the same way.
+ */
 const MAX_SIZE = 256 * 1024;
-/** Forgotten changes may take this much memory, and as much again as the known ones. */
+/** The buffer is compacted once the discarded changes occupy this many bytes more than the retained ones. */
 const SLACK_BYTES = 16 * 1024;
 
 /**
- * The newest changes, for watches that begin at a revision. They are a part of the replicated state, so a watch misses
- * nothing when its node restarts, or gets a snapshot of another one.
+ * The most recent changes, for watches that start at a past revision. They are part of the replicated state, so a watch
+ * misses nothing when its node restarts or installs another node's snapshot.
  *
- * The changes are kept as bytes, as a snapshot has them, and are decoded only for a watch. Change `n` of all is at place
- * `n % MAX_CHANGES` of each list. Every write adds a change, and an object for each would cost more than the write.
+ * Changes are kept in snapshot encoding and decoded only for a watch, because allocating an object for each would cost
+ * more than the write itself. The arrays are ring buffers, with change `n` at index `n % MAX_CHANGES`.
  */
 export class History {
   readonly #bytes = new Writer();
@@ -29,9 +32,9 @@ export class History {
   #removedBytes = 0;
   readonly #revisions: number[] = [];
   readonly #sizes: number[] = [];
-  /** Where each change starts, with the removed bytes counted. */
+  /** The offset of each change in `#bytes`, plus `#removedBytes`. */
   readonly #starts: number[] = [];
-  /** The number of the oldest change that is known, and of the next one. */
+  /** The sequence number of the oldest retained change. `#end` is the number of the next change to be added. */
   #first = 0;
   #end = 0;
   #size = 0;
@@ -96,7 +99,10 @@ export class History {
     writer.raw(this.#bytesFrom(this.#first));
   }
 
-  /** Returns the last revision that may have changed a key which `matters`. Throws `DecodeError`. */
+  /**
+   * Restores the history from a snapshot. Returns the last revision that may have changed a key for which `matters`
+   * returns true. Throws `DecodeError`.
+   */
   restore(reader: Reader, matters: (key: string) => boolean = () => true): number {
     this.startAt(reader.integer());
     let last = this.#forgotten;

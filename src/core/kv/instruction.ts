@@ -17,8 +17,8 @@ export interface ValueInstruction {
 }
 
 /**
- * The range must have `count` keys, and none of them may have changed after `revision`. So no key has been added, changed
- * or deleted since a reader found that.
+ * The range must have `count` keys, and none of them may have changed after `revision`. Together, these checks prove
+ * that no key in the range was added, changed or deleted since it was read.
  */
 export interface RangeInstruction extends Bounds {
   readonly op: 'ASSERT_RANGE';
@@ -64,7 +64,7 @@ export type MachineInstruction = Instruction | EncodedSet;
 const OP_BY_TAG: Op[] = [];
 for (const op of Object.keys(OPS) as Op[]) OP_BY_TAG[OPS[op].tag] = op;
 
-/** Far more than a client may send. It only bounds what a corrupt command can do. */
+/** A sanity limit for decoding a possibly corrupt command. Clients may send far fewer instructions. */
 const MAX_INSTRUCTIONS = 65_536;
 
 export function encodeTransaction(instructions: readonly Instruction[]): Uint8Array {
@@ -189,8 +189,8 @@ function readInstructions<I>(
 }
 
 /**
- * Throws the `DecodeError` of a transaction that `decodeTransaction` cannot read. It decodes no strings, which makes it
- * much faster.
+ * Validates a transaction's structure, and throws `DecodeError` if it is malformed. This is much faster than
+ * `decodeTransaction`, because it skips strings instead of decoding them.
  */
 export function checkTransaction(command: Uint8Array, clusterVersion: number): void {
   const reader = new Reader(command);

@@ -23,9 +23,9 @@ export class ItemTable {
     (id) => this.#keyOf(id),
     (id, key) => this.#reader(id).compareAscii(key) ?? compareKeys(this.#keyOf(id), key),
   );
-  /** A view may read any block of an earlier generation, so a write copies such a block first. */
+  /** Incremented by `view`. Blocks of earlier generations may be shared with a view, so they are copied on write. */
   #generation = 0;
-  /** Items that were changed last before this revision count as created with it. 0: there are none. */
+  /** Items last modified before this revision are reported as created at it. 0 if there are no such items. */
   #firstRevision = 0;
   #bytes = 0;
 
@@ -83,7 +83,7 @@ export class ItemTable {
     else if (4 * block.count < block.slots) this.#closeGaps(number, block);
   }
 
-  /** All items count as created with this revision. Their records stay as they are, so this takes no time. */
+  /** Makes all existing items report `revision` as their creation. No record is rewritten, so this is O(1). */
   startRevisionsAt(revision: number): void {
     if (this.size > 0) this.#firstRevision = revision;
   }
@@ -112,12 +112,12 @@ export class ItemTable {
       if (!key.startsWith(folder)) return found;
       const slash = key.indexOf('/', folder.length);
       if (slash === -1) found.push(key);
-      // '0' is the character after the slash.
+      // To skip a subfolder, replace its slash with '0', which is the next character in sort order.
       from = slash === -1 ? keyAfter(key) : `${key.slice(0, slash)}0`;
     }
   }
 
-  /** Reads no values. */
+  /** Returns the keys that start with `prefix`, without decoding their values. */
   keysWith(prefix: string): string[] {
     const found: string[] = [];
     for (const id of this.#keys.upwards(prefix)) {
@@ -148,7 +148,10 @@ export class ItemTable {
     if (this.#newest === number) this.#newest = null;
   }
 
-  /** Moves the records to the first slots. Each stays in its old slot until the search for its key is over. */
+  /**
+   * Moves a block's records to its first slots. The key index is updated before each move, because its lookup reads the
+   * key from the old slot.
+   */
   #closeGaps(number: number, block: RecordBlock): void {
     let next = 0;
     for (let slot = 0; slot < block.slots; slot += 1) {

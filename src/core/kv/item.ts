@@ -1,7 +1,7 @@
 import { utf8Bytes, type Reader, type Writer } from '../common/bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
-/** A key's value, and what the log says of it. Its revisions are indexes of entries. */
+/** A key's value and metadata. Revisions are log indexes. */
 export interface Item<V = string> {
   readonly value: V;
   /** The revision at which the key began to exist. */
@@ -15,8 +15,8 @@ export interface Item<V = string> {
 }
 
 /**
- * The bytes that a key or a lock counts besides its strings. This limits their number, and covers a snapshot's
- * overhead.
+ * The fixed size added to the strings of each key or lock. It covers their overhead in a snapshot, and makes the size
+ * limit bound their number too.
  */
 const OVERHEAD_BYTES = 64;
 
@@ -30,7 +30,7 @@ export function countedBytes(record: Reader): number {
   return OVERHEAD_BYTES + record.skipBytes(MAX_TEXT_BYTES) + record.skipBytes(MAX_TEXT_BYTES);
 }
 
-/** Writes a key with its item, as snapshots have them. Those of the first cluster version have no revisions. */
+/** Writes a key and its item in snapshot format. Snapshots of the first cluster version have no revisions. */
 export function writeRecord(
   writer: Writer,
   key: string,
@@ -51,7 +51,7 @@ export function readKey(record: Reader): string {
   return record.text(MAX_TEXT_BYTES);
 }
 
-/** Reads a record with revisions. An item that was changed last before `firstRevision` counts as created with that one. */
+/** Reads a record with revisions. An item last modified before `firstRevision` is reported as created at it. */
 export function readItem(record: Reader, firstRevision: number): Item {
   record.skipBytes(MAX_TEXT_BYTES);
   return withRevisions(record.text(MAX_TEXT_BYTES), record, firstRevision);

@@ -14,8 +14,9 @@ export function hasJsonConditions(command: Uint8Array): boolean {
 }
 
 /**
- * Makes each JSON condition expect the stored string, if that holds an equal value. The new condition never holds for a
- * different value. It misses an equal one only if another tab writes that meanwhile, in another key order.
+ * Replaces each JSON condition with a string comparison, which expects the stored string if that encodes an equal
+ * value. The new condition never passes for a different value. It fails for an equal value only if another tab rewrites
+ * the value in the meantime with its properties in a different order.
  */
 export function withStringConditions(
   command: Uint8Array,

@@ -11,7 +11,7 @@ export interface LockRequest {
   /** The session that must live for as long as the lock is held. */
   readonly owner: number;
   readonly mode: LockMode;
-  /** The index of the entry that granted the lock. Each later holder has a higher one. Null: it waits. */
+  /** The fencing token: the index of the entry that granted the lock. Null while the request is waiting. */
   readonly token: number | null;
 }
 
@@ -24,7 +24,7 @@ export interface LockParameters {
   readonly steal: boolean;
 }
 
-/** Far more than an app needs. It limits what a broken client can do. */
+/** The limit on lock requests, which guards against a buggy client. Apps need far fewer. */
 const MAX_REQUESTS = 65_536;
 
 /**
@@ -123,7 +123,7 @@ export class LockTable {
     }
   }
 
-  /** The queue without the requests that are gone. */
+  /** Returns the lock's queue without the requests that match `isGone`, and removes those from `owners`. */
   #without(name: string, isGone: (request: LockRequest) => boolean): LockRequest[] {
     return this.queueOf(name).filter((request) => {
       if (!isGone(request)) return true;

@@ -49,14 +49,14 @@ interface HasOp {
   readonly op: Op;
 }
 
-/** The instructions among `I` whose rows match `Traits`. */
+/** The instruction types in `I` whose entries in `OPS` match `Traits`. */
 type Matching<I, Traits> = I & {
   readonly op: { [O in Op]: (typeof OPS)[O] extends Traits ? O : never }[Op];
 };
 
 type ChangeEffect = 'change' | 'change-ephemeral';
 
-/** Use this for names that come from another tab, which may run a later release. */
+/** Whether this release knows the instruction. Use it on input from other tabs, which may run a later release. */
 export function isKnownOp(op: string): op is Op {
   return Object.hasOwn(OPS, op);
 }

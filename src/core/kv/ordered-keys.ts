@@ -5,7 +5,7 @@ const GROWTH_KEYS = 32;
 
 /** Neighbouring keys. */
 interface Leaf {
-  /** Two numbers for each key, in the order of the keys: its head and its id. */
+  /** Two numbers for each key, in key order: a 32-bit abbreviation of the key (see `headOf`), and its id. */
   pairs: Uint32Array;
   count: number;
   /** The length of the prefix that all keys between the bounds of this leaf share. */
@@ -13,18 +13,18 @@ interface Leaf {
 }
 
 /**
- * Finds the id of a key, and lists ids in the order in which `sort` puts their keys. It is a B+ tree of two levels that
- * holds no keys: `keyOf` reads them where they are stored. A search compares heads, the first characters in which the
- * keys of a leaf can differ, and reads a key only if its head is equal.
+ * A sorted index from keys to ids, in the order of `Array.prototype.sort`. It is a two-level B+ tree whose leaves store
+ * only each key's head: the first few characters after the leaf's common prefix. A search compares heads, and reads the
+ * full key through `keyOf` only if they are equal.
  *
- * No operation visits all keys, as a hash table does when it grows.
+ * Unlike a growing hash table, it never has to visit all keys in one operation.
  */
 export class OrderedKeys {
   readonly #leaves: Leaf[] = [];
   /** Every key of a leaf is at least the leaf's bound, and below the next leaf's bound. */
   readonly #bounds = [''];
   #size = 0;
-  /** The key of the last search, because a write looks its key up first. Null: keys have moved since. */
+  /** The last key searched for, cached because a write looks up its key repeatedly. Null once keys have moved. */
   #sought: string | null = null;
   /**
    * The position of `#sought`, or its insertion point: `#at` is the index of `#leaf`, and `#place` the index within it.
@@ -34,7 +34,10 @@ export class OrderedKeys {
   #place = 0;
   #isFound = false;
 
-  /** `compare` is negative if the stored key is smaller than the given one. It saves making a string of the stored one. */
+  /**
+   * `compare` returns a negative number if the key with this id sorts before `key`. A custom implementation can avoid
+   * decoding the stored key.
+   */
   constructor(
     private readonly keyOf: (id: number) => string,
     private readonly compare = (id: number, key: string): number => compareKeys(keyOf(id), key),
@@ -50,7 +53,7 @@ export class OrderedKeys {
     return this.#seek(key) ? idAt(this.#leaf, this.#place) : null;
   }
 
-  /** An id has at most 32 bits. `keyOf` must know the id of a new key already. */
+  /** Maps a key to a 32-bit id. If the key is new, `keyOf(id)` must already return it. */
   set(key: string, id: number): void {
     const isFound = this.#seek(key);
     const leaf = this.#leaf;
@@ -67,7 +70,7 @@ export class OrderedKeys {
     if (leaf.count === LEAF_KEYS) this.#split(this.#at, leaf);
   }
 
-  /** `keyOf` must still know the key. */
+  /** Removes a key from the index. Call this while `keyOf` can still return the key. */
   delete(key: string): void {
     if (!this.#seek(key)) return;
     const leaf = this.#leaf;
@@ -184,7 +187,7 @@ function sharedLength(one: string, other: string): number {
   return length;
 }
 
-/** The position of the last string that is not above `key`. The first string never is above it. */
+/** The index of the last string that is at most `key`. The first string must be at most `key`. */
 function lastUpTo(sorted: readonly string[], key: string): number {
   let low = 1;
   for (let high = sorted.length; low < high;) {

@@ -1,6 +1,6 @@
 /** The names of the keys or locks that each session owns. */
 export class OwnerIndex {
-  /** For each owner, how often it owns something of each name. */
+  /** For each owner, a reference count by name. A session may request the same lock several times. */
   readonly #names = new Map<number, Map<string, number>>();
 
   add(owner: number, name: string): void {
@@ -27,8 +27,8 @@ export class OwnerIndex {
   }
 
   /**
-   * The names are sorted. A node that was restored from a snapshot has learnt them in another order, and must act the
-   * same way.
+   * The names that these sessions own. They are sorted so that all nodes process them in the same order: insertion
+   * order differs on a node that was restored from a snapshot.
    */
   namesOf(owners: readonly number[]): string[] {
     const names = new Set<string>();

@@ -1,6 +1,6 @@
 import { isHidden } from './reserved.ts';
 
-/** Keys in the order in which `sort` puts them. */
+/** A range of keys, in the order of `Array.prototype.sort`. */
 export interface Bounds {
   /** The first key, inclusive. */
   readonly from: string;
@@ -12,7 +12,7 @@ export interface KeyRange extends Bounds {
   readonly limit: number;
   /** Begins with the last key. */
   readonly isReversed: boolean;
-  /** The read ends with the item with which its keys and values reach this length. */
+  /** The read stops once the keys and values returned have reached this total length. */
   readonly maxChars?: number;
 }
 

@@ -16,7 +16,7 @@ export class RecordBlock {
   #large: Map<number, Uint8Array> | null = null;
   #count = 0;
 
-  /** `generation`: tells the owner whether a view may still read this block. */
+  /** The table uses `generation` to tell whether a view may share this block, which it then copies on write. */
   constructor(readonly generation: number) {}
 
   /** How many slots there are, the empty ones included. */
@@ -29,7 +29,7 @@ export class RecordBlock {
     return this.#count;
   }
 
-  /** All records, one after the other. Null: some are large. Valid until the next change. */
+  /** All records concatenated, or null if any is too large for the shared buffer. Valid until the next change. */
   get joined(): Uint8Array | null {
     return this.#large?.size ? null : this.#packed.subarray(0, this.#startOf(this.slots));
   }
@@ -38,12 +38,12 @@ export class RecordBlock {
     return this.#startOf(slot) < this.#startOf(slot + 1) || this.#large?.has(slot) === true;
   }
 
-  /** Valid until the next change. */
+  /** A view of the record's bytes, valid until the block next changes. */
   record(slot: number): Uint8Array {
     return this.#large?.get(slot) ?? this.#packed.subarray(this.#startOf(slot), this.#startOf(slot + 1));
   }
 
-  /** Reads from the start of a record on. It does not know the record's end. */
+  /** A reader positioned at the start of the record. It does not stop at the record's end. */
   reader(slot: number): Reader {
     const large = this.#large?.get(slot);
     return large === undefined ? new Reader(this.#packed, this.#startOf(slot)) : new Reader(large);
@@ -63,7 +63,7 @@ export class RecordBlock {
     this.#pack(slot, isLarge ? NO_RECORD : record);
   }
 
-  /** Gives a record an earlier slot. All slots from that one up to the record's own are empty. */
+  /** Moves a record to an earlier slot. The slots from `to` to `from - 1` must be empty. */
   moveDown(from: number, to: number): void {
     this.#ends.fill(this.#startOf(from + 1), to, from);
     const large = this.#large?.get(from);

@@ -1,7 +1,10 @@
 /** The keys with this prefix belong to the library. It starts with a Unicode noncharacter, which normal text lacks. */
 export const RESERVED = '\ufffftabraft/';
 
-/** The reserved keys that have a meaning only in their own cluster. A backup omits them, but may have the invitations. */
+/**
+ * The prefix of reserved keys that are valid only in their own cluster. Backups omit these keys, except that they may
+ * include the invitations.
+ */
 export const TRANSIENT = `${RESERVED}transient/`;
 
 /** The keys of invitations (`src/library/guests/protocol/grants.ts`). */
@@ -9,7 +12,7 @@ export const GUESTS = `${TRANSIENT}guests/`;
 /** The cluster's `GuestKeys`. The first invitation creates them. */
 export const GUEST_KEYS_KEY = `${GUESTS}door`;
 export const INVITATIONS_PREFIX = `${GUESTS}invitations/`;
-/** Under this prefix and a name is the id of the last invitation with that name. It may be deleted by now. */
+/** This prefix plus a name holds the id of the latest invitation with that name, which may have been deleted. */
 export const NAMES_PREFIX = `${GUESTS}names/`;
 /** A random id that a cluster gets when it is restored with invitations. Its successors keep it, and no backup has it. */
 export const ORIGIN_KEY = `${GUESTS}origin`;
@@ -18,20 +21,26 @@ export const ORIGIN_KEY = `${GUESTS}origin`;
 export const MARKS = `${TRANSIENT}marks/`;
 /** The members in the browsers of keepers (`src/library/worker/voters/keepers.ts`). */
 export const KEEPERS_KEY = `${TRANSIENT}keepers`;
-/** The rooms from which this one was started anew. The room tells them its secret, so no backup may have this key. */
+/**
+ * Lists the rooms that this one succeeded through `startAnew()`. This room sends them its secret, so backups must never
+ * include this key.
+ */
 export const ANCESTORS_KEY = `${TRANSIENT}ancestors`;
-/** Each tab writes this key by itself when it brings a higher version of the actions. */
+/** The version of the app's actions. A tab that has a higher version updates this key automatically. */
 export const ACTIONS_VERSION_KEY = `${RESERVED}actions/version`;
 
-/** Whether a user would miss a write of this key. The library's bookkeeping does not count, but timers and invitations do. */
+/** Whether the key counts as user data. Timers and invitations do, but the library's bookkeeping does not. */
 export function isUserData(key: string): boolean {
   return key.startsWith(TRANSIENT) ? key.startsWith(GUESTS) : key !== ACTIONS_VERSION_KEY;
 }
 
-/** A range or a prefix covers reserved keys only if it starts among them. `from` is its start. */
+/** Whether a range or prefix starting at `from` skips `key`. Reserved keys are skipped unless `from` is reserved. */
 export function isHidden(key: string, from: string): boolean {
   return key.startsWith(RESERVED) && !from.startsWith(RESERVED);
 }
 
-/** This condition always holds. It needs the cluster version that hides reserved keys. */
+/**
+ * A condition that is always true. Adding it makes a transaction require `RANGE_VERSION`, from which on a prefix delete
+ * skips reserved keys.
+ */
 export const HIDES_KEYS = { op: 'ASSERT_RANGE', key: '', from: '', to: '', count: 0, revision: 0 } as const;

@@ -1,7 +1,7 @@
 import { DecodeError, encoded, Reader, type Writer } from '../common/bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
-/** What a condition compared, other than a value. */
+/** The kinds of check that can reject a transaction, apart from value comparisons. */
 const MEASURES = ['revision', 'version', 'lock', 'session', 'room', 'range'] as const;
 type Measure = (typeof MEASURES)[number];
 
@@ -29,10 +29,10 @@ const TAGS = { applied: 0, refused: 1, malformed: 2, measured: 3 } as const;
 const APPLIED = Uint8Array.of(TAGS.applied);
 const APPLIED_RESULT: MachineResult = { applied: true };
 
-/** A message shows 60 characters of a string. One more tells it that the string continues. */
+/** Error messages show 60 characters of a string. The extra character reveals that the string was longer. */
 const EXCERPT_LENGTH = 61;
 
-/** Cuts the strings of a rejection to what a message needs. Sessions keep results, and so do snapshots. */
+/** Truncates a rejection's strings to what error messages show, because sessions and snapshots store results. */
 export function shortened(result: MachineResult): MachineResult {
   if (result.applied || 'malformed' in result) return result;
   const key = excerpt(result.key);

@@ -13,13 +13,13 @@ export function commandsOf({ command, more = [] }: CommandOperation): Uint8Array
   return [command, ...more];
 }
 
-/** Almost all replies are equal, so a run of them is written once, with its length. */
+/** Encodes a batch's replies with run-length encoding, because almost all of them are equal. */
 export function joinReplies(replies: readonly Uint8Array[]): Uint8Array {
   return encoded((writer) => {
     let start = 0;
     for (const [at, reply] of replies.entries()) {
       const next = replies[at + 1];
-      // A replay has a separate object for each reply, and must give the same result.
+      // Compare bytes, not identity: when a recording is replayed, equal replies are separate objects.
       if (next !== undefined && sameBytes(reply, next)) continue;
       writer.integer(at + 1 - start);
       writer.bytes(reply);

@@ -34,7 +34,7 @@ export function crc32(bytes: Uint8Array, before = 0): number {
   return (value ^ -1) >>> 0;
 }
 
-/** The effect of four bytes. `table`: where the table of the last one starts. */
+/** The contribution of four bytes to the checksum. `table` is the offset in `TABLES` for the last byte. */
 function ofWord(table: number, word: number): number {
   return (
     (TABLES[table + 3 * SIZE + (word & 0xff)] ?? 0) ^
@@ -44,7 +44,7 @@ function ofWord(table: number, word: number): number {
   );
 }
 
-/** The checksum of bytes with the checksum `before`, followed by `length` bytes with the checksum `after`. */
+/** Combines the checksums of two consecutive byte sequences. `length` is the length of the second. */
 export function joinedChecksum(before: number, after: number, length: number): number {
   let shift = 1 << 31; // x^0
   let power = 1 << 23; // x^8, for one byte

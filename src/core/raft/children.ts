@@ -18,16 +18,16 @@ import {
 } from './state.ts';
 
 /**
- * The parent's side of observers (docs/decisions/large-clusters.md). Any server supplies a few of them with committed entries. It
- * sends only on request, so it needs no timers for them.
+ * The parent's side of the observer protocol (docs/decisions/large-clusters.md). Any server can supply committed
+ * entries to a few observers, called its children. It sends only on request, so it needs no timers for them.
  */
 
 /** The maximum number of observers that one server supplies. */
 export const MAX_CHILDREN = 8;
-/** The pause between two proposals of an observer to a full cluster, in periods of `joinTicks`. */
+/** How many `joinTicks` periods a parent waits before it asks a full cluster again to admit an observer. */
 const FULL_PAUSE = 20;
 
-/** A server outside the configuration has all committed entries up to `index`, and asks for the next ones. */
+/** Handles a request from a non-member that has the committed entries up to `index`, and wants the next ones. */
 export function hearObserver(raft: Raft, id: MemberId, index: number): void {
   const child = childOf(raft, id) ?? adopt(raft, id);
   if (child === null) return;
@@ -66,7 +66,7 @@ function hearReceived(child: Child, { index, receivedBytes }: SnapshotResponse):
   transfer.receivedBytes = receivedBytes;
 }
 
-/** Null: this server does not supply `id`, or `id` has become a member. */
+/** Returns the state of this server's observer `id`. Null if there is none, or if it has become a member. */
 function childOf(raft: Raft, id: MemberId): Child | null {
   const child = raft.observers.children.get(id) ?? null;
   if (child === null) return null;
@@ -108,7 +108,10 @@ export function mayPropose(raft: Raft, id: MemberId): boolean {
   return true;
 }
 
-/** In a full cluster, a place becomes free only when a learner goes away. Only a voter has links to all learners. */
+/**
+ * Whether the cluster is likely to admit another member. A full cluster can only replace an absent learner, and only
+ * voters can detect one, because only they have links to all learners.
+ */
 function expectsPlace(raft: Raft): boolean {
   const { configuration } = configurationInForce(raft);
   const isAbsent = ({ id, kind }: Member): boolean =>
@@ -124,8 +127,8 @@ function isSilent(raft: Raft, { heardAtTick }: Child): boolean {
 }
 
 /**
- * A snapshot must not stay in memory for an observer that is gone. Other silent observers are removed only when their
- * places are needed.
+ * Drops silent observers that were receiving a snapshot, to free its memory. Other silent observers are dropped only
+ * when a new observer asks for entries.
  */
 export function forgetSilent(raft: Raft): void {
   for (const [id, child] of raft.observers.children)
@@ -189,7 +192,7 @@ function supply(raft: Raft, to: MemberId, child: Child): void {
   child.isAsking = false;
   if (child.transfer !== null) {
     const { snapshot, receivedBytes } = child.transfer;
-    // The observer may have all chunks, and its last response was lost. Any chunk makes it repeat the response.
+    // Send at least one byte. If the observer has everything but its response was lost, this makes it respond again.
     const offset = Math.min(receivedBytes, snapshot.metadata.bytes - 1);
     const end = sendChunk(raft, to, snapshot, offset, raft.options.maxAppendBytes, routeOf(raft));
     noteSupplied(raft, child, end - offset);

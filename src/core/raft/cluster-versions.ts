@@ -13,9 +13,12 @@ import { createProgress } from './progress.ts';
 import { configurationInForce, isTransferring, send, type Leadership, type Raft } from './state.ts';
 import { silentTicks } from './server-placement.ts';
 
-/** When the leader upgrades the cluster version, and which servers it keeps out (docs/internals/compatibility.md). */
+/**
+ * Decides when the leader upgrades the cluster version, and which servers are too old to join
+ * (docs/internals/compatibility.md).
+ */
 
-/** How long a member may be silent and still block an upgrade, if lost voters are never replaced. */
+/** How long a silent member can block an upgrade. Applies only if `replaceVoterTicks` is null. */
 const MAX_SILENCE_MS = 60_000;
 
 /** How many servers' versions this server remembers: all members, and some that want to join. */
@@ -50,7 +53,7 @@ export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks)
   const current = versionInForce(raft);
   // Without an entry of its own term, the leader may not know yet of an earlier upgrade.
   if (options.level <= current || log.termAt(raft.commitIndex) !== raft.term) return null;
-  // A transfer's target needs the whole log. One more entry could make it lose the election.
+  // Append nothing during a leadership transfer: the target could lose its election if it lacked the new entry.
   if (isTransferring(raft)) return null;
   const maxSilenceTicks = options.replaceVoterTicks ?? MAX_SILENCE_MS / options.tickMs;
   const there = allMembers(configurationInForce(raft).configuration).filter(
@@ -66,7 +69,7 @@ export function versionOf(raft: Raft, id: MemberId): number {
   return raft.versions.ofMembers.get(id) ?? FIRST_CLUSTER_VERSION;
 }
 
-// ── Servers that read less ──────────────────────────────────────────────────────────────────────
+// ── Outdated servers ────────────────────────────────────────────────────────────────────────────
 
 /** Whether the server has announced a version below the cluster's. */
 export function isOutdated(raft: Raft, id: MemberId): boolean {
@@ -78,7 +81,8 @@ export function isOutdated(raft: Raft, id: MemberId): boolean {
 }
 
 /**
- * Handles a server's announced version. If that changes whether it can follow, the leader restarts replication to it.
+ * Records the version and capabilities that a server has announced. If the server thereby becomes outdated, or stops
+ * being outdated, the leader restarts replication to it.
  */
 export function handleMemberVersion(raft: Raft, input: Extract<Input, { type: 'level' }>): void {
   const { member, level: clusterVersion, observers, batches } = input;
@@ -104,8 +108,8 @@ export function handleMemberVersion(raft: Raft, input: Extract<Input, { type: 'l
 }
 
 /**
- * Whether a server must stay out of the cluster. If its version is too low, the leader tells it so. A server waits
- * until it has announced its version. An observer that has the log up to `after` has shown its version that way.
+ * Whether a joiner must be refused because its version is too low or not yet announced. If it is too low, the leader
+ * tells the joiner. An observer needs no announcement if its log, which ends at `after`, includes the latest upgrade.
  */
 export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
   const clusterVersion = versionInForce(raft);
@@ -120,8 +124,8 @@ export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
 }
 
 /**
- * The snapshot for a server that cannot read the real one. It covers the whole log, so that no receiver believes that
- * it has everything already.
+ * The snapshot that tells an outdated server the cluster version. It claims to cover the whole log, so that the
+ * receiver does not ignore it as redundant.
  */
 export function versionOnlySnapshot(raft: Raft): RaftSnapshot {
   const data = encodeVersionOnlySnapshot(versionInForce(raft));

@@ -37,8 +37,8 @@ export function tick(raft: Raft): void {
 }
 
 /**
- * A joiner has no election timer, but a room offers recovery only to a tab that knows no leader. An observer watches its
- * parent instead.
+ * Clears the leader of a non-member once that leader is silent. A joiner has no election timer to do this, and a room
+ * offers recovery only to a tab without a leader. Observers are exempt, because they time out their parent instead.
  */
 function forgetSilentLeader(raft: Raft): void {
   if (raft.options.driverPlacesVotes !== true || raft.observers.parent !== null) return;
@@ -73,7 +73,7 @@ function isAlone(raft: Raft): boolean {
   return otherVoters(raft).length === 0;
 }
 
-/** Campaigns only once: another term would only delay the vote that is being written. */
+/** Starts the sole voter's election, unless one is running. Restarting would mean writing its vote to disk again. */
 function campaignAlone(raft: Raft): void {
   if (raft.role !== 'candidate') campaign(raft, false);
 }
@@ -156,10 +156,13 @@ function countVote(raft: Raft, voter: MemberId, granted: boolean): void {
 
 // ── Elections without a timeout ─────────────────────────────────────────────────────────────────
 
-/** The voters take turns, this many heartbeat periods apart, so that they do not split the vote. */
+/** In an early election, voters campaign in turn, this many heartbeat periods apart, to avoid a split vote. */
 const TURN_HEARTBEATS = 2;
 
-/** On a slow network, a turn lasts longer than a round trip. The shortest election timeout lasts eight. */
+/**
+ * On a slow network, each voter's turn is the shortest election timeout divided by this number. That timeout is eight
+ * round trips, so a turn lasts longer than one.
+ */
 const TURNS_PER_TIMEOUT = 5;
 
 function turnTicks(raft: Raft): number {
@@ -187,7 +190,7 @@ export function handleEarlyElection(raft: Raft, gone: MemberId | null): void {
   campaignEarly(raft);
 }
 
-/** Asks for pre-votes once a tick, because a voter rejects them until the hint has reached it, too. */
+/** Requests pre-votes on every tick, because other voters refuse until they too learn that the leader has left. */
 function campaignEarly(raft: Raft): void {
   const { ticks } = raft;
   const { early } = raft.election;
@@ -199,7 +202,10 @@ function campaignEarly(raft: Raft): void {
   }
 }
 
-/** A candidate that can win gets time to do so. Any other candidate has used up its turn. */
+/**
+ * Reschedules this server's early campaign after another server has requested a pre-vote. If that server can win, this
+ * one waits for another turn. Otherwise it may campaign at the next tick.
+ */
 function passTurn(raft: Raft, canWin: boolean): void {
   if (raft.election.early === null) return;
   if (canWin) raft.election.early.askAtTick = raft.ticks + turnTicks(raft);
@@ -255,7 +261,7 @@ export function handlePreVoteResponse(raft: Raft, message: PreVoteResponse): voi
   if (raft.rules.countsVote(replyTerm, raft.term + 1)) countVote(raft, message.from, message.granted);
 }
 
-/** Whether this server handles the vote request. It ignores any other one completely, including its term. */
+/** Whether to handle the vote request. If not, the request is ignored completely, and its term is not adopted. */
 export function mayConsiderVote(raft: Raft, message: VoteRequest): boolean {
   dismissStranger(raft, message.from);
   return message.force || message.term <= raft.term || !followsRecentLeader(raft);

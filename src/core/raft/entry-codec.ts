@@ -86,7 +86,7 @@ export function readSnapshotMetadata(reader: Reader): SnapshotMetadata {
   return { index, term, timeMs, configuration, configurationIndex, bytes, checksum };
 }
 
-/** Encodes metadata for a store that keeps it beside the data. */
+/** Encodes snapshot metadata for a store that keeps it separately from the data. */
 export function encodeSnapshotMetadata(metadata: SnapshotMetadata): Uint8Array<ArrayBuffer> {
   return encoded((writer) => writeSnapshotMetadata(writer, metadata));
 }
@@ -150,13 +150,13 @@ interface EncodedRun {
 }
 
 /**
- * The run that was encoded or decoded last. The same bytes are soon needed again: a leader stores a run and sends it
- * to each follower, and a follower stores the run that it received. Entries never change, so their identities
- * identify a run. All of them must match, because a link replaces single entries (`transport/preloads.ts`).
+ * The run that was encoded or decoded last. The same bytes are soon needed again: a leader stores a run and sends it to
+ * each follower, and a follower stores the run that it received. Entries are immutable, so the cache compares them by
+ * identity. It must compare every entry, because a link may substitute individual ones (`transport/preloads.ts`).
  */
 let newest: EncodedRun | null = null;
 
-/** A run of larger entries is not kept: encoding it again costs no more than a copy of its bytes. */
+/** Runs with a larger average entry size are not cached, because encoding them is as cheap as copying them. */
 const MAX_KEPT_ENTRY_BYTES = 1024;
 
 function remember(entries: readonly LogEntry[], bytes: Uint8Array): void {
@@ -212,7 +212,7 @@ export function readEntries(reader: Reader): LogEntry[] {
   return entries;
 }
 
-/** Returns a buffer of its own. A store would copy the whole larger buffer behind a view. */
+/** Encodes entries into a new buffer of the exact size. Given a view, a store would copy its whole buffer. */
 export function encodeEntries(entries: readonly LogEntry[]): Uint8Array<ArrayBuffer> {
   return encoded((writer) => writeEntries(writer, entries));
 }

@@ -10,14 +10,14 @@ import type { Raft } from './state.ts';
  * leader sends them new entries in batches.
  */
 
-/** The longest time that entries wait. The first one after a pause does not wait. */
+/** The longest time that the leader delays entries for an idle learner. The first after a pause is not delayed. */
 export const HELD_BACK_MS = 500;
 /** With more entries than this, the leader sends them without delay. */
 const MAX_HELD_BACK = 100;
 /** A learner counts as active for this long after it has forwarded a write or a read. */
 const USED_MS = 1000;
 
-/** How many entries may wait. A snapshot must not remove any that the receiver lacks. */
+/** How many entries may be delayed. It is capped so that compaction never removes a delayed entry. */
 export function mostHeldBack({ retainedEntries }: RaftOptions): number {
   return Math.min(MAX_HELD_BACK, retainedEntries);
 }
@@ -33,7 +33,7 @@ export function isHeldBack(
   if (place === null || progress.state !== 'replicate' || !progress.isCaughtUp) return false;
   const { ticks, log, options } = raft;
   const isDiskShort = raft.disk.isShort;
-  // An app's learners connect to the voters, so they learn of new ones at once.
+  // Never delay a change of voters in an app's room, because the learners must connect to the new voters.
   if (options.driverPlacesVotes && configuration.outgoing !== null) return false;
   const waiting = log.lastIndex - progress.nextIndex + 1;
   if (waiting === 0 || waiting > (isDiskShort ? 0 : mostHeldBack(options))) return false;

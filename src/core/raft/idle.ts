@@ -6,8 +6,8 @@ import { configurationInForce, ownKind, type Leadership, type Parent, type Raft 
 import { dueChanges, isAway } from './server-placement.ts';
 
 /**
- * The work that an idle cluster saves (docs/decisions/idle-rooms.md). A leader sends fewer heartbeats once its followers have
- * everything. The driver need not wake for ticks at which nothing is due.
+ * Reduces the work of an idle cluster (docs/decisions/idle-rooms.md). A leader sends fewer heartbeats once its
+ * followers have everything. The driver need not wake for ticks at which nothing is due.
  */
 
 /**
@@ -39,7 +39,7 @@ function ticksToElection(raft: Raft): number {
   return Math.max(0, leaderTimeoutTicks(raft) - raft.election.elapsedTicks - 1);
 }
 
-/** An observer asks its parent again from time to time, and gives up one that is silent. */
+/** How many ticks can pass before an observer must poll its parent, or drop it for being silent. */
 function ticksToAsk(raft: Raft, parent: Parent): number {
   const { ticks, commitIndex, options } = raft;
   const { timeoutRange } = raft.election;
@@ -73,8 +73,8 @@ function isIdle(raft: Raft, leadership: Leadership, ahead: number): boolean {
 }
 
 /**
- * A change that needs live learners is due now or never. A change that waits for a deadline is due at the last tick, if
- * at all.
+ * Whether a configuration change is due within `ahead` ticks. Checking the first and last tick is enough: a change that
+ * needs responsive learners is due at the first if at all, and one that waits for a timeout is due at the last.
  */
 function isChangeDue(raft: Raft, leadership: Leadership, ahead: number): boolean {
   return [1, ahead].some((later) => dueChanges(raft, leadership, raft.ticks + later).length > 0);

@@ -79,7 +79,7 @@ export function imageWithoutLog(raft: Raft): Fields {
   return image;
 }
 
-/** The fields that images of earlier releases lack. */
+/** Defaults for the fields that are missing from the images of earlier releases. */
 const missing = ({ electionTimeoutTicks }: Raft['options']): Fields => ({
   levels: [],
   memberLevels: new Map(),
@@ -131,7 +131,7 @@ function placeOf(root: Fields, path: string): [owner: Fields | null, name: strin
   return second === undefined ? [root, first] : [root[first] as Fields | null, second];
 }
 
-/** Shares bytes, because they never change in place. */
+/** Makes a deep copy. Byte arrays are shared, because they are never modified. */
 function copied(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value;
   if (Array.isArray(value)) return value.map(copied);

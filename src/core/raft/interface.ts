@@ -3,13 +3,13 @@ import type { Configuration, LogEntry, HardState, HeldSnapshot, SnapshotMetadata
 import type { Operation, OperationResult, RaftMessage, SnapshotRequest } from './message.ts';
 
 /**
- * What a driver tells the core. Inputs are plain serialisable data. The same inputs in the same turns give the same
- * effects, byte for byte.
+ * An input from the driver to the core. Inputs are plain serialisable data. The same inputs in the same turns give the
+ * same effects, byte for byte.
  */
 export type Input =
   /** One tick of the driver's clock has passed. The driver never makes up for ticks that a sleeping tab missed. */
   | { readonly type: 'tick' }
-  /** The tab slept. The old leader may still be alive, so it gets a whole election timeout to be heard. */
+  /** The tab woke from sleep. The leader may still be alive, so the election timer restarts. */
   | { readonly type: 'woke' }
   /**
    * The room was quiescent, so this server got no ticks (`quiescence.ts`). A leader counts `ms` from the round's start,
@@ -53,8 +53,8 @@ export type Input =
   /** Take a snapshot now, whatever the thresholds are. */
   | { readonly type: 'compact' }
   /**
-   * A client of this node requests an operation. `request` must be new. `reportsLoss`: the client retries its command itself,
-   * so it gets a `lost` effect where the core would retry. Such a client also limits its requests itself.
+   * A client of this node requests an operation. `request` must be new. With `reportsLoss`, the core emits a `lost`
+   * effect instead of retrying, and the client is responsible for retries and for limiting its pending requests.
    */
   | {
       readonly type: 'request';
@@ -62,7 +62,7 @@ export type Input =
       readonly operation: Operation;
       readonly reportsLoss?: true;
     }
-  /** The client's deadline has passed. The core answers with what is certain now. */
+  /** The client's deadline has passed. The core replies with `failed` if that is certain, or else `unknown`. */
   | { readonly type: 'expire'; readonly request: RequestId }
   /** Start an election, even if there is a leader. */
   | { readonly type: 'campaign' }
@@ -71,11 +71,11 @@ export type Input =
    * effect on a server that follows another leader. A wrong hint costs at most an election.
    */
   | { readonly type: 'hurry'; readonly member: MemberId | null }
-  /** This server's disk cannot be trusted. It acts as a removed one from now on. */
+  /** This server's disk cannot be trusted, so from now on the server behaves as if it had been removed. */
   | { readonly type: 'withdraw' }
-  /** An earlier run of this server has applied the entry with this index and term. Its disk may not record that. */
+  /** This server applied the given entry before it restarted. The commit index on its disk may be lower. */
   | { readonly type: 'committed'; readonly index: number; readonly term: number }
-  /** A hint to a leader: a client of `member` waits for what is committed, although it has forwarded nothing. */
+  /** A hint to the leader to send `member` the committed entries now, because a client there is waiting for them. */
   | { readonly type: 'supply'; readonly member: MemberId }
   /** Messages to `member` are still on their way over a reliable link, so they must not be resent yet. */
   | { readonly type: 'delivering'; readonly member: MemberId }
@@ -106,8 +106,8 @@ export interface CommandResponse {
 }
 
 /**
- * What the core asks of its driver. The driver carries out the effects of a turn in order, each under the condition
- * in its own comment.
+ * An action that the core asks its driver to perform. The driver carries out the effects of a turn in order, each under
+ * the condition in its own comment.
  */
 export type Effect =
   /**
@@ -119,11 +119,11 @@ export type Effect =
       readonly sequence: number;
       readonly hardState: HardState | null;
       /**
-       * Replaces the stored snapshot. The stored log only has to reach back to it. A snapshot without data is staged
-       * already.
+       * Replaces the stored snapshot, so the entries that it covers are no longer required. If `data` is null, the
+       * storage already has the chunks.
        */
       readonly snapshot: HeldSnapshot | null;
-      /** The snapshot only summarizes entries that the stored log keeps without it, so a full disk may omit it. */
+      /** True if the stored log is complete without this snapshot, so the storage may skip it on a full disk. */
       readonly isSnapshotOptional?: true;
       /** Older snapshots that members are still getting. The storage keeps their chunks. Absent: none. */
       readonly inTransfer?: readonly number[];
@@ -153,12 +153,13 @@ export type Effect =
   | { readonly type: 'apply'; readonly entries: readonly LogEntry[]; readonly wanted: readonly number[] }
   /**
    * Take a snapshot of the state machine as it is now, at `index`, and report `snapshotTaken`, `snapshotStaged` or
-   * `snapshotFailed`. Needs no other effect first. Later effects may be carried out meanwhile. `restore` ends it.
+   * `snapshotFailed`. Needs no other effect first. Later effects may be carried out meanwhile. A `restore` effect
+   * cancels the snapshot.
    */
   | { readonly type: 'snapshot'; readonly index: number }
   /**
-   * Store a chunk of an incoming snapshot, beside the stored snapshot, and report `partStaged`. Offset 0 starts that
-   * snapshot anew. Chunks are stored in order. Later effects may be carried out meanwhile.
+   * Store a chunk of an incoming snapshot, without replacing the stored snapshot, and report `partStaged`. Offset 0
+   * starts that snapshot anew. Chunks are stored in order. Later effects may be carried out meanwhile.
    */
   | {
       readonly type: 'stagePart';
@@ -167,17 +168,17 @@ export type Effect =
       readonly part: Uint8Array;
     }
   /**
-   * All chunks of the snapshot are durable. Read its state beside that of the state machine, and report `stateLoaded`.
-   * Later effects may be carried out meanwhile.
+   * All chunks of the snapshot are durable. Load it without replacing the state machine's current state, and report
+   * `stateLoaded`. Later effects may be carried out meanwhile.
    */
   | { readonly type: 'loadState'; readonly metadata: SnapshotMetadata }
-  /** Replace the whole state of the state machine by `snapshot`. Without data: by the state that was loaded last. */
+  /** Replace the state machine's state with `snapshot`. If `data` is null, use the result of the last `loadState`. */
   | { readonly type: 'restore'; readonly snapshot: HeldSnapshot }
   /** Respond to the client. For a read, take the value from the state machine as it is now. */
   | { readonly type: 'reply'; readonly request: RequestId; readonly result: OperationResult }
   /** Tell the client that it is time to retry. The request stays open, because a late reply may still come. */
   | { readonly type: 'lost'; readonly request: RequestId }
-  /** Tell observers. Nothing depends on it. */
+  /** Report an event for tracing. The protocol does not depend on this effect. */
   | { readonly type: 'trace'; readonly event: RaftEvent };
 
 export type RaftRole = 'follower' | 'preCandidate' | 'candidate' | 'leader';
@@ -224,9 +225,12 @@ export interface RaftOptions {
    * all snapshots stay in memory.
    */
   readonly chunkBytes?: number;
-  /** The log packs its applied entries at once, in runs of this many. Absent: it packs only thousands of old ones. */
+  /**
+   * If set, applied entries are packed into bytes as soon as this many have accumulated. By default, the newest several
+   * thousand stay unpacked.
+   */
   readonly runEntries?: number;
-  /** Entries that stay behind a snapshot, for followers that lag a little. */
+  /** How many entries covered by a snapshot stay in the log, for followers that lag a little. */
   readonly retainedEntries: number;
   /** The cluster rejects commands that would make the state larger than this. */
   readonly maxStateBytes: number;
@@ -234,21 +238,27 @@ export interface RaftOptions {
   readonly maxPendingRequests: number;
   /** The leader promotes caught-up learners while there are fewer voters than this (docs/decisions/membership.md). */
   readonly targetVoters: number;
-  /** The leader moves votes only on request, because its driver places them (`library/worker/voters/placement.ts`). */
+  /**
+   * The leader promotes and demotes members only on request, because the driver chooses the voters
+   * (`library/worker/voters/placement.ts`).
+   */
   readonly driverPlacesVotes?: true;
   /** A follower learns from the response to its command that the entry is committed (docs/decisions/commits.md). */
   readonly commitsOnResponses?: true;
   /** A leader lets a follower commit the commands that it has forwarded (`offers.ts`). */
   readonly offersCommit?: true;
-  /** A leader also offers a voter the entries of others, and the voter finishes its reads by them. */
+  /** Voters also get commit offers for other members' commands, and use them to complete reads sooner. */
   readonly offersToAll?: true;
-  /** A leader offers what it has committed to the members that form no quorum with it. */
+  /** Members that cannot form a two-server quorum with the leader get commit offers for already committed entries. */
   readonly offersCommitted?: true;
   /** Of two servers that ask for pre-votes at the same time, only one campaigns (docs/decisions/slow-networks.md). */
   readonly yieldsToRival?: true;
   /** A server repeats its commands and reads as soon as a link to their leader opens. Earlier releases wait for a timeout. */
   readonly repeatsOnNewLink?: true;
-  /** A newcomer sends its first commands right behind its join request, which saves a round trip if that goes to the leader. */
+  /**
+   * A newcomer sends its first commands immediately after its join request. This saves a round trip if the receiver is
+   * the leader.
+   */
   readonly forwardsWithJoin?: true;
   /** A leader's snapshot spares the entries that a member in a slow transfer still needs. */
   readonly retainsForTransfers?: true;
@@ -265,10 +275,10 @@ export interface RaftOptions {
   readonly maxChildren?: number;
 }
 
-/** What is stored when the node starts. */
+/** The state that the node loads from storage at startup. */
 export interface InitialState {
   readonly hardState: HardState | null;
-  /** Without data: the state machine already has its state. */
+  /** The stored snapshot. If its `data` is null, the state machine has already loaded it. */
   readonly snapshot: HeldSnapshot | null;
   /** The cluster version of a snapshot without data. Absent: the first. */
   readonly snapshotVersion?: number;

@@ -2,10 +2,10 @@ import type { MemberId } from '../common/ids.ts';
 import { isVoter } from './configuration.ts';
 import type { Configuration } from './log-entry.ts';
 
-/** Up to this many learners are served like voters. */
+/** With at most this many learners, they get entries and heartbeats as promptly as voters do. */
 const FEW_LEARNERS = 2;
 
-/** Caches the learners of a configuration, which never changes, and their places. */
+/** Caches each learner's position among the learners of a configuration. Configurations are immutable. */
 const places = new WeakMap<Configuration, ReadonlyMap<MemberId, number>>();
 
 /**

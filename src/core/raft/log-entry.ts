@@ -1,8 +1,8 @@
 import type { MemberId } from '../common/ids.ts';
 
 /**
- * Limits that every writer of an entry keeps, so that no server stores or sends what it cannot read back. The codecs
- * reject more.
+ * The codecs reject entries above these limits. Every writer must respect them, so that no server stores or sends an
+ * entry that cannot be decoded.
  */
 export const MAX_COMMAND_BYTES = 16 * 1024 * 1024;
 export const MAX_MEMBERS = 100;
@@ -10,8 +10,9 @@ export const MAX_MEMBERS = 100;
 export const MAX_ANCESTORS = 4;
 
 /**
- * The cluster rejects writes that would make its state larger (`size-limit.ts`). Release 0.0.1 reads no snapshot of
- * more than 1 GiB. A browser's `Map` holds 16 million keys, and each key counts 64 bytes besides its strings.
+ * The cluster rejects writes that would make its state larger than this (`size-limit.ts`). The value stays within two
+ * limits: release 0.0.1 reads snapshots of at most 1 GiB, and a browser's `Map` holds at most 16 million keys, each of
+ * which counts as at least 64 bytes.
  */
 export const MAX_STATE_BYTES = 768 * 1024 * 1024;
 /**
@@ -85,7 +86,7 @@ export interface RaftSnapshot {
   readonly data: Uint8Array;
 }
 
-/** A snapshot as a server holds it. Null: the data is large, so only the storage has it, in chunks. */
+/** A server's snapshot. `data` is null for a large snapshot, which is kept only in storage, in chunks. */
 export interface HeldSnapshot extends Omit<RaftSnapshot, 'data'> {
   readonly data: Uint8Array | null;
 }

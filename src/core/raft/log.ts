@@ -35,13 +35,13 @@ export interface LogBase {
 export class RaftLog {
   /** The entries after the base up to `#packedTo`. */
   #packed: PackedEntries;
-  /** At least the index of the base. */
+  /** The index of the last packed entry, or of the base if no entry is packed. */
   #packedTo: number;
   /** The entries after `#packedTo`. */
   #entries: LogEntry[];
   /** For each of `#entries`, the uncompressed size of all entries up to it since this object was created. */
   #ends: number[] = [];
-  /** The size that `#ends` counts, at the base, and at `#packedTo`. */
+  /** The cumulative size, as in `#ends`, at the base. `#packedEnd` is the cumulative size at `#packedTo`. */
   #baseEnd = 0;
   #packedEnd = 0;
   #base: LogBase;
@@ -136,7 +136,7 @@ export class RaftLog {
     return this.#lastEnd - this.#endAt(index);
   }
 
-  /** Null beyond the end of the log, and for compacted entries before the base. */
+  /** The term of the entry at `index`. Null if `index` is beyond the end of the log or before its base. */
   termAt(index: number): number | null {
     if (index === this.#base.index) return this.#base.term;
     if (this.#isPacked(index)) return this.#packed.termAt(index) ?? null;

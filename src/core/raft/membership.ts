@@ -23,7 +23,7 @@ import { dueChanges, longestAway } from './server-placement.ts';
 
 /** Membership: joint consensus, learners, replacement of lost voters (dissertation, chapter 4). */
 
-/** A rejection counts until this many join requests have had no response. */
+/** A join rejection expires after this many further join requests have gone unanswered. */
 const REJECTION_EXPIRY_REQUESTS = 4;
 
 export type ChangeResult =
@@ -41,8 +41,8 @@ export function changeConfiguration(raft: Raft, changes: readonly ConfigurationC
     raft.options.driverPlacesVotes === true && raft.rules.isSoleVoter(voters(configuration), raft.id);
   if (!isDirect || next.configuration.outgoing === null)
     return { ok: true, index: appendConfiguration(raft, next.configuration) };
-  // A sole voter is the whole old majority. Once its disk has the new configuration, the old one can elect no leader
-  // without it. So it needs no joint configuration, but must neither send nor commit before that write.
+  // A sole voter can skip joint consensus, because it alone is the old majority: once its disk has the new
+  // configuration, the old one cannot elect a leader. Block all messages and commits until that write is durable.
   raft.disk.termSequence = raft.disk.lastSequence + 1;
   return { ok: true, index: appendConfiguration(raft, leaveJoint(next.configuration)) };
 }
@@ -67,7 +67,7 @@ function mayChange(raft: Raft): boolean {
 
 /** Once a tick, the leader does the next step that is due: it leaves a joint configuration, or begins a change. */
 export function maintainConfiguration(raft: Raft, leadership: Leadership): void {
-  // A transfer's target needs the whole log. One more entry could make it lose the election.
+  // Append nothing during a leadership transfer: the target could lose its election if it lacked the new entry.
   if (!mayChange(raft) || isTransferring(raft)) return;
   const { configuration } = configurationInForce(raft);
   if (configuration.outgoing !== null) {
@@ -117,8 +117,8 @@ function askToJoin(raft: Raft, whom: readonly MemberId[]): void {
 }
 
 /**
- * Earlier releases do not know observers, so they are not asked for entries. A server that was a member before is still
- * one, or was removed. Neither becomes an observer.
+ * Sends a join request. The request also asks for entries as an observer, unless the receiver's release lacks observers
+ * or this server is known to have been a member. Current and removed members never become observers.
  */
 export function sendJoinRequest(raft: Raft, to: MemberId): void {
   const { id: from, term, commitIndex } = raft;
@@ -133,7 +133,7 @@ function knownMembership(raft: Raft): number {
   return findMember(configuration, raft.id) === null ? 0 : index;
 }
 
-/** Drops a request that cannot be granted now, because the joiner repeats it until it is a member. */
+/** Handles a join request. One that cannot be granted now is dropped, because the joiner keeps retrying. */
 export function handleJoinRequest(raft: Raft, message: JoinRequest): void {
   const { from, joiner, memberAt, after } = message;
   const isChild = raft.observers.children.has(from);
@@ -159,7 +159,7 @@ export function handleJoinRequest(raft: Raft, message: JoinRequest): void {
 
 /** At most this many newcomers get the state and the log at a time. The others ask again soon. */
 const MAX_JOINING = 3;
-/** A newcomer that takes longer no longer keeps others waiting. */
+/** A newcomer that is still catching up after this long no longer counts towards `MAX_JOINING`. */
 const JOINING_MS = 5000;
 
 function isBusyWithNewcomers({ ticks, options }: Raft, { progress, electedAtTick }: Leadership): boolean {
@@ -240,7 +240,7 @@ export function onConfigurationCommitted(raft: Raft, index: number): void {
   }
   const { leadership } = raft;
   const stepsDown = leadership !== null && !isVoter(current, raft.id);
-  // Until another leader is elected, no other server can tell the members that this entry is committed.
+  // Send the commit index before stepping down, or the members would not learn it until the next election.
   if (stepsDown) tellCommitIndexToAll(raft, leadership);
   if (stepsDown && raft.options.driverPlacesVotes) startElection(raft, leadership, current);
   if (findMember(current, raft.id) === null && findMember(previous, raft.id) !== null)
@@ -281,9 +281,9 @@ function sendRemovedNotice(raft: Raft, to: MemberId, configurationIndex: number)
 }
 
 /**
- * Ignores a notice if this log has a later configuration, which may name this server again. A configuration that is
- * not known to be committed outdates only notices of its own term or earlier. Otherwise an entry that a deposed
- * leader left in the log would keep a removed server waiting for ever.
+ * Marks this server as removed, unless its log has a later configuration, which may include it again. If that
+ * configuration is not known to be committed, it overrides only notices from its own term or earlier. Otherwise an
+ * entry left by a deposed leader would make a removed server wait forever.
  */
 export function handleRemovedNotice(raft: Raft, { configurationIndex, term }: RemovedNotice): void {
   const { index } = configurationInForce(raft);

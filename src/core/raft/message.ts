@@ -12,11 +12,14 @@ export const CHANGE_KINDS = ['add-learner', 'promote', 'demote', 'remove'] as co
 export interface CommandOperation {
   readonly kind: 'command';
   readonly command: Uint8Array;
-  /** The state machine recognises a copy, so the command may be retried (sessions, dissertation §6.3). */
+  /** True if the command is safe to retry, because the state machine deduplicates it (dissertation §6.3). */
   readonly repeatable: boolean;
   /** The further commands of a batch (`batch.ts`). A batch is always repeatable. */
   readonly more?: readonly Uint8Array[];
-  /** By how much the command grows the state, as this server's driver measured it. It is not sent. Absent: by its length at most. */
+  /**
+   * How many bytes the command adds to the state, as measured by the local driver. This field is not sent to other
+   * servers. If it is absent, the command's length is used as an upper bound.
+   */
   readonly growth?: number;
 }
 
@@ -98,9 +101,9 @@ export interface VoteResponse extends Envelope {
 }
 
 /**
- * The path from an observer's parent to the leader (docs/decisions/large-clusters.md). `leader` is null if it knows none.
- * `ancestors` are the servers between the parent and the leader's followers, nearest first. Empty: the parent is a
- * member.
+ * The path from an observer's parent to the leader (docs/decisions/large-clusters.md). `leader` is null if the parent
+ * knows no leader. `ancestors` are the servers between the parent and the leader's followers, nearest first. Empty: the
+ * parent is a member.
  */
 export interface Route {
   readonly leader: MemberId | null;
@@ -109,7 +112,8 @@ export interface Route {
 
 /**
  * AppendEntries (Figure 2). `entries` are contiguous and start at `prevIndex + 1`. With a `route`, the receiver is an
- * observer, the sender is its parent, and all entries are committed. Without entries, `prevIndex` means nothing then.
+ * observer, the sender is its parent, and all entries are committed. An observer ignores `prevIndex` if `entries` is
+ * empty.
  */
 export interface AppendRequest extends Envelope {
   readonly type: 'appendRequest';
@@ -200,7 +204,7 @@ export interface ForwardResponse extends Envelope {
   readonly result: OperationResult;
 }
 
-/** Where the leader has appended a forwarded command, or the last one of a batch. */
+/** The log index of a forwarded command, or of the last command in a forwarded batch. */
 export interface Placement {
   readonly request: RequestId;
   readonly attempt: number;
@@ -216,7 +220,7 @@ export const MAX_PLACEMENTS = 1024;
 export interface CommitOffer extends Envelope {
   readonly type: 'commitOffer';
   readonly storedIndex: number;
-  /** Commands of the receiver, none after `storedIndex`. */
+  /** The log positions of commands that the receiver forwarded. None is after `storedIndex`. */
   readonly placements: readonly Placement[];
 }
 

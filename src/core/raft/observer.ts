@@ -61,15 +61,15 @@ function followParent(raft: Raft, message: AppendRequest | SnapshotRequest, rout
 }
 
 /**
- * The newest term that surely had a leader, so a majority knows it. The parent itself may be in a later one, in which
- * nobody was elected. If an observer carried that to other members, their leader would step down.
+ * The newest term known to have had a leader, which a majority has therefore seen. The parent may be in a later term
+ * whose election failed. An observer must not adopt that term, because spreading it would depose the leader.
  */
 function electedTerm(message: AppendRequest | SnapshotRequest, { leader }: Route): number {
   if (leader !== null) return message.term;
   return message.type === 'snapshotRequest' ? message.metadata.term : (message.entries.at(-1)?.term ?? 0);
 }
 
-/** Declines an offer to be the parent. Several servers may have offered, and each can then supply another observer. */
+/** Declines a server's offer to be this observer's parent, which frees that server to supply another observer. */
 function decline(raft: Raft, to: MemberId): void {
   if (raft.term === 0) return; // without a known term, it can send no response
   const result = { kind: 'rejected', prevIndex: 0, hintIndex: 0, hintTerm: 0 } as const;
@@ -78,7 +78,7 @@ function decline(raft: Raft, to: MemberId): void {
 
 function takeCommitted(raft: Raft, message: AppendRequest): void {
   const { from, type, prevIndex, entries } = message;
-  // The message was sent before this server restarted, or is only a sign of life.
+  // Ignore keep-alives, and entries that would leave a gap because they were sent before this server restarted.
   if (entries.length === 0 || prevIndex > raft.commitIndex) return;
   if (contradictsCommitted(raft, message)) {
     reject(raft, from, type, 'it contradicts committed entries');
@@ -89,7 +89,7 @@ function takeCommitted(raft: Raft, message: AppendRequest): void {
   respondAccepted(raft, from, raft.commitIndex);
 }
 
-/** Asks the parent again from time to time, as a sign of life. Drops a parent that is silent. */
+/** Polls the parent periodically, which also serves as a keep-alive. Drops a parent that is silent. */
 export function tickObserver(raft: Raft): void {
   const { ticks, options } = raft;
   const { parent } = raft.observers;

@@ -6,19 +6,20 @@ import { MAX_PLACEMENTS, type CommitOffer } from './message.ts';
 import { configurationInForce, send, waitFor, type Leadership, type Origin, type Raft } from './state.ts';
 
 /**
- * A follower commits entries without the second round trip, where it forms a quorum with the leader
- * (docs/decisions/commits.md). The leader still counts acknowledgements and responds, so a lost offer costs only that time.
+ * Commit offers save a round trip: a follower that forms a quorum with the leader commits entries as soon as both have
+ * stored them (docs/decisions/commits.md). The leader still commits and responds as usual, so losing an offer only
+ * costs that round trip.
  */
 
 /**
- * How often in one tick the leader makes an offer to all voters. By default that is 60 times a second, as often as a screen
- * changes. More offers would only cost throughput.
+ * The maximum number of offer broadcasts per tick. By default that is 60 a second, a typical screen refresh rate. More
+ * would only reduce throughput.
  */
 const MAX_OFFER_ROUNDS = 3;
 
 // ── The leader ──────────────────────────────────────────────────────────────────────────────────
 
-/** The leader has appended a forwarded command. */
+/** Records the index of a forwarded command, so that its sender gets a commit offer once the entry is durable. */
 export function planOffer(raft: Raft, { unoffered }: Leadership, origin: Origin, index: number): void {
   const { node, request, attempt } = origin;
   if (raft.options.offersCommit !== true || !readsOffers(raft, node)) return;
@@ -58,8 +59,9 @@ function offerToVoters(raft: Raft, leadership: Leadership, stored: number): void
 }
 
 /**
- * A learner, or one of five voters, forms no quorum with the leader. It gets an offer of what is committed already, so that
- * it waits neither for its own response nor for a tick. Idle learners of a large cluster get it with their batch.
+ * Offers already committed entries to members that cannot form a two-server quorum with the leader, such as learners or
+ * one of five voters. They then learn the commit index without waiting for an acknowledgement round trip or a tick.
+ * Idle learners in a large cluster get the offer with their next batch of entries.
  */
 function offerCommitted(raft: Raft, leadership: Leadership): void {
   const { commitIndex } = raft;
@@ -75,8 +77,8 @@ function offerCommitted(raft: Raft, leadership: Leadership): void {
 }
 
 /**
- * Lets a reader commit its read index itself. That index is from an earlier offer, so this leader stores it. False: the
- * reader has to wait for this leader's commit.
+ * Makes sure that a reading member has a commit offer up to its read index. The index comes from an earlier offer, so
+ * it is durable on this leader. Returns false if the member must wait for the leader to commit instead.
  */
 export function offerToReader(raft: Raft, leadership: Leadership, to: MemberId, readIndex: number): boolean {
   if (raft.options.offersToAll !== true || !canUseOffer(raft, leadership, to, readIndex)) return false;
@@ -89,7 +91,7 @@ function lacksOffer({ progress }: Leadership, id: MemberId, index: number): bool
   return (progress.get(id)?.offeredIndex ?? 0) < index;
 }
 
-/** An offer is of no use to a follower that lags or is gone, because it was not sent the entries. */
+/** Whether the member can commit `index` through an offer. It cannot if it has not been sent that entry yet. */
 function canUseOffer(raft: Raft, leadership: Leadership, id: MemberId, index: number): boolean {
   const progress = leadership.progress.get(id);
   const isSent = progress !== undefined && progress.nextIndex > index;
@@ -102,7 +104,7 @@ function readsOffers(raft: Raft, id: MemberId): boolean {
 
 function mayOffer(raft: Raft, to: MemberId): boolean {
   const { index, configuration } = configurationInForce(raft);
-  // The leader commits each configuration itself, because it acts on that.
+  // Make no offers while a configuration is uncommitted. The leader must commit it first, to act on the change.
   return index <= raft.commitIndex && raft.rules.isQuorumOfTwo(configuration, raft.id, to);
 }
 
@@ -132,7 +134,10 @@ export function handleCommitOffer(raft: Raft, { from, term, storedIndex, placeme
   }
 }
 
-/** Runs at the end of each follower's turn. An offer ends with its term. */
+/**
+ * Commits the offered entries that this follower has stored. Runs at the end of each follower's turn. An offer is valid
+ * only in the term in which it was made.
+ */
 export function commitOffered(raft: Raft): void {
   const { offer, rules, log } = raft;
   if (offer === null) return;
@@ -141,6 +146,6 @@ export function commitOffered(raft: Raft): void {
     return;
   }
   const both = rules.storedByBoth(offer.storedIndex, raft.disk.durableIndex, log.lastIndex);
-  // An entry of the current term is the leader's, and so are all before it (Log Matching).
+  // If this entry has the current term, the log matches the leader's up to it (Log Matching).
   if (rules.mayCommit(both, log.termAt(both), raft.commitIndex, raft.term)) raft.commitIndex = both;
 }

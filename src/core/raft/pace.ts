@@ -17,11 +17,17 @@ const HEARTBEATS_PER_TIMEOUT = 5;
 /** In a configuration with many learners, a learner considers its leader gone after this many election timeouts. */
 const LEARNER_TIMEOUT_FACTOR = 2;
 
-/** The shortest election timeout outlasts a few retransmissions of one packet, which hold back all later ones. */
+/**
+ * The shortest election timeout, in round trips. It allows for a few retransmissions of a lost packet, during which all
+ * later packets are blocked.
+ */
 const TIMEOUT_ROUND_TRIPS = 8;
-/** Timeouts differ by enough time for a pre-vote and a vote, so that votes rarely split. */
+/** The width of the timeout range, in round trips. It allows for a pre-vote and a vote, so votes rarely split. */
 const SPREAD_ROUND_TRIPS = 4;
-/** A longer round trip counts as this long. Messages still follow each other closely, so silence need not be longer. */
+/**
+ * The cap on the round-trip time used for timeouts. Higher latency does not widen the gaps between heartbeats, so it
+ * needs no longer timeout.
+ */
 export const MAX_ROUND_TRIP_MS = 1500;
 
 /** The range of election timeouts for this round trip. It is never below the configured one (docs/decisions/slow-networks.md). */
@@ -57,7 +63,7 @@ function learnerHeartbeatFactor(options: RaftOptions): number {
   return options.idleHeartbeatTicks === undefined ? 3 : 2;
 }
 
-/** How many ticks must lie between two heartbeats to this member. 0: it gets all. */
+/** The minimum number of ticks between two heartbeats to this member. 0 if it gets every heartbeat. */
 export function quietTicks(
   raft: Raft,
   configuration: Configuration,
@@ -72,12 +78,12 @@ export function quietTicks(
 export function learnerQuietTicks(raft: Raft, configuration: Configuration, id: MemberId): number {
   if (learnerPosition(configuration, id) === null) return 0;
   const ticks = idleHeartbeatTicks(raft.options);
-  // A learner of release 0.0.1 times out as soon as a voter does.
+  // A learner of release 0.0.1 has the same timeout as a voter, so it needs every idle heartbeat.
   const isPatient = versionOf(raft, id) > FIRST_CLUSTER_VERSION;
   return isPatient ? learnerHeartbeatFactor(raft.options) * ticks : ticks;
 }
 
-/** Sends a learner its second heartbeat early, so that many learners do not all respond at once. */
+/** How much earlier a learner gets its second heartbeat. The offset staggers the responses of many learners. */
 export function headStartTicks({ options }: Raft, configuration: Configuration, id: MemberId): number {
   return (
     ((learnerPosition(configuration, id) ?? 0) % learnerHeartbeatFactor(options)) *

@@ -2,14 +2,14 @@ import { broken } from '../common/assert.ts';
 import { decodeEntries, encodeEntries } from './entry-codec.ts';
 import type { LogEntry } from './log-entry.ts';
 
-/** Larger entries stay objects: they are few, and copying them would cost more than it saves. */
+/** Runs with a larger average entry size are not encoded, because copying them would cost more than it saves. */
 const MAX_MEAN_BYTES = 1024;
 
 interface Run {
   readonly first: number;
   /** The size of all entries of the log before the first one. */
   readonly start: number;
-  /** Null: the entries have different terms. */
+  /** The term of all entries in the run, or null if their terms differ. */
   readonly term: number | null;
   readonly content: Uint8Array | readonly LogEntry[];
 }
@@ -32,7 +32,7 @@ export class PackedEntries {
 
   constructor(private readonly sizeOf: (entry: LogEntry) => number) {}
 
-  /** Adds entries after the last run. `start`, `end`: the size of the log before and with them. */
+  /** Appends a run. `start` and `end` are the cumulative size of the log before and after its entries. */
   add(entries: readonly LogEntry[], start: number, end: number): void {
     const first = entries[0];
     const last = entries.at(-1);

@@ -14,9 +14,9 @@ const LAB: Profile = {
   retainsForTransfers: true,
 };
 
-/** Products, simulators and the explorer all take their options from here, so that the tests run what ships. */
+/** The protocol variants. The library, lab, simulators and explorer all use these, so tests run what ships. */
 export const PROFILES = {
-  /** The lab teaches the paper's commits, split votes and joint consensus. */
+  /** The lab omits some optimizations, to show commits, split votes and joint consensus as in the paper. */
   lab: LAB,
   /** An app's room. */
   room: { ...LAB, driverPlacesVotes: true, offersToAll: true, offersCommitted: true, yieldsToRival: true },

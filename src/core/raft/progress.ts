@@ -32,7 +32,7 @@ export interface Progress {
   inflight: { readonly lastIndex: number; readonly bytes: number }[];
   inflightBytes: number;
   transfer: SnapshotTransfer | null;
-  /** Before this tick, the leader considers nothing in flight lost (`retry.ts`). */
+  /** The earliest tick at which the leader may treat data in flight as lost, and resend it (`retry.ts`). */
   retryAtTick: number;
   /** The leader's tick at which this progress was created. */
   sinceTick: number;
@@ -91,8 +91,8 @@ export function createProgress(nextIndex: number, tick: number): Progress {
 }
 
 /**
- * Bytes in flight to a member that is not caught up. Its channel is usually new, and doubles its rate with each round
- * trip. With more in flight, it overflows the other side's socket and then stalls for seconds.
+ * The limit on bytes in flight to a member that is catching up. Its channel is usually still in slow start, doubling
+ * its rate with each round trip. A larger window would overflow the receiver's socket and stall for seconds.
  */
 const CATCH_UP_WINDOW_BYTES = 1_048_576;
 /** Bytes in one message to a member that is not caught up. */
@@ -186,13 +186,13 @@ export function backToProbe(progress: Progress, nextIndex: number): void {
   progress.inflightBytes = 0;
 }
 
-/** The member lacks compacted entries, and the snapshot cannot be sent yet. No append can help it until then. */
+/** Pauses appends to a member that needs a snapshot which is not ready to be sent yet. */
 export function awaitSnapshot(progress: Progress): void {
   backToProbe(progress, progress.nextIndex);
   progress.probeSent = true;
 }
 
-/** The member is away, so its snapshot need not be kept. It is offered again once the member responds. */
+/** Releases the snapshot being sent to a member that is away. The transfer restarts once the member responds. */
 export function abandonTransfer(progress: Progress): void {
   if (progress.transfer === null) return;
   progress.transfer = null;

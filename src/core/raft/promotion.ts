@@ -1,6 +1,6 @@
 /**
- * How many learners get a vote next. Zero or less: the cluster has enough voters. A second voter alone would add a tab
- * that must not be lost. A second and a third one together add none (docs/decisions/membership.md).
+ * How many learners to promote next, or at most 0 if there are enough voters. An odd number of voters grows by two,
+ * because one extra voter would enlarge the quorum without tolerating another failure (docs/decisions/membership.md).
  */
 export function promotedTogether(voterCount: number, targetVoters: number): number {
   return Math.min(targetVoters - voterCount, voterCount % 2 === 1 ? 2 : 1);

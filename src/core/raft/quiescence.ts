@@ -8,13 +8,10 @@ import { configurationInForce, isFull, resetElectionTimer, type Raft } from './s
 
 /**
  * The core of a quiescent room gets no ticks (docs/decisions/idle-rooms.md). To Raft that is a pause, which is always
- * safe. This file says when a server can do without ticks, and what the time without them means afterwards.
+ * safe. This file decides when ticks can stop, and adjusts the timers and log time when they resume.
  */
 
-/**
- * A room can become quiescent without a member that has been silent for this long. Until then, the member may return,
- * or lose its vote.
- */
+/** A silent member prevents quiescence for this long, which gives it time to return or to be demoted. */
 const ABSENT_MS = 10_000;
 /** A new leader adds at most this much to log time. Sessions should not expire while a room has no leader. */
 const MAX_ADDED_MS = 10_000;
@@ -68,8 +65,8 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
     raft.lastRest = { index: raft.log.lastIndex, tick: raft.ticks - ticks };
     return;
   }
-  // Quiescent members count as just heard from, while absent members have been silent for longer. When the room wakes,
-  // the former count as last heard half a timeout ago, so heartbeats go out at the busy rate until each has responded.
+  // Reset the silence of members that took part in quiescence, and let that of absent members grow. If the room is
+  // waking, backdate the reset by half a timeout, so that heartbeats use the busy rate until everyone has responded.
   const doubtTicks = outcome === 'complete' ? 0 : raft.election.timeoutRange[0] / 2;
   for (const progress of raft.leadership.progress.values()) {
     if (!isPresent(raft, progress)) continue;
@@ -82,8 +79,9 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
 }
 
 /**
- * The log time since this server's last quiescent response, if its log has not changed since. No later round of that
- * quiescent period can have completed without this server, and any later period with a lease starts with a new entry.
+ * The time that a new leader adds to log time: how long ago it last answered a quiescent ping, or 0 if its log has
+ * changed since. No lease can have been renewed in that time, because a later ping round needs this server's response,
+ * and a later quiescent period with a lease starts with a new entry.
  */
 export function msSinceQuiescence({ lastRest, log, ticks, options }: Raft): number {
   if (lastRest?.index !== log.lastIndex) return 0;

@@ -30,9 +30,9 @@ import {
 } from './state.ts';
 import * as transfer from './transfer.ts';
 
-/** The newest applied entries stay objects. By default, the log of a small state never has more. */
+/** How many of the newest applied entries stay unpacked. By default, a small state never has a longer log. */
 const UNPACKED_ENTRIES = 10_000;
-/** Keeps a turn short after a restart with a long log. */
+/** The maximum number of runs packed per turn, which keeps turns short after a restart with a long log. */
 const RUNS_PACKED_AT_ONCE = 4;
 
 /**
@@ -145,7 +145,8 @@ function handleInput(raft: Raft, input: Input): void {
 }
 
 function handleCommitted(raft: Raft, input: Extract<Input, { type: 'committed' }>): void {
-  // The entries of one term are a prefix of their leader's log, and so are all before them (Log Matching).
+  // If this log's entry has the committed entry's term, the same leader wrote both. This entry and all earlier ones are
+  // then committed too (Log Matching).
   const index = Math.min(input.index, raft.log.lastIndex);
   if (raft.log.termAt(index) === input.term) raft.commitIndex = Math.max(raft.commitIndex, index);
 }
@@ -154,7 +155,7 @@ function handleLinks(raft: Raft, linked: readonly MemberId[]): void {
   const reached = linked.filter((id) => !raft.membership.linked.includes(id));
   membership.handleLinks(raft, linked, reached);
   if (raft.options.repeatsOnNewLink !== true) return;
-  // Messages sent before a link opened are lost.
+  // Resend pending requests over each new link, because messages sent before it opened were lost.
   for (const id of reached) {
     requests.repeatForwardedTo(raft, id);
     reads.repeatAskedOf(raft, id);
@@ -175,7 +176,7 @@ function handleTick(raft: Raft): void {
   requests.repeatLostRequests(raft);
 }
 
-/** Messages whose term decides what they may do. The handlers of all other messages check the term themselves. */
+/** Messages that go through the common term check of §5.1. The handlers of all others check the term themselves. */
 type TermMessage = Extract<
   RaftMessage,
   {
@@ -275,7 +276,7 @@ function handleTermMessage(raft: Raft, message: TermMessage): void {
   }
 }
 
-/** Any response with the newer term makes the sender a follower. Late responses need no reply. */
+/** Answers a request from an older term with the current term, so its sender steps down. Responses are ignored. */
 function tellOlderSender(raft: Raft, message: TermMessage): void {
   const envelope = { from: raft.id, to: message.from, term: raft.term };
   switch (message.type) {
@@ -312,7 +313,7 @@ function handleApplied(raft: Raft, index: number, responses: readonly CommandRes
 
 function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
   replication.advanceCommit(raft, leadership);
-  // While the configuration is joint, the next departure may cost the quorum. So it does not wait for a tick.
+  // Leave a joint configuration without waiting for a tick, because one more closed tab could cost it the quorum.
   if (raft.options.driverPlacesVotes && configurationInForce(raft).configuration.outgoing !== null)
     membership.maintainConfiguration(raft, leadership);
   reads.confirmReadRound(raft, leadership);
@@ -324,7 +325,7 @@ function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
   transfer.advanceTransfer(raft, leadership);
 }
 
-/** Puts everything that no `persist` effect has carried yet into one. */
+/** Emits one `persist` effect with all changes that have not been handed to storage yet. */
 function emitWrites(raft: Raft): void {
   const { term, votedFor, commitIndex } = raft;
   const { writtenHardState } = raft.disk;
@@ -340,7 +341,8 @@ function emitWrites(raft: Raft): void {
   const isNewHardState = isNewVote || commitIndex !== writtenHardState.commitIndex;
   const hardState = isNewHardState ? { term, votedFor, commitIndex } : null;
   if (hardState !== null) raft.disk.writtenHardState = hardState;
-  // An installed snapshot removes the stored log. A taken one may have compacted entries that were never written.
+  // The storage may skip a snapshot only if its log is complete without it. That is not so if an installed snapshot
+  // replaces the log, or if a local one has compacted entries that were never written.
   const isSnapshotOptional =
     raft.unwritten.snapshot &&
     raft.unwritten.removeFrom === null &&

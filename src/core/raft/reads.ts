@@ -89,7 +89,10 @@ function requeue(raft: Raft): void {
   reads.inFlight = null;
 }
 
-/** Asks again for all reads if a read index is void. They keep their order, because the newest read must name the batch. */
+/**
+ * Requeues all reads if any has an uncommitted read index from an earlier term. Their order is preserved, because a
+ * batch is identified by its newest read.
+ */
 function requeueVoid(raft: Raft): void {
   const { reads, rules, commitIndex } = raft;
   const isAnyVoid = reads.confirmed.some(({ readIndex, term }) =>
@@ -151,9 +154,9 @@ export function handleReadIndexRequest(raft: Raft, message: ReadIndexRequest): v
 }
 
 /**
- * A voter's request confirms this leader for that voter's own reads, as a heartbeat response would. The voter knew this
- * server as the leader of the voter's own term. That term is not later than this server's, because terms never
- * decrease. So the voter had not seen a newer leader when it sent the request, and its reads had arrived by then.
+ * Treats a voter's read index request like a heartbeat response, for that voter's reads only. When the voter sent the
+ * request, its reads had already arrived, and it regarded this server as the leader of its term. That term cannot be
+ * later than this server's current one, so the voter had not seen a newer leader.
  */
 function confirmByQuestion(raft: Raft, leadership: Leadership, asker: MemberId): void {
   const { configuration } = configurationInForce(raft);
@@ -217,8 +220,9 @@ export function releaseHeldReads(raft: Raft, leadership: Leadership): void {
 }
 
 /**
- * The leader holds a read index until it has committed that far. A voter that can commit it by an offer also gets it at
- * once. The later response then helps only if the offer is lost, or if the voter's disk is slow.
+ * Gives a node its confirmed read index, or holds the response until the leader has committed that index. A voter that
+ * can use a commit offer also gets a response immediately. The held one is then a fallback, in case the offer is lost
+ * or the voter's disk is slow.
  */
 function grant(
   raft: Raft,

@@ -89,7 +89,7 @@ export function becomeLeader(raft: Raft): void {
   raft.logTimeMs =
     raft.rules.logTimeOfLeader(raft.logTimeMs, newestCommandTime(raft)) + msSinceQuiescence(raft);
   for (const { id } of allMembers(configurationInForce(raft).configuration)) {
-    // The first entry of this term is the first probe.
+    // Start probing each follower's log at the entry that is appended below.
     if (id !== raft.id) raft.leadership.progress.set(id, createProgress(raft.log.lastIndex + 1, raft.ticks));
   }
   // §8: a leader learns the commit index by committing an entry of its own term.
@@ -117,7 +117,7 @@ function progressOfMember(raft: Raft, leadership: Leadership, id: MemberId): Pro
   const known = leadership.progress.get(id);
   if (known !== undefined) return known;
   if (id === raft.id || findMember(configurationInForce(raft).configuration, id) === null) return null;
-  // The configuration entry that names the member is the first probe.
+  // Start probing the member's log at the last entry, which is the configuration that adds it.
   const progress = createProgress(raft.log.lastIndex, raft.ticks);
   leadership.progress.set(id, progress);
   return progress;
@@ -159,7 +159,8 @@ export function tellCommitIndexToAll(raft: Raft, leadership: Leadership): void {
 
 function sendAppend(raft: Raft, to: MemberId, progress: Progress): void {
   if (isOutdated(raft, to)) {
-    // A member that has the whole log can read this version. It has only not announced that yet.
+    // Tell the member that it is outdated, unless it has the whole log. In that case it supports this version, and just
+    // has not announced that yet.
     if (progress.matchIndex < raft.log.lastIndex) sendSnapshot(raft, to, progress, versionOnlySnapshot(raft));
     return;
   }
@@ -237,9 +238,9 @@ export function handleHeartbeatResponse(raft: Raft, message: HeartbeatResponse):
   progress.probeSent = false;
   if (progressOf.isWindowFull(progress, raft.options)) progressOf.forgetOldestInflight(progress);
   if (isHeldBack(raft, configurationInForce(raft).configuration, message.from, progress)) return;
-  // All missing entries were sent and may be lost. An append at the end of the log finds out.
+  // The entries that the follower lacks may have been lost. Send another append, which it rejects if they were.
   if (progress.matchIndex < raft.log.lastIndex) sendAppend(raft, message.from, progress);
-  // The follower has everything, so no response to an append will end its catch-up round.
+  // End the catch-up round here, because a follower that has everything sends no more append responses.
   else recordRound(raft, progress);
 }
 
@@ -267,7 +268,8 @@ function heardFrom(raft: Raft, id: MemberId, what: string): Progress | null {
  * Commits what a quorum stores, if that entry is of the current term (§5.3, §5.4). The leader counts its own disk.
  */
 export function advanceCommit(raft: Raft, leadership: Leadership): void {
-  // A leader's term and vote are durable, so only a hand-over can leave this write pending.
+  // Commit nothing until a sole voter's handover is durable. On a leader, no other write can leave `termSequence`
+  // pending, because the term and vote were stored before it was elected.
   if (!raft.rules.mayCountReplicas(raft.disk.termSequence > raft.disk.durableSequence)) return;
   const { configuration } = configurationInForce(raft);
   const own = raft.rules.ownMatchIndex(raft.disk.durableIndex, raft.log.lastIndex);
@@ -314,7 +316,7 @@ export function followLeader(
   raft: Raft,
   { from, type }: AppendRequest | Heartbeat | SnapshotRequest,
 ): boolean {
-  // A leader sends this only to members, so it has just made this observer one.
+  // A leader sends these messages only to members, so this server is no longer an observer.
   leaveParent(raft);
   if (raft.role === 'leader' || (raft.leader !== null && raft.leader !== from)) {
     reject(raft, from, type, `term ${raft.term} has another leader`);
@@ -346,7 +348,7 @@ export function handleAppendRequest(raft: Raft, message: AppendRequest): void {
   respondAccepted(raft, message.from, matchIndex);
 }
 
-/** Adds the entries that this log lacks, in place of any that contradict them. The entry before them is there. */
+/** Appends the entries that the log lacks, replacing conflicting ones. The preceding entry must already match. */
 export function takeEntries(raft: Raft, entries: readonly LogEntry[]): void {
   checkEntries(raft, entries);
   for (const entry of entries) {

@@ -49,8 +49,8 @@ function failed(code: FailureCode, reason: string): OperationResult {
 }
 
 /**
- * The result of a command that cannot be decoded. A copy of it may have been in the log of an earlier leader. `isKnown`:
- * the receiver knows the code `unreadable`, which came with batches.
+ * The result for a command that cannot be decoded. It is `unknown`, because an earlier leader may have appended a
+ * duplicate. `isKnown` is true if the receiver understands the code `unreadable`, as all that support batches do.
  */
 export function rejected(why: string, isKnown = true): OperationResult {
   const code = isKnown ? 'unreadable' : 'session-expired';
@@ -59,12 +59,12 @@ export function rejected(why: string, isKnown = true): OperationResult {
 
 // ── The node that a client talks to ─────────────────────────────────────────────────────────────
 
-/** Whether a batch is likely to be accepted now. Near the size limit, each command is measured by itself. */
+/** Whether a batch is likely to be accepted now. False near the size limit, where commands are measured singly. */
 export function takesBatches(raft: Raft): boolean {
   return raft.leader !== null && readsBatches(raft, raft.leader) && !isSpaceScarce(raft);
 }
 
-/** An observer sends its commands to its parent, one in each message. */
+/** Whether this server can send `leader` a batch. An observer cannot: its parent takes one command per message. */
 function readsBatches(raft: Raft, leader: MemberId): boolean {
   return leader === raft.id || (raft.observers.parent === null && raft.versions.batchReaders.has(leader));
 }
@@ -184,9 +184,8 @@ function queueAgain(raft: Raft, request: RequestId, pending: PendingRequest, not
 }
 
 /**
- * Retries lost commands: their leader was replaced, or has been silent for the shortest election timeout. Only
- * commands that the state machine recognises are retried. The fate of any other operation stays open until its
- * deadline.
+ * Retries lost commands: their leader was replaced, or has been silent for the shortest election timeout. Only commands
+ * that the state machine deduplicates are retried. Other operations stay pending until their deadline.
  */
 export function repeatLostRequests(raft: Raft): void {
   const { leader } = raft;
@@ -201,7 +200,7 @@ export function repeatLostRequests(raft: Raft): void {
   }
 }
 
-/** Retries the commands that wait for a response of `server`, as far as the state machine recognises them. */
+/** Retries the commands that await a response from `server`, if the state machine deduplicates them. */
 export function repeatForwardedTo(raft: Raft, server: MemberId): void {
   const forwarded = raft.requests.where(
     ({ operation, stage }) => isRepeatable(operation) && stage.kind === 'forwarded' && stage.to === server,
@@ -232,7 +231,8 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
   if (result.outcome === 'ok') needEntry(raft, result.index);
   const pending = raft.requests.get(request);
   if (pending === undefined || pending.attempts < attempt) return;
-  // The response to a transfer names an entry that may not be committed. A new leader commits only by counting.
+  // A successful response to a command proves that its entry is committed, but one to a leadership transfer does not. A
+  // server that has since become leader ignores this proof, and commits only by counting replicas.
   const isNews =
     raft.options.commitsOnResponses && pending.operation.kind === 'command' && raft.leadership === null;
   if (result.outcome === 'ok' && isNews) {
@@ -274,7 +274,7 @@ export function handleForwardRequest(raft: Raft, message: ForwardRequest): void 
     respond(raft, origin, failed('no-leader', 'The node that was asked is not the leader.'));
   } else if (findMember(configurationInForce(raft).configuration, message.from) === null) {
     if (!isNewcomer(raft, message.term)) rejectStranger(raft, message.from, message.type);
-    // An observer asks again once it has another parent.
+    // In a full cluster the sender may be an observer. `no-leader` makes it retry once it has another parent.
     if (isFull(raft))
       respond(raft, origin, failed('no-leader', 'The node that was asked does not supply this one.'));
     else respond(raft, origin, failed('not-a-member', 'This node is not a member of the cluster.'));
@@ -366,7 +366,10 @@ function acceptChange(
   }
 }
 
-/** Only a voter can lead, so a second member gets a vote first. As leader, it takes the former one's. */
+/**
+ * Starts a leadership transfer. Only a voter can lead, so a target that is a learner only to keep the voter count odd
+ * is promoted first. As leader, it then demotes another voter.
+ */
 function acceptTransfer(raft: Raft, leadership: Leadership, origin: Origin, to: MemberId): void {
   const needsVote = raft.transfer === null && isSpareLearner(raft, leadership, to);
   const changed = needsVote ? changeConfiguration(raft, [{ kind: 'promote', id: to }]) : null;
@@ -375,7 +378,10 @@ function acceptTransfer(raft: Raft, leadership: Leadership, origin: Origin, to: 
   else beginTransfer(raft, origin, to);
 }
 
-/** Whether a client waits for the entry that is being delivered. The start of a batch marks its other entries as wanted. */
+/**
+ * Whether a client awaits the result of this entry. A batch has a waiter only at its first entry, so this also records
+ * where the batch ends, in `wantedIndex`.
+ */
 export function isWanted(raft: Raft, index: number): boolean {
   const waiters = raft.waiters.get(index);
   if (waiters === undefined) return index <= raft.delivered.wantedIndex;
@@ -407,7 +413,10 @@ export function settleWaiters(raft: Raft, index: number, term: number, value: Ui
   }
 }
 
-/** A new leader may keep only the start of a batch. Its first entry has no reply, and may be delivered already. */
+/**
+ * Moves a batch's waiter to its next entry. A new leader may have replaced the rest of the batch. Its no-op produces no
+ * reply to settle the waiter, so if the next entry has already been delivered, its term is checked here.
+ */
 function waitForNext(raft: Raft, index: number, waiter: Waiter): void {
   if (index <= raft.delivered.index && raft.log.termAt(index) !== waiter.term) replaced(raft, waiter);
   else addWaiter(raft, index, waiter);
@@ -419,16 +428,14 @@ function replaced(raft: Raft, { origin, batch }: Waiter): void {
   if (pending === undefined) {
     respond(raft, origin, result);
   } else if (pending.attempts === origin.attempt && pending.stage.kind !== 'lost') {
-    // The start of a batch may have happened.
+    // A batch can no longer be reported as `failed`, because its first commands may have been committed.
     pending.isUncertain ||= batch !== undefined;
     if (isRepeatedLater(pending, result)) queueAgain(raft, origin.request, pending, raft.ticks);
     else respond(raft, origin, result);
   }
 }
 
-/**
- * Ends the wait for entries that a snapshot covers. The snapshot does not tell which entry was committed at an index.
- */
+/** Stops waiting for entries that a snapshot covers, because it does not show which entries were committed. */
 export function abandonWaiters(raft: Raft, upToIndex: number): void {
   for (const [index, waiters] of raft.waiters.where((_, at) => at <= upToIndex)) {
     raft.waiters.delete(index);

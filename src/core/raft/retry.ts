@@ -2,14 +2,17 @@ import type { MemberId } from '../common/ids.ts';
 import type { Raft } from './state.ts';
 
 /**
- * When a server considers data in flight lost (docs/decisions/slow-networks.md). Heartbeats and their responses overtake entries
- * and snapshots, so a response does not show that those are lost. A server that sent them again at once would fill a
- * slow link with copies, and make it slower still.
+ * Decides when to resend data in flight (docs/decisions/slow-networks.md). Heartbeats and their responses overtake
+ * entries and snapshots, so a response does not show that those are lost. A server that sent them again at once would
+ * fill a slow link with copies, and make it slower still.
  */
 
-/** The rate of the slowest link that gets no copies without flow control. */
+/** The link speed assumed for retries. Without flow control, a slower link gets needless retransmissions. */
 const SLOWEST_BYTES_PER_MS = 128;
-/** Within this time, such a link delivers a message of the default size limit, whatever is queued behind it. */
+/**
+ * The cap on the extra wait: the time that the slowest link needs for one message of the default maximum size. Messages
+ * queued behind the first do not delay its response.
+ */
 const LONGEST_WAIT_MS = 2000;
 
 /** How long the first response to this many bytes may take beyond a round trip. 0 for small messages. */

@@ -64,8 +64,8 @@ export const RULES = {
   },
 
   /**
-   * Dissertation §4.2.2: a server does not lead once its demotion is committed. A candidate can learn of that in the
-   * middle of its election, from a late response to a write.
+   * Dissertation §4.2.2: a server does not lead once its demotion is committed. A candidate can learn of its demotion
+   * in the middle of its election, from a late response to a write.
    */
   staysCandidate(isVoter: boolean): boolean {
     return isVoter;
@@ -125,14 +125,17 @@ export const RULES = {
   },
 
   /**
-   * A leader responds to a command once its entry is committed. If this log has that entry, it also has all before it
-   * (Log Matching). Another term at that index proves nothing.
+   * A leader responds to a command only once its entry is committed. A follower that has this entry, with the same
+   * term, can therefore commit it and all earlier ones (Log Matching).
    */
   commitIndexAfterResponse(commitIndex: number, index: number, term: number, ownTerm: number | null): number {
     return ownTerm === term ? Math.max(commitIndex, index) : commitIndex;
   },
 
-  /** A leader offers only what its own disk holds, although it sends entries earlier (docs/decisions/commits.md). */
+  /**
+   * A commit offer covers only entries on the leader's disk, although the leader sends entries before it has stored
+   * them (docs/decisions/commits.md).
+   */
   offeredIndex(durableIndex: number, lastIndex: number): number {
     return Math.min(durableIndex, lastIndex);
   },
@@ -166,8 +169,8 @@ export const RULES = {
   },
 
   /**
-   * The last entry that an observer gets. All that it has is committed, so it can continue with any other parent
-   * (docs/decisions/large-clusters.md).
+   * The last entry that may be sent to an observer. An observer gets only committed entries, so it can switch to any
+   * other parent (docs/decisions/large-clusters.md).
    */
   lastForObserver(_lastIndex: number, commitIndex: number): number {
     return commitIndex;
@@ -183,39 +186,45 @@ export const RULES = {
     return termAtCommitIndex === term;
   },
 
-  /** A learner's offer can be lower than an earlier offer to a voter, which still counts for reads. */
+  /** Reads depend on the highest commit offer so far, so a later, lower offer to a learner must not replace it. */
   highestOffer(offeredIndex: number, storedIndex: number): number {
     return Math.max(offeredIndex, storedIndex);
   },
 
-  /** A read must see every write that has ended. A follower may have ended one by an offer, before the leader knows. */
+  /**
+   * A read must see every completed write. The read index includes offered entries, because a follower may have
+   * committed them before the leader knows.
+   */
   readIndex(commitIndex: number, offeredIndex: number): number {
     return Math.max(commitIndex, offeredIndex);
   },
 
-  /** A read index may be only offered. The log of a later leader may never reach it, so the reader has to ask again. */
+  /**
+   * A read index from an earlier term is void unless it is committed. It may have come from a commit offer, and the new
+   * leader's log may never reach it.
+   */
   isReadIndexVoid(readIndex: number, givenInTerm: number, commitIndex: number, term: number): boolean {
     return givenInTerm < term && readIndex > commitIndex;
   },
 
   /**
-   * Dissertation §6.4, step 3: where a new read waits. It must wait for the next round, because the current round may
-   * have been confirmed before the read came.
+   * Dissertation §6.4, step 3: the queue for a new read. The read must wait for the next round, because the current
+   * round may have been confirmed before the read came.
    */
   readsThatWait({ waitingReads }: ReadRounds): ReadRounds['waitingReads'] {
     return waitingReads;
   },
 
   /**
-   * Whose reads a read index request confirms: only the sender's. Another member's reads may have arrived after it was
-   * sent.
+   * A read index request confirms the leader only for its sender's reads. Another member's reads may have arrived after
+   * the request was sent.
    */
   readsConfirmedByQuestion(_: ReadRounds, asker: MemberId): readonly MemberId[] {
     return [asker];
   },
 
   /**
-   * Why a leader must not append this command of another server under this cluster version. Null: it may. Raft itself
+   * Returns why a leader must reject a forwarded command in this cluster version, or null to accept it. Raft itself
    * accepts any command.
    */
   whyUnreadable: (() => null) as (command: Uint8Array, clusterVersion: number) => string | null,
@@ -235,8 +244,8 @@ export const RULES = {
   },
 
   /**
-   * Dissertation §6.3: log time continues from the newest command in a new leader's log. The server's own count may be
-   * ahead of that, if it has led before. Sessions that were used since would end too early.
+   * Dissertation §6.3: log time continues from the newest command in a new leader's log. A server that has led before
+   * may have a later log time of its own, but using it would expire sessions too early.
    */
   logTimeOfLeader(_own: number, newestInLog: number): number {
     return newestInLog;
@@ -251,9 +260,9 @@ export const RULES = {
   },
 
   /**
-   * Whether a forwarded operation can never be reported as `failed` again. The network may duplicate the message, and
-   * the leader appends each copy of a command, so one copy may succeed where another failed. The leader recognises
-   * copies of all other operations.
+   * Whether an operation may still succeed after a rejection, once it has been forwarded. The network may duplicate the
+   * message, and the leader appends each copy of a command, so one copy may succeed where another failed. The leader
+   * recognises copies of all other operations.
    */
   staysPossible({ kind }: LeaderOperation): boolean {
     return kind === 'command';
@@ -307,8 +316,8 @@ export const RULES = {
   },
 
   /**
-   * A receiver commits the entry that a snapshot names. A version-only snapshot ends at the leader's last entry, which
-   * may be uncommitted, so it has a term that no entry has.
+   * A version-only snapshot has term 0, which matches no entry. A receiver whose log has a snapshot's last entry
+   * commits that entry, but this snapshot ends at the leader's last entry, which may be uncommitted.
    */
   termOfVersionOnlySnapshot(_lastTerm: number): number {
     return 0;

@@ -7,8 +7,8 @@ import { promotedTogether } from './promotion.ts';
 import { configurationInForce, type Leadership, type Raft } from './state.ts';
 
 /**
- * The configuration changes that a leader makes on its own, where members are servers (docs/decisions/membership.md). Everything
- * here only reads the state, for the tick `at`, which may lie ahead.
+ * The configuration changes that a leader makes automatically when it treats each member as an independent server
+ * (docs/decisions/membership.md). These functions only read the state. The tick `at` may be in the future.
  */
 
 /** The next change that is due. Empty: none is. The configuration in force must not be joint. */
@@ -107,7 +107,7 @@ function spareVoter(
   return others.findLast(isGone) ?? others.at(-1) ?? null;
 }
 
-/** For how long a member has been silent. A member that has no progress is new, or the leader. */
+/** How many ticks a member has been silent. 0 for the leader and for new members, which have no `Progress`. */
 export function silentTicks({ progress }: Leadership, id: MemberId, at: number): number {
   return at - (progress.get(id)?.heardAtTick ?? at);
 }
@@ -123,9 +123,9 @@ function lostVoter(
   return voters(configuration).find((id) => silentTicks(leadership, id, at) > replaceVoterTicks) ?? null;
 }
 
-// ── What people ask for ─────────────────────────────────────────────────────────────────────────
+// ── Requested changes ───────────────────────────────────────────────────────────────────────────
 
-/** The requested changes. If they take the only voter's vote, a learner that has caught up gets it. */
+/** Returns the requested changes, plus the promotion of a caught-up learner if they would leave no voter. */
 export function withReplacement(
   raft: Raft,
   leadership: Leadership,

@@ -7,7 +7,7 @@ import type { Raft } from './state.ts';
  * be applied by every server, so the state machine itself never rejects one for its size.
  */
 
-/** How large the state can become by what is in the log. A command adds no more than its own length, or little more. */
+/** The estimated state size once the whole log is applied, assuming that each command adds about its own length. */
 function expectedBytes({ stateBytes, appliedIndex, log }: Raft): number {
   return stateBytes + log.bytesAfter(appliedIndex);
 }
@@ -20,16 +20,16 @@ export function isSpaceScarce(raft: Raft): boolean {
 /**
  * Why a command does not fit. Null: it fits. A command that does not grow the state always fits.
  *
- * The client's node checks this first, because it is certain then that nothing will happen. The leader checks again,
- * with a higher limit for commands of other nodes (`isForwarded`). A copy of such a command may be in flight, so the
- * leader's rejection ends as `unknown`.
+ * The client's node checks before it sends the command, while a rejection can still be reported as `failed`. The leader
+ * checks again, with a higher limit for commands of other nodes (`isForwarded`). A copy of such a command may be in
+ * flight, so the leader's rejection ends as `unknown`.
  */
 export function whyNoSpace(raft: Raft, operation: CommandOperation, isForwarded: boolean): string | null {
   const { command } = operation;
   const growth =
     operation.growth ??
     commandsOf(operation).reduce((sum, each) => sum + raft.rules.uncompressedLength(each), 0);
-  // A long command needs room in the log, unless it frees more.
+  // On a nearly full disk, a long command is accepted only if it frees as much space as its log entry takes.
   const fitsLog = !raft.disk.isShort || command.length <= SHORT_COMMAND_BYTES || growth <= -command.length;
   if (growth <= 0 && fitsLog) return null;
   if (raft.disk.isShort) return DISK_SHORT;

@@ -24,7 +24,7 @@ export function handleSnapshotRequest(raft: Raft, message: SnapshotRequest): voi
   if (followLeader(raft, message)) receiveChunk(raft, message);
 }
 
-/** The sender is this server's leader, or its parent. */
+/** Handles a snapshot chunk from this server's leader or, on an observer, from its parent. */
 export function receiveChunk(raft: Raft, message: SnapshotRequest): void {
   const { metadata, offset, part, from } = message;
   if (isCovered(raft, { ...metadata, term: committedTerm(raft, message) })) {
@@ -55,13 +55,16 @@ export function receiveChunk(raft: Raft, message: SnapshotRequest): void {
   else respondReceived(raft, from, metadata.index, incoming.receivedBytes);
 }
 
-/** Up to release 0.7.0, a leader's version-only snapshot names an entry that may be uncommitted. */
+/**
+ * The term to use when checking whether the log covers a snapshot. The term of a version-only snapshot is ignored,
+ * because leaders up to release 0.7.0 take it from an entry that may be uncommitted.
+ */
 function committedTerm({ rules }: Raft, { metadata, part }: SnapshotRequest): number {
   const isVersionOnly = part.length === metadata.bytes && isVersionOnlySnapshot(part);
   return isVersionOnly ? rules.termOfVersionOnlySnapshot(metadata.term) : metadata.term;
 }
 
-/** Whether the log has everything that the snapshot covers. A leader's snapshot covers only committed entries. */
+/** Whether the log already has all of the snapshot's entries. If so, the snapshot proves them committed. */
 function isCovered(raft: Raft, { index, term }: SnapshotMetadata): boolean {
   if (index > raft.commitIndex && raft.log.termAt(index) !== term) return false;
   raft.commitIndex = Math.max(raft.commitIndex, index);
@@ -78,13 +81,13 @@ function respondReceived(raft: Raft, to: MemberId, index: number, receivedBytes:
   send(raft, { type: 'snapshotResponse', from: raft.id, to, term: raft.term, index, receivedBytes });
 }
 
-/** The first `bytes` of the snapshot are durable. */
+/** Handles the storage's report that the first `bytes` of the incoming snapshot are durable. */
 export function handleChunkStaged(raft: Raft, metadata: SnapshotMetadata, bytes: number): void {
   const { leader } = raft;
   const { incoming } = raft.snapshots;
   if (incoming === null || !isSameSnapshot(incoming.metadata, metadata)) return;
   if (bytes > incoming.receivedBytes) return;
-  // The final report counts every time: the previous one may have been from before the transfer restarted.
+  // Ignore repeated reports, except for the last chunk: its earlier report may predate a restart of the transfer.
   if (bytes <= incoming.stagedBytes && bytes < metadata.bytes) return;
   incoming.stagedBytes = bytes;
   if (bytes >= metadata.bytes) {
@@ -94,12 +97,12 @@ export function handleChunkStaged(raft: Raft, metadata: SnapshotMetadata, bytes:
   if (leader !== null) respondReceived(raft, leader, metadata.index, bytes);
 }
 
-/** Called when the state machine has loaded the staged snapshot beside its current state. */
+/** Installs the staged snapshot once the state machine has loaded it alongside its current state. */
 export function handleStateLoaded(raft: Raft, metadata: SnapshotMetadata, clusterVersion: number): void {
   const { leader } = raft;
   const { incoming } = raft.snapshots;
   if (incoming === null || !isSameSnapshot(incoming.metadata, metadata)) return;
-  // The transfer has restarted since, which has discarded the loaded state.
+  // Ignore a stale report: the transfer restarted during loading, which discarded the loaded state.
   if (incoming.stagedBytes < metadata.bytes) return;
   raft.snapshots.incoming = null;
   if (!isCovered(raft, metadata)) {
@@ -124,7 +127,7 @@ function installCollected(raft: Raft, from: MemberId, incoming: IncomingSnapshot
   respondAccepted(raft, from, metadata.index);
 }
 
-/** If the chunks do not match the checksum, the leader has to send all of them again. */
+/** Verifies the snapshot's length and checksum. On a mismatch, discards it and asks the sender to start again. */
 function isIntact(
   raft: Raft,
   from: MemberId | null,

@@ -79,7 +79,7 @@ export function advanceSnapshot(raft: Raft, progress: Progress, message: Snapsho
     reject(raft, message.from, message.type, 'it acknowledges more bytes than the snapshot has');
     return;
   }
-  // The receiver's count decides: it may have lost all chunks, or have some from an earlier leader.
+  // Trust the receiver's byte count: it may have lost all chunks, or have some from an earlier leader.
   const isLost = message.receivedBytes < transfer.acknowledgedBytes;
   if (message.receivedBytes > transfer.acknowledgedBytes)
     progress.retryAtTick = retryTick(raft, transfer.sentBytes - message.receivedBytes);
@@ -101,7 +101,7 @@ export function resumeSnapshot(raft: Raft, to: MemberId, progress: Progress): vo
   transfer.acknowledgedAtHeartbeat = transfer.acknowledgedBytes;
   if (hasAdvanced) return;
   transfer.sentBytes = transfer.acknowledgedBytes;
-  // All chunks arrived, but no acknowledgement of the installed snapshot came. Any chunk makes the receiver repeat it.
+  // If all chunks arrived but the installation was not acknowledged, resend one byte to get another response.
   if (transfer.sentBytes === transfer.snapshot.metadata.bytes) transfer.sentBytes -= 1;
   sendChunks(raft, to, progress);
 }

@@ -41,8 +41,9 @@ export function askForSnapshot(raft: Raft): void {
 }
 
 /**
- * A state is written again only once the log has grown as large as the state (dissertation §5.1.2). The log is in
- * memory, so half of that is enough for a large state, unless a member is catching up: it would need another snapshot.
+ * How much the log must grow before the next snapshot: normally by the size of the last one (dissertation §5.1.2). For
+ * a large state half is enough, to limit the log's memory, unless a member is catching up. Compacting early would force
+ * that member to fetch another snapshot.
  */
 function leastLogBytes(raft: Raft): number {
   const bytes = raft.snapshot?.metadata.bytes ?? 0;
@@ -82,7 +83,7 @@ export function handleSnapshotFailed(raft: Raft, index: number): void {
 
 function finishSnapshot(raft: Raft, index: number, content: Content, data: Uint8Array | null): void {
   const begun = raft.snapshots.inFlight;
-  // A snapshot that was installed meanwhile covers more.
+  // Discard this snapshot if a newer one was installed while it was being taken.
   if (begun?.index !== index) return;
   raft.snapshots.inFlight = null;
   if (index <= snapshotIndex(raft)) return;
@@ -97,9 +98,7 @@ function finishSnapshot(raft: Raft, index: number, content: Content, data: Uint8
   trace(raft, { kind: 'snapshot', index, origin: 'taken' });
 }
 
-/**
- * Keeps some entries behind the snapshot for followers that lag a little, within a limit of entries and one of bytes.
- */
+/** The oldest entry to keep after a snapshot, for followers that lag a little. Limited by count and by size. */
 function oldestRetained(raft: Raft, index: number): number {
   const { snapshotBytes } = raft.options;
   const retainedEntries = raft.disk.isShort ? 0 : raft.options.retainedEntries;
@@ -114,8 +113,8 @@ function oldestRetained(raft: Raft, index: number): number {
 }
 
 /**
- * Keeps the entries that a member on a slow link will need next, within a limit of bytes. It would otherwise get a
- * snapshot of everything that it has just received.
+ * The oldest entry that a member on a slow link still needs, within a size limit. If that entry were compacted, the
+ * member would have to download a snapshot of the data that it has just received.
  */
 function oldestNeeded({ leadership, log, options, disk, ticks }: Raft, index: number): number {
   if (leadership === null || options.retainsForTransfers !== true || disk.isShort) return Infinity;

@@ -42,8 +42,8 @@ export interface Origin {
 export type RequestStage =
   | { readonly kind: 'queued'; readonly notBeforeTick: number }
   /**
-   * `graceTicks`: the extra time that it got, because large commands were in flight when it was overdue. `isGuess`: it was sent before
-   * a leader was known.
+   * Sent to another server. `graceTicks` extends the retry timeout if large commands were in flight when it expired.
+   * `isGuess` is true if the operation was sent before a leader was known.
    */
   | {
       readonly kind: 'forwarded';
@@ -70,24 +70,24 @@ export interface PendingRequest {
    * happen.
    */
   attempts: number;
-  /** An earlier attempt, or a copy of one, may still succeed. So the operation can no longer fail for certain. */
+  /** True if an earlier attempt or a duplicate may still succeed, so a failure must be reported as `unknown`. */
   isUncertain: boolean;
   readonly reportsLoss?: boolean;
 }
 
-/** A client that waits until the fate of the entry (`index`, `term`) is settled. */
+/** A client that is waiting to learn whether the entry it appended in `term` gets committed. */
 export interface Waiter {
   readonly term: number;
   readonly origin: Origin;
-  /** A batch waits for one entry after the other, and collects their replies. */
+  /** Present for a batch, whose waiter moves from entry to entry and collects the replies. */
   readonly batch?: { readonly lastIndex: number; readonly replies: Uint8Array[] };
 }
 
 /** Reads of this node's clients that share one read index (dissertation §6.4). */
 export interface ReadBatch {
   /**
-   * The id of the newest read, which names the batch. Ids are unique across restarts. So any response to this name,
-   * however late, was given after all reads of the batch had come.
+   * The batch's id, which is the id of its newest read. Ids are unique across restarts, so any response with this id,
+   * however late, was produced after all reads in the batch had arrived.
    */
   readonly batch: RequestId;
   readonly requests: readonly RequestId[];
@@ -129,7 +129,7 @@ export interface Leadership {
   waitingReads: Map<MemberId, RequestId>;
   /** Each member's confirmed batch whose read index this leader has not committed yet. */
   readonly heldReads: Map<MemberId, { readonly batch: RequestId; readonly readIndex: number }>;
-  /** Each follower's commands for which it gets an offer once this leader stores them (`offers.ts`). */
+  /** Each follower's forwarded commands, which get a commit offer once the leader has stored them (`offers.ts`). */
   readonly unoffered: Map<MemberId, Placement[]>;
   /** The highest index in any offer. A follower may have committed up to it. */
   offeredIndex: number;
@@ -147,7 +147,7 @@ export interface Transfer {
   isSent: boolean;
 }
 
-/** An election that does not wait for the timeout. It lasts until `untilTick`, a new term or a leader. */
+/** An election that starts before the timeout. It ends at `untilTick`, in a new term, or once a leader is known. */
 export interface EarlyElection {
   readonly term: number;
   readonly untilTick: number;
@@ -166,9 +166,9 @@ export interface IncomingSnapshot {
   readonly metadata: SnapshotMetadata;
   readonly chunks: Uint8Array[];
   receivedBytes: number;
-  /** How much of a large snapshot the storage has. `chunks` holds only small ones. */
+  /** How many bytes of a large snapshot are in storage. Only small snapshots are collected in `chunks`. */
   stagedBytes: number;
-  /** The checksum of the chunks so far. A whole large snapshot would take too long at once. */
+  /** The running checksum. Computing it over a whole large snapshot at the end would block for too long. */
   checksum: number;
 }
 
@@ -195,7 +195,7 @@ export interface Child {
   suppliedAtTick: number;
   /** Before this tick, the last message to the observer may still be in flight (`retry.ts`). */
   retryAtTick: number;
-  /** When the leader was last asked to make it a member. */
+  /** The tick at which this server last asked the leader to make the observer a member. */
   proposedAtTick: number;
   /** The observer lacks compacted entries, and has the first `receivedBytes` of this snapshot. */
   transfer: { readonly snapshot: HeldSnapshot; receivedBytes: number } | null;
@@ -268,7 +268,7 @@ interface Delivered {
   bytes: number;
   /** The log time of the last delivered command. */
   timeMs: number;
-  /** The last entry of the batches whose start was delivered. Their clients need the replies up to it. */
+  /** The last index of any batch whose first entry was delivered. Clients need the replies up to this index. */
   wantedIndex: number;
 }
 
@@ -291,7 +291,10 @@ interface Disk {
   lastSequence: number;
   /** The newest batch that is durable. */
   durableSequence: number;
-  /** The newest batch that every message and a leader's commits wait for. It changed the term or the vote, or gave away a sole vote. */
+  /**
+   * The newest batch that changed the term or vote, or that contains a sole voter's handover. Outgoing messages and a
+   * leader's commits wait until it is durable.
+   */
   termSequence: number;
   /** The batch that carried the snapshot. 0: it was stored before this server started. */
   snapshotSequence: number;
@@ -305,7 +308,7 @@ interface Disk {
 interface Unwritten {
   /** The first entry that no batch has carried yet. */
   from: number;
-  /** No batch has carried the snapshot yet. */
+  /** True if the current snapshot has not been handed to storage yet. */
   snapshot: boolean;
   /** The storage may delete the entries up to this one. Null: none. */
   compactTo: number | null;
@@ -344,7 +347,7 @@ export interface Raft {
 
   // Committing and applying.
   commitIndex: number;
-  /** The newest commit offer that this follower has not used up. */
+  /** The newest commit offer, kept until this follower has committed up to its index. */
   offer: { readonly term: number; readonly storedIndex: number } | null;
   readonly delivered: Delivered;
   appliedIndex: number;
@@ -374,7 +377,7 @@ export interface Raft {
   reads: Reads;
   /** The clients that wait for an entry, by the entry's index. */
   readonly waiters: IntegerMap<Waiter[]>;
-  /** The newest configuration changes and transfers that other nodes have forwarded. This server ignores their copies. */
+  /** Identifies recently forwarded configuration changes and leadership transfers, so duplicates can be ignored. */
   readonly forwarded: Set<string>;
 
   // The output of this turn.
@@ -446,7 +449,10 @@ export function createRaft(options: RaftOptions, stored: InitialState, rules: Ru
   return raft;
 }
 
-/** All servers have the same snapshot at an index, so another leader can send the remaining chunks. */
+/**
+ * Whether two snapshots have the same content. Snapshots are deterministic, so a new leader can continue a transfer
+ * that its predecessor began.
+ */
 export function isSameSnapshot(a: SnapshotMetadata, b: SnapshotMetadata): boolean {
   return a.index === b.index && a.term === b.term && a.bytes === b.bytes && a.checksum === b.checksum;
 }
@@ -577,14 +583,14 @@ export function setLeader(raft: Raft, leader: MemberId | null): void {
   trace(raft, { kind: 'leader', leader, term: raft.term });
 }
 
-/** This server no longer gets the log as an observer: it is a member now, or its parent is gone. */
+/** Stops following the parent, because this observer has become a member or has lost the parent. */
 export function leaveParent(raft: Raft): void {
   if (raft.observers.parent === null) return;
   raft.observers.parent = null;
   setLeader(raft, null);
 }
 
-/** A client waits until this server has the entry. */
+/** Records that a client needs this entry, so that an observer requests it from its parent immediately. */
 export function needEntry(raft: Raft, index: number): void {
   const { parent } = raft.observers;
   if (parent !== null) parent.neededIndex = Math.max(parent.neededIndex, index);

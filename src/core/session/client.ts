@@ -22,9 +22,7 @@ export class ClientSession {
 
   constructor(readonly id: number) {}
 
-  /**
-   * The place of the next command, which is the same for all its attempts. Call `end` once the command has its reply.
-   */
+  /** Assigns the next command's sequence number, which all retries reuse. Call `end` once it has its reply. */
   begin(): SessionPlace {
     const sequence = this.#nextSequence;
     this.#nextSequence += 1;
@@ -51,7 +49,7 @@ export function openingRequest(ttlMs: number): CommandOperation {
   return { kind: 'command', command: encodeEnvelope({ kind: 'open', ttlMs }), repeatable: true };
 }
 
-/** The request for a command that keeps no order with others. The core retries it. */
+/** The request for a command that need not be ordered relative to others. The core retries it. */
 export function requestInSession(place: SessionPlace, command: Uint8Array): CommandOperation {
   return { kind: 'command', command: encodeInSession(place, command), repeatable: true };
 }

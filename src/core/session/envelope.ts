@@ -36,8 +36,8 @@ export type Envelope =
       readonly command: Uint8Array;
     }
   /**
-   * A command of a session that keeps its place in the order. It is applied only once the session has reached the
-   * sequence number `after`, and never after a command with a higher number than its own.
+   * A session command that must be applied in order: only after the command numbered `after`, and never after a command
+   * with a higher sequence number than its own.
    */
   | {
       readonly kind: 'ordered';
@@ -49,11 +49,11 @@ export type Envelope =
     };
 
 /**
- * `expired`: the session is unknown, or the command is a late copy of one that has ended. The caller decides what that
- * means for the command.
+ * `expired`: the session is unknown, or the command is a late copy of one that has ended. The caller decides whether to
+ * report that as `failed` or `unknown`.
  */
 export type Reply =
-  /** `index`: the entry that was applied, if that was an earlier one than this. Absent in cluster version 1. */
+  /** For a duplicate command, `index` is the entry at which it was first applied. Absent in cluster version 1. */
   | { readonly kind: 'done'; readonly value: Uint8Array; readonly index?: number }
   | { readonly kind: 'opened'; readonly session: number }
   | { readonly kind: 'expired' }
@@ -62,7 +62,7 @@ export type Reply =
   /** The bytes cannot be decoded. Nothing changes, on all nodes alike. */
   | { readonly kind: 'malformed'; readonly reason: string };
 
-/** The position is the tag. An envelope of one of the other kinds follows the tag `compressed`. */
+/** Each kind's index is its tag byte. A `compressed` envelope contains an envelope of another kind. */
 const ENVELOPE_KINDS = ['plain', 'open', 'session', 'epochs', 'compressed', 'ordered', 'voting'] as const;
 const COMPRESSED = ENVELOPE_KINDS.indexOf('compressed');
 const REPLY_KINDS = ['done', 'opened', 'expired', 'malformed', 'repeated', 'early'] as const;

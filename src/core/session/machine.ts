@@ -27,20 +27,20 @@ export interface InnerMachine {
   readonly bytes: number;
   /** By how much the command would change `bytes` now, at most. Negative: it frees room. */
   growthBy(command: Uint8Array): number;
-  /** The cluster version rises with the entry `revision`. */
+  /** Called when the entry at index `revision` upgrades the cluster version. */
   upgrade(from: number, to: number, revision: number): void;
-  /** These sessions end with the entry `revision`. */
+  /** Releases the keys and locks of these sessions, which end at the entry with index `revision`. */
   end(sessions: readonly number[], revision: number): void;
   /** The sessions that own something. */
   owners(): Iterable<number>;
   isOwner(session: number): boolean;
-  /** A snapshot of the state as it is now, after what `head` holds. The machine may change meanwhile. */
+  /** Yields the contents of `head`, followed by a snapshot of the current state. Later changes do not affect it. */
   capture(head: Writer, clusterVersion: number, chunkBytes: number): Generator<Uint8Array<ArrayBuffer>, void>;
-  /** Reads a snapshot beside the current state. */
+  /** Starts to load a snapshot. The current state remains in use until loading finishes. */
   restoring(clusterVersion: number): ArrivingState;
 }
 
-/** The reply to a command, and the entry with which it was applied. 0: the cluster had the first version then. */
+/** A cached reply, and the log index at which its command was applied. The index is 0 in cluster version 1. */
 interface Known {
   readonly value: Uint8Array;
   readonly index: number;
@@ -53,15 +53,15 @@ interface Session {
   readonly replies: IntegerMap<Known>;
   /** All commands below this number have ended. A late copy of one is not applied again. */
   lowestPending: number;
-  /** The highest sequence number that was applied. Its reply is always kept, so a snapshot need not store it. */
+  /** The highest sequence number applied. Snapshots omit it, because it is always the highest key in `replies`. */
   lastApplied: number;
 }
 
 type SessionCommand = Extract<Envelope, { kind: 'session' | 'ordered' }>;
 
 /**
- * Far more than a well-behaved cluster has. At the limit, a new session replaces the least recently used one that owns
- * nothing: a tab could not know that it has lost its locks.
+ * The session limit, far above normal use. At the limit, a new session evicts the least recently used one that owns no
+ * keys or locks. Owners are spared, because an evicted tab would not know that it had lost its locks.
  */
 const MAX_SESSIONS = 4096;
 /** The size of the chunks in which `snapshot` encodes the state. */
@@ -82,7 +82,7 @@ export class SessionMachine {
   protected newest: number | null = null;
   #done: { readonly value: Uint8Array; readonly reply: Uint8Array } | null = null;
   #timeMs = 0;
-  /** What the inner machine is told of the entry that is applied. */
+  /** The context of the entry being applied, which is passed to the inner machine. */
   protected readonly at = {
     clusterVersion: FIRST_CLUSTER_VERSION,
     revision: 0,
@@ -90,13 +90,13 @@ export class SessionMachine {
   };
 
   /**
-   * Called before the entry `revision` changes anything, if it has a session's next command. It is called again after the
-   * entry has ended sessions. It must not change the machine.
+   * Called before the entry at `revision` changes anything, if it contains a session's next command. If the entry also
+   * expires sessions, this is called both before and after they expire. It must not modify the machine.
    */
   beforeCommand: (session: number, sequence: number, revision: number) => void = () => undefined;
 
   readonly epochs = new EpochMachine();
-  /** Null: the cluster's creator kept the default. */
+  /** The cluster's voting policy, or null for the default. */
   voting: VotingPolicy | null = null;
 
   constructor(private readonly inner: InnerMachine) {}
@@ -144,7 +144,7 @@ export class SessionMachine {
     return this.at.clusterVersion;
   }
 
-  /** The log time at which the first session ends that owns something. Null: none does. */
+  /** The earliest log time at which a session that owns keys or locks expires. Null if there is no such session. */
   get nextEndMs(): number | null {
     let next: number | null = null;
     for (const id of this.inner.owners()) {
@@ -312,7 +312,7 @@ export class SessionMachine {
     return { kind: 'done', value };
   }
 
-  /** The node has given the command up, and a later one has taken effect. */
+  /** Whether a later command has already been applied, which means that the client has abandoned this one. */
   protected isOvertaken(sequence: number, lastApplied: number): boolean {
     return sequence < lastApplied;
   }
@@ -343,8 +343,8 @@ export class SessionMachine {
   }
 
   /**
-   * Calls `beforeCommand` before the entry ends sessions. A watch that starts between the two would get a state with the
-   * entry's revision, but without its command.
+   * Calls `beforeCommand` before the entry expires any sessions. Otherwise a watch started in that callback would see a
+   * state that has the entry's revision, but not yet the effect of its command.
    */
   #announce(bytes: Uint8Array): void {
     let envelope: Envelope;
@@ -405,7 +405,7 @@ export class SessionMachine {
   }
 }
 
-/** Drops the replies to commands that have ended. It visits each number once, even if many later replies are kept. */
+/** Drops the cached replies below `lowestPending`. Iterates over the dropped range or the map, whichever is smaller. */
 function forgetBelow(session: Session, lowestPending: number): void {
   const { replies } = session;
   if (lowestPending - session.lowestPending <= replies.size) {

@@ -6,7 +6,7 @@ import { compressEnvelope, decodeEnvelope, mayBeOrdered } from './envelope.ts';
 
 const MAX_URGENT_BYTES = 1024;
 
-/** Whether an operation may overtake bulk data, because it is small and follows no other. A lease renewal is one. */
+/** Whether an operation may overtake bulk data because it is small and unordered, as a lease renewal is. */
 export function isUrgent(operation: Operation): boolean {
   if (operation.kind !== 'command') return true;
   const { command, more } = operation;
@@ -14,8 +14,8 @@ export function isUrgent(operation: Operation): boolean {
 }
 
 /**
- * The operation as a node hands it to leaders, with a large command compressed. The version is that of an entry which the node
- * has applied. So no later leader has a lower one.
+ * Prepares an operation for the leader by compressing large commands. `clusterVersion` must come from an applied entry,
+ * which guarantees that no later leader uses a lower version.
  */
 export function proposalOf(operation: Operation, clusterVersion: number): Operation {
   if (operation.kind !== 'command') return operation;
@@ -25,8 +25,8 @@ export function proposalOf(operation: Operation, clusterVersion: number): Operat
 }
 
 /**
- * Why a leader must not append this command of another server to the log of a cluster of this version. Null: it may. What
- * one server cannot decode could stop them all.
+ * Returns why a leader must reject a forwarded command in this cluster version, or null to accept it. Once in the log,
+ * a command that cannot be decoded could stop every server.
  */
 export function whyUnreadable(command: Uint8Array, clusterVersion: number): string | null {
   try {

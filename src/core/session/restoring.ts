@@ -1,11 +1,11 @@
 import { concatenate, DecodeError, Reader } from '../common/bytes.ts';
 import type { ArrivingState } from '../kv/machine.ts';
 
-/** Reads a snapshot that comes in chunks, beside the machine's current state. Both methods throw `DecodeError`. */
+/** Loads a snapshot chunk by chunk, while the current state remains in use. Both methods throw `DecodeError`. */
 export interface Restoring {
   /** Reads the next chunk. Chunks may end anywhere. The state may keep the bytes, so they must not change. */
   add(chunk: Uint8Array): void;
-  /** All chunks are there. Their state takes the place of the current one. */
+  /** Replaces the current state with the snapshot's. Call this after the last chunk. */
   finish(): void;
 }
 
@@ -17,7 +17,7 @@ export class ChunkedRestoring implements Restoring {
   #addedBytes = 0;
   #state: ArrivingState | null = null;
 
-  /** `begin` reads the start of the snapshot. It changes nothing, because it is repeated until the start is there. */
+  /** `begin` parses the snapshot's header. It is retried until enough bytes arrive, so it must have no side effects. */
   constructor(private readonly begin: (reader: Reader) => ArrivingState) {}
 
   add(chunk: Uint8Array): void {

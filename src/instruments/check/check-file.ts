@@ -88,7 +88,7 @@ interface EarlyRead {
 function earlyReadOf({ keys }: CheckResult, operations: readonly HistoryOperation[]): EarlyRead | null {
   const error = keys.find(({ failure }) => failure !== null)?.failure?.error;
   const ofKey = operations.filter(isOfRegister).filter(({ key }) => key === error?.key);
-  // Writes of the initial value shift the ids, but not the places in the file.
+  // Match by file position, not by id, because inserting the writes of the initial value shifts the ids.
   const operation = ofKey.find(({ line, column }) => line === error?.line && column === error.column);
   if (operation === undefined) return null;
   const value = operation.f === 'cas' && operation.applied ? casParts(operation)[0] : operation.output;

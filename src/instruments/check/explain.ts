@@ -16,7 +16,7 @@ function explain({ key, title, verdict, operations, failure }: KeyResult): strin
   const { error, isFirst, prefix, longest } = failure;
   const describe = (operation: HistoryOperation): string => {
     const whole = operations.find(({ id }) => id === operation.id) ?? operation;
-    // An operation that had not returned by then counts as unknown, whatever its later outcome.
+    // The failing prefix treats an operation in progress as unknown. Show its eventual outcome, with a note.
     return `${describeOperation(whole, key)}${whole.outcome === operation.outcome ? '' : ' (not returned yet)'}`;
   };
   const lines = (some: readonly HistoryOperation[]): string[] =>

@@ -20,9 +20,9 @@ export interface CheckOptions {
 
 /** The verdict on one key, on one lock, or on keys and locks that must be checked together. */
 export interface KeyResult {
-  /** The key, or the title if there is not exactly one. */
+  /** The key, if the result covers exactly one key and no lock. Otherwise the same as `title`. */
   readonly key: string;
-  /** Names the keys and locks for people. */
+  /** A human-readable list of the keys and locks. */
   readonly title: string;
   readonly verdict: Verdict;
   readonly operations: readonly HistoryOperation[];
@@ -37,7 +37,7 @@ export interface CheckFailure {
   readonly error: HistoryOperation;
   /** False if the search hit a limit, in which case an earlier operation may be the first violation. */
   readonly isFirst: boolean;
-  /** The operations called before that return. No order explains even these. */
+  /** The operations called before `error` returned. They alone are already not linearizable. */
   readonly prefix: readonly HistoryOperation[];
   /** The longest orders found that explain a part of the prefix. */
   readonly longest: readonly (readonly HistoryOperation[])[];
@@ -50,9 +50,9 @@ export interface CheckResult {
 }
 
 const MAX_BYTES = 256 * 1024 * 1024;
-/** An explanation repeats the search about log2(length of the history) times. */
+/** The default time limit for an explanation, which repeats the search about log2(history length) times. */
 const EXPLAIN_LIMIT_MS = { always: 500, eachOperation: 0.1 };
-/** The share of this time for finding the first error. The rest is for the longest orders. */
+/** The fraction of an explanation's time limit for finding the first error. The rest is for the longest orders. */
 const ERROR_PART = 0.75;
 
 type Search<O> = (operations: readonly O[], limits: SearchLimits, unexplained?: O) => SearchResult;
@@ -106,7 +106,7 @@ function worst(keys: readonly KeyResult[]): Verdict {
   return has('unknown') ? 'unknown' : 'linearizable';
 }
 
-/** A failed operation never happened, and a read without a response proves nothing. */
+/** Whether the search needs the operation. It skips failed operations, and reads that got no response. */
 function isRelevant({ f, outcome }: HistoryOperation): boolean {
   return outcome === 'ok' || (outcome === 'info' && f !== 'get' && f !== 'entries');
 }
@@ -116,8 +116,8 @@ function pick<O>(operations: readonly O[], order: readonly number[]): O[] {
 }
 
 /**
- * The history up to an event. Operations that had not returned by then have an unknown outcome. If this prefix has no
- * explanation, no longer one has.
+ * The history up to an event. Operations that had not returned by then have an unknown outcome. If this prefix is not
+ * linearizable, neither is any longer prefix.
  */
 function prefixUntil<O extends HistoryOperation>(operations: readonly O[], event: number): O[] {
   return operations

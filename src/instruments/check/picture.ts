@@ -7,16 +7,16 @@ import { replay } from './replay.ts';
 
 const LANE_HEIGHT = 38;
 const BAR_HEIGHT = 20;
-/** The smallest distance of two events. Only their order matters, and real times would be too close together. */
+/** The minimum distance between two events. They are spaced by order, because on a time scale they would overlap. */
 const EVENT_WIDTH = 26;
-/** A bar grows up to this width for its text. A text that has no room in its bar is cut. */
+/** A bar widens up to this limit to fit its label. A longer label is truncated. */
 const MAX_TEXT_WIDTH = 220;
 const TEXT_PADDING = 5;
 const MARGIN = 12;
 /** Longer names of processes are cut. */
 const MAX_NAME = 18;
 const CHARACTER_WIDTH = 6.8;
-/** Browsers draw this many bars without a delay. A longer history is cut to the part with the error. */
+/** The maximum number of bars, which keeps rendering fast. A longer history is cropped to the part with the error. */
 const MAX_DRAWN = 2000;
 const NOTE_HEIGHT = 18;
 
@@ -29,7 +29,7 @@ export function ordersOf({ linearization, failure }: KeyResult): readonly (reado
 }
 
 /**
- * Draws one row for each process. The horizontal position is the order of events. `clock` writes a time of the history,
+ * Draws one row for each process. The horizontal position is the order of events. `clock` formats a history timestamp,
  * which is in nanoseconds. A long history is cut to the part around `centre`.
  */
 export function drawKey(

@@ -35,8 +35,8 @@ function replayStore(order: readonly HistoryOperation[]): Replayed[] {
 }
 
 /**
- * The states before, between and after the operations. For an unknown revision, it tries each candidate until one leads
- * to the end.
+ * The model's state before, between and after the operations. If a write's revision is unknown, this backtracks over
+ * the candidates until the whole order is valid.
  */
 function statesAlong(order: readonly HistoryOperation[]): ModelState[] {
   const names = new StoreNames(order, true);

@@ -67,7 +67,7 @@ function rules(name: string, choose: (run: FaultTarget, victim: string) => Fault
   };
 }
 
-/** The names for a preset that takes one name or a choice of names. */
+/** Chooses the member names to pass to a preset. */
 function namesFor({ name: preset, needsName }: Preset, run: FaultTarget, victim: string): string[] {
   const others = run.members.filter((name) => name !== victim);
   if (needsName === true)

@@ -9,7 +9,7 @@ export interface PresetInput {
 
 export interface Preset<Name extends string = string> {
   readonly name: Name;
-  /** Tells people what the preset does, and which names it takes. */
+  /** A description of the preset for users. `usage` shows its arguments. */
   readonly about: string;
   readonly usage: string;
   /** The preset needs at least one member name, which the page or the nemesis chooses. */
@@ -35,7 +35,7 @@ function apart(id: string, one: readonly string[], other: readonly string[]): Fa
 
 const MAX_GROUP_ID_LENGTH = 40;
 
-/** The group's part of a rule's id. If it would be too long, it is the first name and the number of the others. */
+/** Names a group within a rule's id. A long list is shortened to its first name and a count of the others. */
 function groupId(names: readonly string[]): string {
   const all = names.join('+');
   return all.length <= MAX_GROUP_ID_LENGTH ? all : `${names[0] ?? ''}+${names.length - 1}`;
@@ -145,7 +145,7 @@ const slow: Preset<'slow'> = {
     around(names, (side, id) => ({ id: `slow:${id}`, kind: 'delay', delayMs: [200, 600], ...side })),
 };
 
-/** The page sets and clears these rules member by member (`swizzle` in its operations). */
+/** Unlike other presets, these rules are set and cleared one member at a time, by the page's `swizzle` operation. */
 const swizzle: Preset<'swizzle'> = {
   name: 'swizzle',
   about:

@@ -14,7 +14,7 @@ export interface ProxyOptions {
   readonly maxHeld: number;
 }
 
-/** What the proxy did to a message. Each has a counter. */
+/** The actions that the proxy can take on a message. Each has a counter. */
 export type FaultCount = FaultCounter | 'delay-overflow' | 'hold-overflow' | 'unsent';
 
 /** The parts of a message that rules check. */
@@ -115,7 +115,7 @@ export class MessageProxy<M extends Routed = Message> {
       this.deps.onFault('duplicated', message);
   }
 
-  /** Sends the message after all messages of its link that still wait. */
+  /** Delays a message, keeping it behind the link's other delayed messages. Returns false if it is dropped. */
   #inOrder(message: M, delayMs: number): boolean {
     const link = this.#delayed.get(message.to) ?? { queue: [], lastDueAt: 0 };
     if (delayMs === 0 && link.queue.length === 0) {

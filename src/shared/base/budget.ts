@@ -25,7 +25,7 @@ export class Budget {
     this.#credit = this.#refill() - cost;
   }
 
-  /** How long it takes until the debt is paid. */
+  /** The time until the balance is no longer negative. */
   get debtMs(): number {
     return Math.max(0, (-1000 * this.#refill()) / this.perSecond);
   }

@@ -11,7 +11,7 @@ export interface Clock {
   after(delayMs: number, callback: () => void): () => void;
   /** Calls `callback` once the running code has finished. */
   soon(callback: () => void): void;
-  /** Only the simulator has this. It checks that these counters return to zero once the page or worker is idle. */
+  /** Registers counters that must return to zero once the page or worker is idle. Only the simulator implements it. */
   watchCounters?(read: ReadCounters): void;
 }
 
@@ -40,7 +40,7 @@ function timeOfTask(): number {
 export function after(delayMs: number, callback: () => void): () => void {
   // Node warns of a negative delay.
   const timer = setTimeout(callback, Math.max(0, delayMs));
-  // A fake clock that is installed later cannot clear this timer.
+  // Capture `clearTimeout` now, because a fake one that a test installs later could not clear this timer.
   const clear = clearTimeout;
   return () => clear(timer);
 }
@@ -55,7 +55,7 @@ export const systemClock: Clock = {
 export interface DeviceClock extends Clock {
   /** Milliseconds since 1970. It includes sleep, and is the same in page and worker unless a test fakes it. The user can change it. */
   deviceNow(): number;
-  /** Like `now`, but it also advances within a task, and may have another start. Absent: `now` does. */
+  /** Like `now`, but also advances within a task, and may have a different origin. If absent, use `now`. */
   exactNow?(): number;
   /** Whether an app's test has replaced the date. Absent: it has not. */
   isFaked?(): boolean;

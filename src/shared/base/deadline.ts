@@ -18,7 +18,7 @@ export class TransferProgress {
   /** Starts a timeout that counts from the last progress. Without any progress, it ends after `leftMs`. */
   timeout(idleMs: number, leftMs = idleMs): SlidingDeadline {
     const earliestAt = this.clock.now() + leftMs;
-    // The calls of one task share the object, because only writes with the same deadline form a batch.
+    // Reuse the deadline for calls in the same task, because writes are batched only if they share this object.
     if (this.#newest?.earliestAt !== earliestAt || this.#newest.idleMs !== idleMs)
       this.#newest = new SlidingDeadline(this, idleMs, earliestAt);
     return this.#newest;
@@ -38,9 +38,9 @@ export class SlidingDeadline {
   }
 }
 
-/** A number is a fixed duration in milliseconds. */
+/** A fixed duration in milliseconds, or a deadline that transfer progress extends. */
 export type Timeout = number | SlidingDeadline;
-/** A number is a fixed timestamp, comparable with `clock.now()`. */
+/** A fixed timestamp on the scale of `clock.now()`, or a deadline that transfer progress extends. */
 export type Deadline = number | SlidingDeadline;
 
 export function deadlineOf(timeout: Timeout, now: number): Deadline {

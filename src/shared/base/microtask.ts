@@ -1,6 +1,9 @@
 const RESOLVED = Promise.resolve();
 
-/** Like `queueMicrotask`, which Jest's fake timers replace. A promise also costs less, because it stays inside the JavaScript engine. */
+/**
+ * Queues a microtask through a promise. Unlike `queueMicrotask`, this is not replaced by Jest's fake timers, and it is
+ * faster because it stays inside the JavaScript engine.
+ */
 export function inMicrotask(callback: () => void): void {
   void RESOLVED.then(callback);
 }

@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts';
 
-/** A listener may end other subscriptions, and may throw. */
+/** Calls every listener. A listener may unsubscribe others, and one that throws does not stop the rest. */
 export function notifyAll<T>(
   clock: Clock,
   listeners: ReadonlySet<(value: T) => void>,
@@ -10,7 +10,7 @@ export function notifyAll<T>(
     try {
       if (listeners.has(listener)) listener(valueOf());
     } catch (error) {
-      // The page reports the error, as it does for an event listener.
+      // Rethrow asynchronously, so that the browser reports the error as it would for an event listener.
       clock.soon(() => {
         throw error;
       });

@@ -18,7 +18,10 @@ export type SessionResult = { outcome: 'ok'; session: number } | Failure;
 /** `linearizable`: confirmed by a majority. `local`: read from this node's replica, which may be stale. */
 export type Consistency = 'linearizable' | 'local';
 
-/** Defined here because both the worker and the page report it, and the page must not import worker code. */
+/**
+ * The result for a tab that has lost its lock. Defined here because both the worker and the page report it, and the
+ * page must not import worker code.
+ */
 export const OUT_OF_TOUCH: Failure = {
   outcome: 'failed',
   code: 'session-expired',

@@ -1,7 +1,10 @@
 /** Tests and lessons are scripts. They write keys of their own, so that they overwrite none of the user's. */
 export type ScriptKind = 'test' | 'lesson';
 
-/** The log entries of a test or finished lesson, starting at `from`. Only internal entries are interleaved. */
+/**
+ * Marks the log entries starting at index `from` as written by a test or a finished lesson. The only other entries
+ * among them are internal ones.
+ */
 export interface ScriptRun {
   readonly by: ScriptKind;
   readonly from: number;
@@ -10,7 +13,7 @@ export interface ScriptRun {
 /** The keys of lessons begin with this. */
 export const LESSON_KEY = 'lesson:';
 
-/** A run's tag has six characters and contains a digit, so a user's key such as `test-key-1` does not match. */
+/** Matches a test's keys. Its six-character run id contains a digit, so a user's `test-key-1` does not match. */
 const TEST_KEY = /^test-(?=[a-z]*\d)[0-9a-z]{6}-/;
 
 /** Returns the kind of script that owns a key, or null for a user's key. `TestRun.key` creates the test keys. */

@@ -43,7 +43,7 @@ export function checkValue(value: unknown, maxBytes: number): string | null {
 }
 
 function checkText(what: string, text: string, maxBytes: number): string | null {
-  // Half of a surrogate pair has no UTF-8 form: it would be read back as something else.
+  // Reject lone surrogates. UTF-8 cannot encode them, so they would be read back as a different character.
   if (/\p{Surrogate}/u.test(text)) return `${what}: expected Unicode text, received half of a surrogate pair`;
   // A UTF-16 unit has three bytes at most, so a short string need not be encoded to be measured.
   const size = 3 * text.length <= maxBytes ? 0 : new TextEncoder().encode(text).length;

@@ -56,7 +56,7 @@ export type BlockingKind = {
 export const FAULT_KINDS = Object.keys(FAULTS) as readonly FaultKind[];
 export const FAULT_COUNTERS: readonly FaultCounter[] = FAULT_KINDS.map((kind) => FAULTS[kind].counter);
 
-/** In order of precedence. */
+/** The fault kinds that prevent delivery, in order of precedence. */
 export const BLOCKING_KINDS: readonly BlockingKind[] = FAULT_KINDS.filter(isBlocking);
 
 export function isBlocking(kind: FaultKind): kind is BlockingKind {
@@ -68,7 +68,7 @@ export function wasBlocked(counter: string): counter is (typeof FAULTS)[Blocking
   return BLOCKING_KINDS.some((kind) => FAULTS[kind].counter === counter);
 }
 
-/** Whether the messages that arrive do so once, and in order. */
+/** Whether this kind of fault neither duplicates nor reorders the messages that it delivers. */
 export function keepsSequence(kind: FaultKind): boolean {
   return isBlocking(kind) || FAULTS[kind].delivery === 'in-order';
 }

@@ -3,7 +3,7 @@
  * docs/configuration.md explains each.
  */
 export interface NodeConfig {
-  /** The cluster has one voter for each server. Their names are assigned in this order. */
+  /** The number of entries is the target number of voters. The first members get these names, in order. */
   readonly servers: readonly { readonly name: string }[];
   readonly timing: {
     readonly tickMs: number;

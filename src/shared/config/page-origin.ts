@@ -7,6 +7,6 @@ import { parseUrl } from './parse-url.ts';
 export function originOf(address: string): string | null {
   const url = parseUrl(address);
   if (url === null || /^wss?:$/.test(url.protocol)) return null;
-  // `url.origin` is "null" for a scheme that only the page's browser knows.
+  // Avoid `url.origin`, which is "null" for custom schemes such as `app:`.
   return url.host === '' && url.protocol !== 'file:' ? null : `${url.protocol}//${url.host}`.toLowerCase();
 }

@@ -1,4 +1,4 @@
-/** Null: the text is not a URL. Browsers have had `URL.canParse` only since late 2023. */
+/** Parses a URL, or returns null if it is invalid. Avoids `URL.canParse`, which browsers lacked until late 2023. */
 export function parseUrl(text: string, base?: string): URL | null {
   try {
     return new URL(text, base);

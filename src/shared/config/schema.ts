@@ -150,7 +150,7 @@ const Rules = v.pipe(
 );
 
 const ConfigSchema = Keys({
-  /** The cluster has one voter for each server. Their names are assigned in this order. */
+  /** The number of entries is the target number of voters. The first members get these names, in order. */
   servers: v.optional(Servers, [...SERVERS]),
   timing: v.optional(
     Keys({
@@ -221,7 +221,7 @@ export type Config = v.InferOutput<typeof ConfigSchema>;
 
 /** The page's configuration: the server's, with the overrides from the page's URL. */
 export type PageConfig = Config & {
-  /** `relay`: consensus traffic crosses the page even where its channel could be transferred. */
+  /** With `relay`, Raft messages pass through the page even if the data channel could be transferred to the worker. */
   channel: 'auto' | 'relay';
 };
 
@@ -231,7 +231,7 @@ export function parseConfig(json: unknown, turnSecret: string | null = null): Ch
   if (!result.success) return { ok: false, problems: result.issues.map((i) => describe(i, 'config.json')) };
   const { signaling, ...rest } = result.output;
   const config = { ...rest, signaling: { ...signaling, turnSecret: turnSecret ?? signaling.turnSecret } };
-  // A static host would show the secret to everybody, so the page rejects it there.
+  // Recommend the secret only for tabraft's server. A static host would publish it, so the page rejects it there.
   const secretOption = 'signaling.turnSecret if tabraft’s server reads this file';
   const problems = config.signaling.turnSecret === null ? missingCredentials(config, secretOption) : [];
   return problems.length === 0 ? withTimingChecked(config) : { ok: false, problems };
@@ -312,8 +312,8 @@ export function applyUrlOverrides(config: Config, search: URLSearchParams): Chec
 }
 
 /**
- * A follower must hear a heartbeat before its shortest election timeout. Both are compared in ticks, as the cores count
- * them.
+ * Checks that the timing options are consistent. In particular, the heartbeat period must be shorter than the shortest
+ * election timeout after both have been rounded to ticks.
  */
 function withTimingChecked<C extends Config>(config: C): Checked<C> {
   const { tickMs, heartbeatMs, electionTimeoutMs } = config.timing;

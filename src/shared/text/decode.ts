@@ -17,7 +17,10 @@ const REPLACEMENT = '\uFFFD';
 /** The number of bytes to buffer before detecting the encoding. */
 const BEGIN_BYTES = 4;
 
-/** Where a decoded text has its first invalid bytes, or -1. Valid characters such as U+1F3FF end in `INVALID` too. */
+/**
+ * The index of the first `INVALID` marker, or -1. `indexOf` would also match the second half of valid surrogate pairs,
+ * such as U+1F3FF.
+ */
 export function indexOfInvalid(text: string): number {
   return text.search(/\uDFFF/u);
 }
@@ -49,7 +52,7 @@ export class TextFileDecoder {
   }
 }
 
-/** Text has no NUL characters, so a NUL byte is half of an ASCII character in UTF-16. */
+/** Detects the encoding from a byte-order mark, or from a NUL byte, which indicates an ASCII character in UTF-16. */
 export function encodingOf([first = 0, second = 0]: Uint8Array): Encoding {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';

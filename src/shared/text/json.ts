@@ -41,7 +41,7 @@ export function jsonError(text: string, start?: TextPlace): TextError | null {
   try {
     parse(text, errors, { disallowComments: true });
   } catch (error) {
-    // The parser calls itself for each level.
+    // The parser is recursive, so deeply nested input overflows the stack.
     if (error instanceof RangeError) return new TextError(placeIn(text, 0, start), 'it is nested too deeply');
     throw error;
   }

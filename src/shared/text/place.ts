@@ -1,10 +1,10 @@
-/** A place in a text. Both are counted from 1. */
+/** A position in a text file. Lines and columns are counted from 1. */
 export interface TextPlace {
   readonly line: number;
   readonly column: number;
 }
 
-/** What is wrong with a text, and where. */
+/** An error at a known position in a text file. */
 export class TextError extends Error {
   constructor(
     readonly place: TextPlace,

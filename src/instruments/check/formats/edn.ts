@@ -44,11 +44,11 @@ export function fieldsOf(text: string): Map<string, unknown> | null {
 /** Rewrites the tokens that the parser would misread. */
 function exactToken(token: string): string {
   if (token === '}') return ` :${END}}`;
-  // It rounds large integers, and reads 1.0 as 1.
+  // The parser would round large integers and read 1.0 as 1, so mark them as bigints and floats.
   if (INTEGER.test(token)) return Number.isSafeInteger(Number(token)) ? token : `${token}N`;
   if (FLOAT.test(token)) return `#${FLOAT_TAG} "${token}"`;
-  // It reads \" as the start of a string, and ##Inf and #'var as tags of the next field. It rejects the escapes of
-  // a regular expression. No register holds these.
+  // The parser misreads \" as the start of a string, takes ##Inf and #'var for tags, and rejects the escapes in regular
+  // expressions. None of these can be a register's value, so replace them with a placeholder.
   return /^(?:\\|#[#'"])/.test(token) ? 'unsupported' : token;
 }
 
@@ -123,7 +123,7 @@ function doubleText(field: string, token: string): string {
   return INTEGER.test(String(number)) ? `${number}.0` : String(number);
 }
 
-/** A decimal is exact. Equal ones, such as 1.5M and 1.50M, get the same text. */
+/** Normalizes an exact decimal, so that equal values such as 1.5M and 1.50M give the same string. */
 function decimalText(token: string): string {
   const [mantissa = '', power = '0'] = token.slice(0, -1).split(/e/i);
   const [whole = '', fraction = ''] = mantissa.split('.');

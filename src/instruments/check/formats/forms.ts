@@ -51,7 +51,7 @@ export class FormSplitter {
       if (this.#mode !== 'code') {
         this.#mode = nextMode(this.#mode, character);
       } else if (character === ';' && this.isEdn) {
-        // The parser never sees comments, because it knows only one kind of line ending.
+        // Strip comments here, because the parser recognizes only one kind of line ending as their end.
         if (this.#begun !== null) this.#text += piece.slice(from, at);
         this.#mode = 'comment';
       } else if (this.#begun === null) {

@@ -26,7 +26,7 @@ export function formatInitial(value: string | null, notation: Notation): string 
   return /^\w+$/.test(value) && !MISSING.includes(value) ? value : JSON.stringify(value);
 }
 
-/** The models start with missing keys. Any other initial value becomes a write to each key before the first call. */
+/** Prepends a write of the initial value to each key, because the models assume that all keys start out missing. */
 export function withInitialValue(
   operations: readonly HistoryOperation[],
   value: string | null,

@@ -108,7 +108,7 @@ export class JepsenEvents {
     return { index: this.#index, time: this.#time, process, type, f, key, value: inValue.value, applied };
   }
 
-  /** A nemesis has a keyword as its process id. Such a process is a client, however, if it operates on a register. */
+  /** Whether the event comes from a nemesis: a process with a keyword as its id that is not operating on a register. */
   #isOfNemesis(fields: Fields): boolean {
     const name = keywordOf(fields.get(':process'));
     if (name === null) return false;
@@ -135,7 +135,7 @@ export class JepsenEvents {
     return { key: textOf(':value', given[0]) ?? 'nil', value: valueOf(kind, given[1]) };
   }
 
-  /** A completion may leave out the key of its call. */
+  /** The event's key. A completion that omits the key inherits it from its invocation. */
   #registerOf(fields: Fields, inValue: string | null, call: Call | undefined): string {
     const key = fields.has(':key') ? (textOf(':key', fields.get(':key')) ?? 'nil') : inValue;
     if (inValue !== null && key !== inValue)

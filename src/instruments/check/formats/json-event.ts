@@ -79,7 +79,10 @@ function jsonAt(text: string, place: TextPlace): unknown {
   }
 }
 
-/** An upper bound, because a string may also contain a quote and a colon. It spares most events the slow second pass. */
+/**
+ * A quick upper bound on the number of fields in a JSON string. The slow search for duplicate fields runs only if this
+ * exceeds the number that were parsed.
+ */
 function mostFieldsIn(text: string): number {
   // An escaped quote does not end a field name.
   return text.match(/"(?<![^\\]\\")\s*:/g)?.length ?? 0;
@@ -97,7 +100,7 @@ function fieldsOf(root: object): number {
   return count;
 }
 
-/** `JSON.parse` silently keeps the last of two fields with one name. */
+/** Throws if an object has two fields with the same name. `JSON.parse` would silently keep the last one. */
 function rejectDuplicates(text: string, place: TextPlace): void {
   const objects: Set<string>[] = [];
   try {

@@ -74,8 +74,8 @@ export function eventOf(event: unknown, position: number): HistoryEvent {
       ...requestOf(f, type, written ?? null, applied !== false),
     };
   }
-  // The value is required here. A missing one would count as null, which means a deletion or a missing key. The client
-  // never claimed that.
+  // Write invocations and successful reads must have a value. Defaulting to null would invent a deletion or a missing
+  // key that the client never reported.
   const isVital = (type === 'invoke' && f !== 'get') || (type === 'ok' && f === 'get');
   const value = written ?? null;
   if ((written === undefined && isVital) || !isValueOf(f, type, value))
@@ -98,7 +98,7 @@ export function isOneOf<T extends string>(choices: readonly T[], value: unknown)
   return choices.some((choice) => choice === value);
 }
 
-/** A completion may leave out the value of its call. */
+/** Whether `value` is valid for this kind of event. A completion may omit the value of its invocation. */
 function isValueOf(
   f: HistoryOperationName,
   type: HistoryEvent['type'],

@@ -95,7 +95,7 @@ function itemsOf(value: unknown): StoreItem[] {
   return items;
 }
 
-/** The library's results have more fields, which do not matter here. */
+/** Parses one entry of a range read. Extra fields are allowed, because the library's results include some. */
 function itemOf({ key, value, revision }: Record<string, unknown>): StoreItem | null {
   if (typeof key !== 'string' || typeof value !== 'string') return null;
   if (revision === undefined) return { key, value };

@@ -44,7 +44,7 @@ export class HistoryReader {
     return this.#builder.operations.length > 0;
   }
 
-  /** False: the history has an error, so the rest of it does not matter. */
+  /** Parses the next chunk. Returns false once there is an error, so the caller can stop reading. */
   add(piece: string): boolean {
     this.#try(() => {
       if (this.#format === null) {
@@ -96,7 +96,7 @@ export class HistoryReader {
       const event = eventAt(place, () => events.parse(text, place));
       if (event === null) return;
       this.#stamps.add(event, place);
-      // Only Jepsen's times may decrease. The picture of a history needs times in the order of the file.
+      // Clamp EDN timestamps, which may decrease, because the visualization needs them to follow the file's order.
       this.#latestTime = Math.max(this.#latestTime, event.time);
       this.#builder.add(isEdn ? { ...event, time: this.#latestTime } : event, place);
     };
@@ -116,7 +116,7 @@ export class HistoryReader {
   }
 }
 
-/** Null: there is too little text to tell. */
+/** Detects the format from the start of the input. Returns null if more input is needed. */
 function formatOf(text: string): FormatName | null {
   const [, first = '', second = '', third = ''] = FIRST_SIGNS.exec(text) ?? [];
   const inMap = first === '[' ? third : second;

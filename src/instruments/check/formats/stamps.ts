@@ -2,8 +2,8 @@ import type { TextPlace } from '../../../shared/text/place.ts';
 import type { HistoryEvent, HistoryOperation, Reordered } from '../history/history.ts';
 
 /**
- * The order that the events claim: by time, and then by index. It may differ from their order in the file, because the
- * threads of a recorder read the clock before they append.
+ * Tracks the order given by the events' `time` and `index` fields. It may differ from their order in the file, because
+ * a recorder's threads read the clock before they append.
  */
 export class Stamps {
   readonly #times: number[] = [];
@@ -18,7 +18,7 @@ export class Stamps {
       this.#firstBackwards ??= { field: time === this.#times[position - 1] ? 'index' : 'time', place };
   }
 
-  /** Null: the file has the order that its events claim. */
+  /** Returns the operations sorted by time and index, or null if the file is already in that order. */
   reorder(operations: readonly HistoryOperation[]): Reordered | null {
     if (this.#firstBackwards === null) return null;
     const sorted = [...this.#times.keys()].sort((one, other) => this.#compare(one, other));
@@ -26,7 +26,7 @@ export class Stamps {
     for (const [rank, position] of sorted.entries()) ranks[position] = rank;
     const moved = operations.map((operation) => {
       const ends = [operation.call, operation.return].map((end) => ranks[end] ?? Number.POSITIVE_INFINITY);
-      // The clock may have been set back during the operation.
+      // Swap call and return if necessary, because the clock may have been set back during the operation.
       return { ...operation, call: Math.min(...ends), return: Math.max(...ends) };
     });
     moved.sort((one, other) => one.call - other.call);

@@ -10,8 +10,8 @@ const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
 const MAX_NAMES = 50;
 
 /**
- * Collects the fields that the checker does not use. Recorders add any fields to their events, so most of them are
- * harmless. But an event would be misread if one of them stood for an optional field.
+ * Collects the fields that the checker does not use. Most are harmless extras, but a field that looks like a
+ * misspelling or synonym of an optional one is rejected, because ignoring it would change the event's meaning.
  */
 export class UnusedFields {
   readonly #names = new Set<string>();

@@ -45,9 +45,9 @@ export type StoreRequest =
   | { readonly f: 'transact'; readonly value: StoreTransaction | null }
   /** Null until the entries are read. */
   | { readonly f: 'entries'; readonly value: readonly StoreItem[] | null }
-  /** The response is the token. */
+  /** `value` holds the lock options in the invocation, and the fencing token in the response. */
   | { readonly f: 'acquire'; readonly value: StoreLockParameters | number | null }
-  /** The value is the token. */
+  /** `value` is the lock's fencing token. */
   | { readonly f: 'release' | 'lose'; readonly value: number | null };
 
 export type RegisterEvent = EventBase & RegisterRequest;
@@ -100,7 +100,7 @@ export function isOfRegister(operation: HistoryOperation): operation is Register
   return f === 'get' || f === 'put' || f === 'cas' || f === 'append';
 }
 
-/** The operations of a file in the order of its times and indexes. `field` first runs backwards at `place`. */
+/** A file's operations, sorted by time and index. `place` is the first event at which `field` decreases. */
 export interface Reordered {
   readonly field: 'time' | 'index';
   readonly place: TextPlace;
@@ -157,7 +157,7 @@ export class OperationsBuilder {
   #lastTime = Number.NEGATIVE_INFINITY;
 
   get operations(): readonly HistoryOperation[] {
-    // Each one has the function, input and output of the same event, so they fit together.
+    // The cast is safe, because each operation's input and output were validated against its `f`.
     return this.#operations as readonly HistoryOperation[];
   }
 

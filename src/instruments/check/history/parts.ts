@@ -14,7 +14,7 @@ export type Part =
 
 /**
  * Divides a history into parts. Each key and each lock is a separate part, unless an operation joins it with others. A
- * transaction joins all that it names, and `entries` joins all keys with its prefix.
+ * transaction joins all keys and locks that it uses, and `entries` joins all keys with its prefix.
  */
 export function partsOf(operations: readonly HistoryOperation[]): Part[] {
   const others = operations.filter((operation) => !isOfRegister(operation));
@@ -40,7 +40,7 @@ export function partsOf(operations: readonly HistoryOperation[]): Part[] {
 /** How many names a title has at most. */
 const MAX_NAMED = 3;
 
-/** Names the keys and locks of a part for people. */
+/** A human-readable title that lists the part's keys and locks. */
 export function titleOf(part: Part): string {
   if (part.kind === 'register') return titleOfNames('key', [part.key]);
   const named = [titleOfNames('lock', part.locks), titleOfNames('key', part.keys)].filter(
@@ -117,7 +117,7 @@ class JoinedNames {
     for (const name of names) this.#parents.set(this.#top(name), this.#top(first));
   }
 
-  /** Null: the name was never joined. */
+  /** The representative of the name's set, or null if the name was never passed to `join`. */
   groupOf(name: string): string | null {
     return this.#parents.has(name) ? this.#top(name) : null;
   }

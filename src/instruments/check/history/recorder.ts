@@ -1,6 +1,6 @@
 import type { HistoryEvent } from './history.ts';
 
-/** An operation, in the form of a history. */
+/** The fields of a request that are recorded in the history. */
 export type RecordedRequest = Pick<HistoryEvent, 'f' | 'key' | 'value'>;
 
 /** The fields of a result that are recorded in the history. */
@@ -28,9 +28,9 @@ export class Recorder {
     const process = this.#generation === 0 ? name : `${name}.${this.#generation}`;
     const time = Math.round(atMs * 1e6);
     const index = history.length;
-    // The response's value has the type that the operation requires.
+    // The cast relies on the caller to pass a value of the right type for the operation.
     history.push({ index, time, process, type, ...asked, ...more } as HistoryEvent);
-    // After an unknown outcome, the client continues as another process.
+    // An operation with an unknown outcome stays open forever, so the client continues under a new process name.
     if (type === 'info') this.#generation += 1;
     return index;
   }

@@ -1,7 +1,7 @@
 import type { RegisterCall } from '../history/history.ts';
 import { casParts, INITIAL } from '../history/models.ts';
 
-/** What an operation does to the value of its register. */
+/** Codes for the kinds of operation on a register. */
 export const GET = 0;
 export const PUT = 1;
 export const APPEND = 2;
@@ -16,14 +16,14 @@ export const CAS_UNKNOWN = 5;
 export const NONE = -1;
 export const INITIAL_STATE = 0;
 /**
- * The state for all values that no operation can distinguish. No operation has read or expected them. If the key has
- * appends, they are not a prefix of a read or expected value either.
+ * A single state shared by all values that no operation reads or expects, since the history cannot tell them apart. On
+ * a key with appends, it excludes prefixes of such a read or expected value, which could grow into that value.
  */
 export const UNSEEN = 1;
 
-/** The memory that the engine needs for a value, besides its text. */
+/** The estimated memory overhead of a stored value, in addition to its characters. */
 const OVERHEAD_BYTES = 250;
-/** Limits the memory. Forgotten results are computed again. */
+/** The maximum number of cached append results. The cache is cleared when it is full. */
 const MAX_APPENDED = 1_000_000;
 
 /** The effects of the operations of one key. Each value is represented by a small number, its state. */
@@ -90,7 +90,7 @@ export class Effects {
     return this.#values[state]?.length ?? 0;
   }
 
-  /** The states that appends alone may turn into this one. Only values with one of these lengths count. */
+  /** The states that appends alone can turn into `state`: the initial state, and its prefixes of the given lengths. */
   startsOf(state: number, lengths: readonly number[]): number[] {
     const value = this.#values[state] ?? null;
     if (value === null) return [state];

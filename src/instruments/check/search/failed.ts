@@ -1,9 +1,12 @@
-/** A point of the search. It consists only of numbers, because the search keeps millions of them. */
+/**
+ * A snapshot of the search's progress. An operation is "placed" once it is in the order being built. All fields are
+ * numeric, because the search stores millions of these.
+ */
 export interface SearchConfiguration {
   /** The unplaced operation that returns first. All operations that returned before it are placed. */
   first: number;
   state: number;
-  /** The operations that were called before that return and are not placed, as bits. */
+  /** A bit set of the unplaced operations that were called before `first` returned. */
   readonly open: Uint32Array;
   /** The placed operations of unknown outcome, as bits. */
   readonly spent: Uint32Array;
@@ -18,9 +21,9 @@ const NEAR = 1000;
 const FARTHEST = 2 ** 20;
 
 /**
- * Remembers configurations from which no order leads to the end. At its memory limit, it keeps only those near the
- * current one, and a sample of the others. A search that meets a forgotten one repeats its work only up to the next
- * kept one.
+ * Caches the search configurations that cannot be completed to a valid order. At its memory limit, it keeps only those
+ * near the current one, and a sample of the rest. Revisiting an evicted configuration repeats the search only as far as
+ * the next cached one.
  */
 export class FailedConfigurations {
   /** The records of a chained hash table, each laid out as `[next in bucket, first, state, ...open, ...spent]`. */

@@ -1,12 +1,15 @@
 import { NONE } from './effects.ts';
 
-/** Operations in groups. Finds the first one of a group that is not placed, in constant time on average. */
+/**
+ * Groups operations, and finds each group's first operation that the search has not yet placed in its order. A lookup
+ * takes constant time on average.
+ */
 export class Groups {
   /** The operations, group by group. */
   readonly #members: Int32Array;
   /** Where each group begins in `#members`. */
   readonly #starts: Int32Array;
-  /** All members of a group before this one are placed. */
+  /** For each group, the index in `#members` before which all its operations are placed. */
   readonly #firsts: Int32Array;
   readonly #ranks: Int32Array;
 

@@ -4,7 +4,7 @@ import type { RegisterCall } from '../history/history.ts';
 
 /**
  * Predicts whether all observed values can still appear. An observation is a read, or a cas that applied. A source of a
- * value is a cas, or an operation that may leave this value regardless of the previous one.
+ * value is a put or cas that may write it.
  *
  * Without appends, only an unplaced source can bring back an overwritten value. So the search must not overwrite a
  * value if an observation of it remains, and no source can be called in time.

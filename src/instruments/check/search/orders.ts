@@ -1,4 +1,4 @@
-/** An operation that the search has placed. Its predecessors never change, so it represents the whole order up to it. */
+/** The last operation of a partial order. Through `previous`, it represents that order as an immutable linked list. */
 export interface Placed {
   readonly operation: number;
   readonly depth: number;
@@ -6,7 +6,7 @@ export interface Placed {
 }
 
 const MAX_LONGEST = 8;
-/** The longest orders of a long history differ only near their ends. */
+/** How many trailing operations of each order are compared. The longest orders differ only near their ends. */
 const COMPARED = 200;
 
 /** The longest orders that a search has found, each with an operation that longer ones lack. */

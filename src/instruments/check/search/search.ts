@@ -18,9 +18,9 @@ export type SearchResult =
   | { readonly verdict: 'linearizable'; readonly order: readonly number[] }
   | {
       readonly verdict: 'not linearizable' | 'unknown';
-      /** The longest orders found, each with an operation that longer ones lack. Only if the search was asked for it. */
+      /** The longest partial orders, each with an operation that longer ones lack. Empty without `unexplained`. */
       readonly longest: readonly (readonly number[])[];
-      /** The position of a return. All operations that returned before it can be explained. */
+      /** The history position of the furthest return that the search reached. The history is linearizable before it. */
       readonly stuckAt: number;
     };
 
@@ -57,10 +57,10 @@ export function search(
   return new Search(operations, limits, unexplained).run();
 }
 
-/** A choice of the search. */
+/** An entry of the backtracking stack: one operation added to the order. */
 interface Frame extends Placed {
   readonly stateBefore: number;
-  /** No other operation needs to be tried at this place. */
+  /** True if there is no alternative to this operation, so backtracking skips the frame. */
   readonly isForced: boolean;
   readonly previous: Frame | null;
 }
@@ -225,8 +225,8 @@ class Search {
   }
 
   /**
-   * Takes back the last choice that had an alternative, and returns its operation. The search continues after it.
-   * NONE: there was no such choice.
+   * Backtracks to the last choice that may have an alternative, and returns the operation chosen there, so that the
+   * search can try the next candidate. Returns `NONE` if no such choice remains.
    */
   #backtrack(): number {
     for (;;) {

@@ -9,7 +9,7 @@ export class SearchTimeline {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   readonly #head: number;
-  /** Each operation's slot. Operations that are open at the same time have different slots. */
+  /** Each operation's bit index in the set of open operations. Concurrent operations have different slots. */
   readonly #slots: Int32Array;
   /** The operations that returned, in the order of their returns. */
   readonly returned: Int32Array;
@@ -37,7 +37,7 @@ export class SearchTimeline {
     return this.#next[node] ?? NONE;
   }
 
-  /** The operation whose return is the first that is left. */
+  /** The remaining operation that returns first. */
   firstReturning(): number {
     let node = this.first();
     while (node < this.#count) node = this.after(node);
@@ -68,7 +68,7 @@ export class SearchTimeline {
     this.#lift(this.#count + operation);
   }
 
-  /** Call this in the reverse order of `place`, so that the operation finds its former neighbours. */
+  /** Undoes `place`. Calls must come in reverse order, because each node is relinked to its former neighbours. */
   takeBack(operation: number): void {
     this.#unlift(this.#count + operation);
     this.#unlift(operation);
@@ -115,7 +115,7 @@ export class SearchTimeline {
 
 function returnedOf(operations: readonly Pick<HistoryOperation, 'return' | 'outcome'>[]): Int32Array {
   const count = operations.length;
-  // Numbers are sorted faster than objects.
+  // Pack each return position and operation index into one number, because numbers sort faster than objects.
   const keys = new Float64Array(count);
   let returned = 0;
   for (const [operation, { outcome, return: end }] of operations.entries()) {

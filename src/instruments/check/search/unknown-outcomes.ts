@@ -113,7 +113,7 @@ export class UnknownOutcomes {
     }
   }
 
-  /** Call this in the reverse order of `spend`. */
+  /** Undoes `spend`. Calls must come in the reverse order of the `spend` calls. */
   giveBack(operation: number): void {
     this.#flip(operation);
     if (this.operations[operation]?.f === 'cas') return;
@@ -130,7 +130,7 @@ export class UnknownOutcomes {
     this.spent[bit >>> 5] = (this.spent[bit >>> 5] ?? 0) ^ (1 << (bit & 31));
   }
 
-  /** NONE stands for both ends of the list. */
+  /** Links two operations in the list. `NONE` is the sentinel at both ends. */
   #join(before: number, after: number): void {
     this.#next.set(before, after);
     this.#previous.set(after, before);

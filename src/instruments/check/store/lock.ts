@@ -4,14 +4,14 @@ import type { StoreLockParameters } from '../history/store-request.ts';
 /** The sequential model of a lock. */
 export interface ModelLock {
   readonly holders: readonly Holder[];
-  /** The highest tokens of all holders so far, and of the exclusive ones. */
+  /** The highest token granted so far. `newestExclusive` is the highest one granted to an exclusive holder. */
   readonly newest: number;
   readonly newestExclusive: number;
 }
 
 interface Holder {
   readonly mode: StoreLockParameters['mode'];
-  /** Null: it is unknown whether the request got the lock. If it did, it may lose the lock at any moment. */
+  /** The fencing token, or null if the request's outcome is unknown. Such a holder may lose the lock at any time. */
   readonly token: number | null;
 }
 
@@ -24,7 +24,7 @@ export function acquire(
   lock: ModelLock,
   { input, outcome, output, applied }: AcquireOperation,
 ): ModelLock | null {
-  // A rejection implies a holder or a waiting request, and requests wait only while the lock is held.
+  // A rejection is valid only while the lock is held. Waiting requests need no check, as they imply a holder.
   if (outcome === 'ok' && !applied) return lock.holders.length > 0 ? lock : null;
   const token = outcome === 'ok' ? output : null;
   const { mode, steal } = input ?? { mode: 'exclusive', steal: false };
@@ -38,7 +38,7 @@ export function acquire(
   return { holders, newest: token, newestExclusive: mode === 'exclusive' ? token : lock.newestExclusive };
 }
 
-/** One holder with this token has released or lost the lock. Other holders may share the token. */
+/** Removes one holder with this token, which has released or lost the lock. Shared holders may have equal tokens. */
 export function release(lock: ModelLock, token: number): ModelLock {
   const at = lock.holders.findIndex((holder) => holder.token === token);
   return at === -1 ? lock : { ...lock, holders: lock.holders.filter((_, other) => other !== at) };

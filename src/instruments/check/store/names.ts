@@ -7,20 +7,20 @@ import type { RequestedChange, StoreItem } from '../history/store-request.ts';
  * apart, so the model treats them as equal.
  */
 interface Named {
-  /** Null: each value matters, because the key has appends. */
+  /** The values that operations read or expect. Null if the key has appends, in which case every value matters. */
   values: Set<string> | null;
   /** The revisions of changes, with the value that a response has shown at each. */
   readonly revisions: Map<number, string | null>;
   hasVersions: boolean;
 }
 
-/** The details that the states of a search must distinguish. */
+/** Records which keys, values and revisions a history observes, so that the search can ignore all others. */
 export class StoreNames {
   readonly #named = new Map<string, Named>();
   readonly #prefixes = new Set<string>();
   /** The revisions that successful writes returned. */
   readonly #known = new Set<number>();
-  /** A value that no operation names. */
+  /** The placeholder for unobserved values. It differs from every value that an operation reads or expects. */
   readonly #other: string;
 
   /** `keepsAll` preserves every value, for states that are displayed to the user. */
@@ -123,7 +123,7 @@ export class StoreNames {
   }
 }
 
-/** The keys that the operation may set. Null: the value depends on the one before. */
+/** The keys and values that the operation may write. The value is null for an append, whose result varies. */
 function writtenBy(
   operation: HistoryOperation,
 ): readonly { readonly key: string; readonly value: string | null }[] {

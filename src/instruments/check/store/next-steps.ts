@@ -38,7 +38,10 @@ export class NextSteps {
   readonly #unknown: readonly number[];
   /** The keys and locks that each operation reads or changes. */
   readonly #touched: readonly ReadonlySet<string>[];
-  /** No operation of unknown outcome can lie between operations whose responses name the same revision. */
+  /**
+   * The completed operations, grouped by the revision they returned. No write of unknown outcome can take effect
+   * between two operations of one group.
+   */
   readonly #byRevision = new Map<number, number[]>();
 
   constructor(
@@ -142,14 +145,17 @@ export class NextSteps {
     return together.flatMap((one) => {
       const asked = this.operations[one];
       if (asked === undefined || this.parts.isPlaced[one] === 1) return [];
-      // A change of other keys does not affect the read.
+      // For a range read, only the keys whose state differs from its result need to change.
       return asked.f === 'entries'
         ? differencesTo(state, asked).map(nameOfKey)
         : [...(this.#touched[one] ?? [])];
     });
   }
 
-  /** Whether the operation may have a lower revision than all remaining ones. */
+  /**
+   * Whether this operation of unknown outcome may need to come next, because one of its possible revisions precedes
+   * those of all remaining operations.
+   */
   #mustHurry(operation: number, { newest }: ModelState): boolean {
     return (this.#guesses[operation] ?? []).some(
       (guess) => guess !== null && guess > newest && this.parts.revisionOrder.mayUse(guess),
@@ -200,7 +206,7 @@ export class NextSteps {
   }
 }
 
-/** Whether the operation leaves every state unchanged. One that returned a revision can advance `newest`. */
+/** Whether the operation never changes the state. False if it returned a revision, which may advance `newest`. */
 function isPure({ f, outcome, applied, revision, input }: HistoryOperation): boolean {
   if (outcome !== 'ok' || revision !== null) return false;
   if (f === 'get' || f === 'entries') return true;

@@ -37,7 +37,7 @@ export class RevisionOrder {
     return group === -1 || (this.#numbers[operation] ?? 0) <= this.#lowest(group);
   }
 
-  /** Whether a change may still get this revision. */
+  /** Whether the next write can have this revision, which requires that no remaining operation returned a lower one. */
   mayUse(revision: number): boolean {
     return revision <= this.#lowest(REVISIONS);
   }

@@ -43,7 +43,7 @@ class StoreSearch {
   readonly #revisionOrder: RevisionOrder;
   readonly #states: States;
   readonly #followers: NextSteps;
-  /** A bit for each operation of unknown outcome. */
+  /** For each operation of unknown outcome, its bit index in the configuration's `spent` set. */
   readonly #bits: Int32Array;
   readonly #configuration: SearchConfiguration;
   readonly #failed: FailedConfigurations;

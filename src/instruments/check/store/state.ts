@@ -91,7 +91,7 @@ function isMet({ items, locks }: ModelState, condition: StoreCondition): boolean
   return (item?.version ?? 0) === condition.version;
 }
 
-/** Null: the revision is not higher than all before it. */
+/** Applies the changes at `revision`. Returns null if that revision is too low to follow the earlier ones. */
 function change(
   state: ModelState,
   changes: readonly RequestedChange[],
@@ -118,7 +118,7 @@ function change(
   return { ...state, items, newest: revision };
 }
 
-/** All keys with the prefix must have been there at one moment, and no others. */
+/** Applies a range read. Returns null unless its result matches exactly the state's keys with that prefix. */
 function readEntries(state: ModelState, operation: OperationOf<'entries'>): ModelState | null {
   const { outcome, revision } = operation;
   if (outcome !== 'ok') return state;

@@ -2,13 +2,13 @@ import type { HistoryOperation } from '../history/history.ts';
 import type { StoreNames } from './names.ts';
 import { contentOf, EMPTY, step, type ModelState } from './state.ts';
 
-/** The memory that the engine needs for a state, besides its text. */
+/** The estimated memory overhead of a stored state, in addition to its serialized form. */
 const OVERHEAD_BYTES = 500;
 
 /** A state that the search has met. */
 export interface Known {
   readonly state: ModelState;
-  /** Equal for states that differ only in their revision. */
+  /** An id for the state's keys and locks. States that differ only in their revision share it. */
   readonly content: number;
 }
 
@@ -25,7 +25,7 @@ export class States {
     this.first = this.#known(EMPTY);
   }
 
-  /** Null: the operation's response is impossible in this state. */
+  /** The state after the operation, or null if its response is impossible in the state `from`. */
   after(from: Known, operation: HistoryOperation, guess: number | null): Known | null {
     this.steps += 1;
     const state = step(from.state, operation, this.names, guess);

@@ -1,9 +1,6 @@
 const CHUNK = 4096;
 const UNKNOWN = -1;
-/**
- * How many chunks around the newest are kept. That is more indexes than any comparison needs, and takes two
- * megabytes.
- */
+/** Chunks this far from the newest one are dropped. The rest cover every comparison, in about two megabytes. */
 const KEPT_CHUNKS = 64;
 
 /**

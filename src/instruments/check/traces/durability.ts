@@ -22,16 +22,16 @@ interface TracedLeadership {
 }
 
 /**
- * Checks that nodes store votes and entries before they rely on them. Such a bug does harm only if a node crashes during
- * a write, but the order of the node's events shows it without a crash.
+ * Checks that nodes store votes and entries before they rely on them. Such a bug does harm only if a node crashes
+ * during a write, but the order of the node's events shows it without a crash.
  *
- * A `write` event does not say what it covers, so it counts for everything before it. That can hide a violation, as a gap
- * in the trace can, but neither causes a false one.
+ * A `write` event does not say what it covers, so it is assumed to cover all earlier votes and entries. That can hide a
+ * violation, as a gap in the trace can, but neither causes a false one.
  */
 export class DurabilityChecker {
   readonly #nodes = new Map<MemberId, NodeDurability>();
 
-  /** Takes each node's events in their order. */
+  /** Checks the next event. Each node's events must arrive in order. */
   feed(event: TraceEvent): DurabilityViolation | null {
     const known = this.#nodes.get(event.node);
     const node = known?.nextSeq === event.seq ? known : new NodeDurability();
@@ -44,12 +44,15 @@ export class DurabilityChecker {
 /** Follows consecutive events of one node. */
 class NodeDurability {
   nextSeq = 0;
-  /** The node has not voted in any later term. Null: unknown. A repeated vote needs no write. */
+  /** An upper bound on the term of the node's last vote, or null if unknown. Only a later vote needs a new write. */
   #lastVoteTerm: number | null = null;
   #unwrittenVoteTerm: number | null = null;
   /** The first entry that was appended since the last write. */
   #unwrittenIndex = Infinity;
-  /** The highest term of an append request. A response of an earlier term may be about entries that were replaced. */
+  /**
+   * The highest term of any append request received. Responses from earlier terms are not checked, because their
+   * entries may have been replaced.
+   */
   #appendTerm = 0;
   /** The fewest nodes that can form a quorum. 0: unknown. */
   #quorumSize = 0;
@@ -101,7 +104,7 @@ class NodeDurability {
       case 'configuration':
         this.#quorumSize = Math.floor(Math.max(event.voters.length, event.outgoing?.length ?? 0) / 2) + 1;
         return;
-      // Both can change the configuration without an event.
+      // A truncation or snapshot may change the configuration without an event, so the quorum size becomes unknown.
       case 'truncate':
       case 'snapshot':
         this.#quorumSize = 0;
@@ -129,7 +132,10 @@ class NodeDurability {
     return null;
   }
 
-  /** Skips entries of earlier terms, because a late response of the previous leader can report them as committed. */
+  /**
+   * Checks that a quorum has stored the entry that a leader commits. Entries from earlier terms are skipped, because a
+   * late response from the previous leader can also commit them.
+   */
   #checkCommit({ name, node, to }: EventOf<'commit'>): DurabilityViolation | null {
     if (this.#leadership === null || to < this.#leadership.firstIndex) return null;
     const followers = [...this.#leadership.matchIndexes.values()].filter((index) => index >= to).length;

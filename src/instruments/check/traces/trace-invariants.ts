@@ -61,7 +61,7 @@ export interface TraceVerdict {
 const MAX_VIOLATIONS = 20;
 /** At least this many entries are remembered. Older ones are no longer compared. */
 const KEPT_ENTRIES = 100_000;
-/** The lower limit for live monitoring, which needs only recent events and shares the page with rendering. */
+/** A smaller limit for live monitoring, which needs only recent events and competes with rendering. */
 const KEPT_LIVE = 10_000;
 
 /** The known state of one node. */
@@ -88,7 +88,7 @@ interface KnownEntry {
 interface KnownVote {
   readonly candidate: MemberId;
   readonly by: EventReference;
-  /** A message has announced the vote, so it was durable. */
+  /** True if the node has sent this vote in a message, which implies that the vote was durable. */
   isTold: boolean;
 }
 
@@ -201,8 +201,8 @@ export class TraceInvariants {
   }
 
   /**
-   * The start event names only the end of the log. If that agrees with the known log, so do all earlier entries
-   * (§5.3).
+   * Handles a node's start event, which reports only its last entry. If that entry matches the log known from earlier
+   * events, so do all entries before it (§5.3). Otherwise the known log is discarded.
    */
   #onStart(node: NodeState, event: TraceEvent & { kind: 'start' }): void {
     const { lastIndex, lastTerm } = event;
@@ -265,7 +265,10 @@ export class TraceInvariants {
     if (vote !== undefined) vote.isTold = true;
   }
 
-  /** A node may end before a vote is durable. It has not announced that vote, so it may vote for another candidate. */
+  /**
+   * Forgets the votes that a node had not sent before it restarted. They may never have been stored, so the node may
+   * legitimately vote for another candidate in the same term.
+   */
   #forgetUntold(node: MemberId): void {
     const votes = this.#votes.get(node);
     for (const [term, { isTold }] of votes ?? []) if (!isTold) votes?.delete(term);
@@ -325,7 +328,7 @@ export class TraceInvariants {
       const text = `the commit index of ${nameOf(event)} falls from ${Math.max(event.from, known ?? 0)} to ${event.to}`;
       this.#violate('commitMonotonic', text, [referenceTo(event)]);
     }
-    // `within` returns only known indexes. A corrupt event from a file or another tab may name a huge range.
+    // Iterate only over known indexes, because a corrupt event from a file or another tab may claim a huge range.
     for (const index of node.terms.within(event.from + 1, event.to)) this.#commitEntry(node, event, index);
     node.commitIndex = event.to;
   }
@@ -356,7 +359,7 @@ function forgetLog(node: NodeState): void {
   node.lastIndex = null;
 }
 
-/** Removes the entries that do not follow the snapshot (§7). */
+/** Updates the known log for an installed snapshot. A log without the snapshot's last entry is discarded (§7). */
 function onInstalled(node: NodeState, index: number, term: number): void {
   if (node.terms.get(index) !== term) {
     node.terms.clear();

@@ -1,8 +1,8 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 
 /**
- * The maximum number of other nodes in a clock. Beyond it, the clock drops the oldest ones. That only loses order
- * between events.
+ * The maximum number of other nodes in a vector clock. Beyond it the oldest are dropped, which may lose the order
+ * between some events, but never implies a wrong one.
  */
 const MAX_OTHERS = 100;
 
@@ -35,7 +35,7 @@ export class RunningClock {
     return { nodes: this.#nodes, counts: this.#counts.slice() };
   }
 
-  /** Ignores what others know about the owner's events: the owner always knows more. */
+  /** Merges one component of a received clock. The owner's component is ignored, as the local one is authoritative. */
   learn(node: MemberId, seq: number): void {
     const place = this.#places.get(node);
     if (place === 0) return;

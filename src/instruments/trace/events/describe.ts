@@ -4,7 +4,7 @@ import type { MessageFacts, TraceEvent } from './event.ts';
 /** A node's name, or its id if it has no name. */
 export type NameOf = (id: MemberId) => string;
 
-/** The node names in events. The newest name of each node counts. */
+/** Maps each node's id to the most recent name in its events. */
 export class Names {
   readonly #names = new Map<MemberId, string>();
 
@@ -95,7 +95,7 @@ function factsText(facts: MessageFacts, nameOf: NameOf): string {
   return said.length === 0 ? '' : ` (${said.join(', ')})`;
 }
 
-/** A write without entries and registers holds the node's state: a term, a vote or a snapshot. */
+/** Describes a write's contents. Without entries or registers, it stored "its state": a term, vote or snapshot. */
 function writtenText({ entries, registers }: TraceEvent & { kind: 'write' }): string {
   const told = (count: number, one: string, more: string): string[] =>
     count === 0 ? [] : [`${count} ${count === 1 ? one : more}`];

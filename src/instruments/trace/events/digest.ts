@@ -7,8 +7,8 @@ const TAIL_BYTES = 8;
 
 /**
  * A digest of an entry's content. It distinguishes two entries with the same index and term. It has 30 bits, because
- * the engine would allocate an object for a larger number. It covers a command's length, its start (with session and
- * number) and its end.
+ * the engine would allocate an object for a larger number. It covers a command's length, its start (which holds the
+ * session id and sequence number) and its end.
  */
 export function payloadDigest(payload: Payload): number {
   if (payload.kind === 'noop') return NOOP_DIGEST;
@@ -18,7 +18,7 @@ export function payloadDigest(payload: Payload): number {
   return hash.high >>> 2;
 }
 
-/** Reads only a few words, because each node digests each entry. */
+/** Hashes only a command's length, start and end. This must be cheap, because every node runs it for every entry. */
 function commandDigest(command: Uint8Array): number {
   const { length } = command;
   const isShort = length <= HEAD_BYTES + TAIL_BYTES;

@@ -18,7 +18,7 @@ export interface EventHeader {
   readonly clock: VectorClock;
 }
 
-/** Nodes without a known event are absent. */
+/** For each node, the `seq` of its newest known event. Nodes without a known event are absent. */
 export type VectorClock = Readonly<Record<MemberId, number>>;
 
 /**
@@ -40,7 +40,7 @@ export function countOf(seq: number): number {
 /** The small fields of a message: indexes, terms, and whether a vote was granted. */
 export type MessageFacts = Readonly<Record<string, number | string | boolean | null>>;
 
-/** What the proxy did to a message that was sent. */
+/** The actions that the fault proxy can take on an outgoing message. */
 export const PROXY_ACTS = ['dropped', 'delayed', 'held', 'duplicated', 'reordered', 'lost'] as const;
 export type ProxyAct = (typeof PROXY_ACTS)[number];
 
@@ -81,7 +81,7 @@ export type TraceDetail =
       readonly sent: number | null;
       readonly sentAt: number | null;
     }
-  /** `sent`: the event in which this node sent the message. */
+  /** The fault proxy acted on a message. `sent` is the `seq` of the message's `send` event. */
   | {
       readonly kind: 'proxy';
       readonly act: ProxyAct;
@@ -129,8 +129,8 @@ export type TraceDetail =
   /** A write is durable, `ms` after the storage received it. */
   | { readonly kind: 'write'; readonly ms: number; readonly entries: number; readonly registers: number }
   /**
-   * Clients of this node have requested `operations` operations, all at once. They are numbered within the node's
-   * run, from `first` on. `keys`: the keys of the first few.
+   * This node's clients started a burst of operations. `operations` is their count, `first` is the number of the first
+   * one within the node's run, and `keys` lists the keys of the first few.
    */
   | {
       readonly kind: 'invoke';

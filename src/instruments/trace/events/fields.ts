@@ -73,8 +73,8 @@ export const FIELDS: Readonly<Record<EventKind, Readonly<Record<string, FieldTyp
 };
 
 /**
- * The maximum time of an event. It is less than half of the maximum of a `Date`. So a time stays valid when the
- * difference of two others is added to it.
+ * The maximum timestamp of an event. It is below half of the largest `Date`, so a timestamp remains valid after a clock
+ * offset has been added.
  */
 export const MAX_TIME_MS = 4e15;
 

@@ -9,7 +9,7 @@ export interface Gap {
   readonly to: number;
 }
 
-/** What is known of one run of a node. */
+/** The highest event numbers known for one run of a node. */
 interface Run {
   /** The newest event in the trace. */
   last: number;
@@ -48,7 +48,7 @@ export class Gaps {
     const tails: Gap[] = [];
     for (const [node, runs] of this.#runs)
       for (const [run, { last, mentioned }] of runs)
-        // Events may also mention runs from before the start of the buffer.
+        // Ignore runs before the node's first event in the trace. Its buffer has dropped them, which is not a gap.
         if (mentioned > last && run >= (this.#firstRun.get(node) ?? 0))
           tails.push({ node, run, from: last + 1, to: mentioned });
     return [...this.#gaps, ...tails];

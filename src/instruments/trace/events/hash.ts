@@ -3,7 +3,7 @@ const START = [0x811c9dc5, 0x1b873593] as const;
 
 /** A hash of everything that happens in a run, in order. Two runs of one seed must have the same hash. */
 export class TraceHash {
-  /** The low word and the high word. In plain fields, the engine would allocate an object for most values. */
+  /** The hash's low and high words. A typed array avoids the heap allocation that plain fields need for most values. */
   readonly #words = Int32Array.from(START);
 
   /** Starts a new hash. */
@@ -45,8 +45,8 @@ export class TraceHash {
   }
 
   /**
-   * Adds four bytes at a time. It repeats the code of `add` with local variables, because passing a word to a
-   * function would create an object.
+   * Hashes a byte range, four bytes at a time. `add` is inlined here, because passing a full 32-bit word to a function
+   * would allocate a heap number.
    */
   #part(value: Uint8Array, from: number, to: number): void {
     let { low, high } = this;
@@ -73,12 +73,12 @@ export class TraceHash {
     this.#words[1] = high;
   }
 
-  /** A signed 32-bit integer. */
+  /** The low half of the hash, as a signed 32-bit integer. */
   get low(): number {
     return this.#words[0] ?? 0;
   }
 
-  /** A signed 32-bit integer. */
+  /** The high half of the hash, as a signed 32-bit integer. */
   get high(): number {
     return this.#words[1] ?? 0;
   }

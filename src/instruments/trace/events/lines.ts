@@ -1,7 +1,7 @@
 import { EVENT_KINDS, type EventKind, type TraceEvent } from './event.ts';
 import { FIELDS, MAX_TIME_MS, type FieldType } from './fields.ts';
 
-/** The test of a field's value. `expected` names the valid values in an error text. */
+/** A validator for a field. `expected` describes the valid values for an error message. */
 interface Check {
   readonly holds: (value: unknown) => boolean;
   readonly expected: string;

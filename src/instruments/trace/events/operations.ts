@@ -9,9 +9,9 @@ interface Answer {
   readonly reason?: string;
 }
 
-/** The number of keys in one event, so that the event stays small however many operations it covers. */
+/** The maximum number of keys listed in an event, which keeps it small however many operations it covers. */
 const MAX_KEYS = 5;
-/** The longest key in an event, in characters. Only the first key may be longer. */
+/** A key with more characters than this is left out of an event, unless it is the event's first key. */
 const MAX_SHARED_KEY = 64;
 
 /**
@@ -46,7 +46,7 @@ interface Answered extends Burst {
  */
 export class OperationTrace {
   #last = 0;
-  /** Operations that are not recorded yet. At most one of the two is set. */
+  /** The bursts of requests and of responses that are not recorded yet. At most one of the two is non-null. */
   #asked: Burst | null = null;
   #answered: Answered | null = null;
 
@@ -104,7 +104,7 @@ export class OperationTrace {
     return asked;
   }
 
-  /** Other outcomes, such as that of a local read, have no event. */
+  /** Records an `ok`, `failed` or `unknown` response. Other outcomes, such as a local read's, are not traced. */
   #respond(number: number, f: string, key: Key, asked: number, response: Answer): void {
     const { outcome, reason = null } = response;
     if (outcome !== 'ok' && outcome !== 'failed' && outcome !== 'unknown') return;

@@ -1,6 +1,6 @@
 import type { TraceEvent } from './event.ts';
 
-/** The events that a node shows to an observer at one time. */
+/** One batch of a node's events for a live view. */
 export interface Sample {
   readonly events: TraceEvent[];
   /** How many events were dropped. Merged events do not count. */
@@ -17,8 +17,8 @@ export function isFrequent({ kind }: TraceEvent): boolean {
 }
 
 /**
- * Reduces the events of one node to about `limit`, in order. It keeps everything that a log, a term or a role depends
- * on, but merges consecutive changes of the log. It keeps an even sample of the messages, writes and operations.
+ * Reduces the events of one node to about `limit`, in order. It keeps all changes to the log, term and role, but merges
+ * consecutive log changes. It keeps an even sample of the messages, writes and operations.
  */
 export function sample(events: readonly TraceEvent[], limit: number): Sample {
   if (events.length <= limit) return { events: [...events], skipped: 0 };
@@ -29,7 +29,7 @@ export function sample(events: readonly TraceEvent[], limit: number): Sample {
   const kept = merged.filter((event) => {
     if (!isFrequent(event)) return true;
     seen += 1;
-    // Select evenly: after each event, the share of the kept ones matches the share of those seen.
+    // Keep `room` of the `frequent` events, at evenly spaced positions.
     return Math.floor((seen * room) / frequent) > Math.floor(((seen - 1) * room) / frequent);
   });
   return { events: kept, skipped: merged.length - kept.length };

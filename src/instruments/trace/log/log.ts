@@ -6,22 +6,22 @@ import { formatEvent, type TraceDetail, type TraceEvent } from '../events/event.
 import { millis } from '../events/fields.ts';
 import type { TraceChunk, TraceStore } from './store.ts';
 
-/** A new event waits at most this long for a batch. A killed process loses the waiting events. */
+/** The longest time that an event is buffered before it is stored. Buffered events are lost in a crash. */
 const FLUSH_PERIOD_MS = 250;
 /** At this number of waiting events, a separate task encodes them after the node's current work. */
 const ENOUGH_WAITING = 32;
 /** At this number of waiting events, they are encoded immediately. A busy node may never become idle. */
 const MAX_WAITING = 1000;
 const MAX_BLOCK_BYTES = 48 * 1024;
-/** The newest blocks stay in memory for observers. */
+/** How many of the newest blocks stay in memory for live views. */
 const MAX_RECENT_BLOCKS = 8;
-/** How many events are kept for an observer, and for how long. An observer polls long before these limits. */
+/** Limits on the number and age of the events buffered for a live view, which normally polls much sooner. */
 const MAX_WATCHED = 20_000;
 const MAX_WATCHED_MS = 5000;
 /** The length of one page of lines, in characters, so that a data channel can carry it. */
 const MAX_PAGE_LENGTH = 24_000;
 
-/** Whole JSON lines, and the number of their last event. Null: no later events are stored yet. */
+/** A page of JSON lines. `next` is the `seq` to continue after, or null if no later events are stored yet. */
 export interface TracePage {
   lines: string;
   next: number | null;
@@ -37,7 +37,7 @@ export interface TraceLogDeps {
   onFailure(reason: string): void;
 }
 
-/** `clock` is a copy that never changes. */
+/** An event waiting to be encoded. `clock` is an immutable copy of the vector clock. */
 interface Waiting {
   readonly seq: number;
   readonly name: string | null;
@@ -47,20 +47,20 @@ interface Waiting {
 }
 
 /**
- * The newest events of a node. They are soon encoded to bytes, so that unread events leave no objects behind. Encoding
- * each one immediately would delay the node's next step, and batches make better use of the CPU's caches.
+ * A node's newest events. They are encoded to bytes in small batches: keeping them as objects would burden the garbage
+ * collector, while encoding each one immediately would delay the node's next step and use the CPU's caches poorly.
  */
 export class TraceLog {
   #waiting: Waiting[] = [];
   #block: BlockWriter | null = null;
   #recent: TraceChunk[] = [];
-  /** The events buffered for an observer, or null if there is none. `next` is the first event it has not received. */
+  /** The events buffered for a live view, or null if there is none. `next` is the first event it has not received. */
   #watched: { readonly events: TraceEvent[]; readonly next: number; readonly since: number } | null = null;
   /** The time of the newest event. */
   #time = 0;
   #cancelFlush: (() => void) | null = null;
   #hasFailed = false;
-  /** The block that was read last. Its pages are requested one after the other. */
+  /** Caches the last decoded block, because consecutive pages usually come from the same block. */
   #opened: { readonly chunk: TraceChunk; readonly events: readonly TraceEvent[] } | null = null;
 
   constructor(
@@ -104,7 +104,7 @@ export class TraceLog {
   recent(after: number): TraceEvent[] {
     this.#settle();
     const kept = this.#watched;
-    // An observer usually resumes after its last event, in which case nothing needs to be decoded.
+    // A live view usually resumes after its last event, in which case nothing needs to be decoded.
     const isAtHand = kept !== null && (kept.events[0]?.seq ?? kept.next) <= after + 1;
     const events = isAtHand ? kept.events.filter(({ seq }) => seq > after) : this.#decode(after);
     this.#watched = { events: [...events], next: (events.at(-1)?.seq ?? after) + 1, since: this.#time };
@@ -118,10 +118,7 @@ export class TraceLog {
       .filter(({ seq }) => seq > after);
   }
 
-  /**
-   * Keeps an event for the observer, in the same form as after decoding. Drops an observer that has not polled for a
-   * long time.
-   */
+  /** Buffers an event for the live view, in decoded form. Drops the buffer if the view has stopped polling. */
   #keep(seq: number, name: string | null, time: number, clock: ClockReading, detail: TraceDetail): void {
     if (this.#watched === null) return;
     const { events, since } = this.#watched;
@@ -163,7 +160,7 @@ export class TraceLog {
     let next: number | null = null;
     let lines = '';
     for (let chunk = this.store.next(after); chunk !== null; chunk = this.store.next(chunk.last)) {
-      // Skip only this block, so that the later ones can still be read.
+      // Skip a block in another release's format, so that the later ones can still be read.
       if (!isReadable(chunk.bytes)) return { lines, next: chunk.last };
       if (this.#opened?.chunk.last !== chunk.last) this.#opened = { chunk, events: readBlock(chunk.bytes) };
       for (const event of this.#opened.events) {

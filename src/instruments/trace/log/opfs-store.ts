@@ -16,7 +16,7 @@ interface Place {
 }
 
 interface Handles {
-  /** Holds the number of the run, and which file is written. */
+  /** The header file, which holds the run number and the index of the file being written. */
   readonly head: FileSystemSyncAccessHandle;
   readonly files: readonly [FileSystemSyncAccessHandle, FileSystemSyncAccessHandle];
 }
@@ -69,7 +69,7 @@ class OpfsTrace implements TraceStore {
     this.#places = [...placesIn(handles.files[otherThan(file)], otherThan(file)), ...current];
     const last = current.at(-1);
     this.#size = last === undefined ? 0 : last.offset + last.length;
-    // A killed process may have left an incomplete chunk.
+    // Remove any incomplete chunk that a killed process has left at the end.
     handles.files[file].truncate(this.#size);
   }
 

@@ -47,7 +47,7 @@ export class StampWriter {
     }
   }
 
-  /** The last message was sent, so the other side will read this stamp before the next one. */
+  /** Confirms that the last written stamp was sent, so that later stamps can omit what it contained. */
   onSent(): void {
     for (const [node, count] of this.#written) {
       let place = this.#places.get(node);

@@ -54,7 +54,7 @@ export class MemoryTrace implements TraceStore {
       .join('');
   }
 
-  /** Keeps its events, so that the next run can take them over. */
+  /** Keeps the events, so that the next run can continue the trace. */
   close(): void {
     // There is nothing to release.
   }

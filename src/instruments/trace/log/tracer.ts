@@ -20,7 +20,7 @@ export interface Stamp {
  * recorded after waking, but before the `gap` event, would appear to contradict the sleep.
  */
 const COMPARE_PERIOD_MS = 1;
-/** A smaller difference may be a correction of the device's clock. */
+/** The smallest clock jump that counts as sleep. A smaller one may just be a clock adjustment. */
 const LEAST_SLEEP_MS = 1000;
 
 export interface TracerDeps {
@@ -43,7 +43,7 @@ export class Tracer {
   /** The time of the last event, and when to compare the clocks again. */
   #time = 0;
   #comparesAt = Number.NEGATIVE_INFINITY;
-  /** How far the device's clock was ahead when they were compared last. */
+  /** How far `deviceNow` was ahead of `now` at the last comparison. */
   #deviceAheadMs = Number.POSITIVE_INFINITY;
 
   constructor(
@@ -90,7 +90,7 @@ export class Tracer {
     return { seq: this.#clock.seq, time, clock };
   }
 
-  /** Records a received message. This node now knows everything that the sender knew. */
+  /** Records a received message, and merges the sender's vector clock into this node's. */
   received(message: Message, stamp: Stamp | null): void {
     this.operations.settle();
     if (stamp !== null) {

@@ -16,7 +16,7 @@ export class ClockLead {
   least = Number.NEGATIVE_INFINITY;
   most = Number.POSITIVE_INFINITY;
 
-  /** Returns false if the difference has changed. The earlier messages are then forgotten. */
+  /** Narrows the bounds on the offset. If the new bounds contradict the old ones, replaces them and returns false. */
   learn(least: number, most: number): boolean {
     const isSame = least <= this.most + NOISE_MS && most >= this.least - NOISE_MS;
     this.least = isSame ? Math.max(least, this.least) : least;
@@ -25,5 +25,5 @@ export class ClockLead {
   }
 }
 
-/** Clocks are coarse, and some browsers add noise. A smaller contradiction means nothing. */
+/** The tolerance for contradictory bounds, because browser clocks are coarse and sometimes jittered. */
 const NOISE_MS = 5;

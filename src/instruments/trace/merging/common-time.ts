@@ -37,14 +37,14 @@ interface Node {
 /** Converts the times of events to the reference clock, so that no effect comes before its cause. */
 export class CommonTime {
   readonly #nodes = new Map<MemberId, Node>();
-  /** The sent messages whose time was moved. */
+  /** The adjusted times of `send` events that were moved later, by node and `seq`. */
   readonly #movedSends = new Map<string, number>();
 
   constructor(offsets: readonly Offset[] = []) {
     this.use(offsets);
   }
 
-  /** Takes newer estimates. An offset smaller than its uncertainty counts as none. */
+  /** Replaces the clock offset estimates. An offset smaller than its uncertainty is treated as zero. */
   use(offsets: readonly Offset[]): void {
     const stretches = new Map<MemberId, Stretch[]>();
     for (const { node, run, from, since, offsetMs, uncertaintyMs } of offsets) {
@@ -59,13 +59,13 @@ export class CommonTime {
     }
   }
 
-  /** The time of any event, from the offsets alone. */
+  /** Converts an event's time by its node's offset alone, without the causality corrections of `place`. */
   of({ node, seq, time }: Place): number {
     const known = this.#nodes.get(node);
     return known === undefined ? time : time - offsetAt(known.stretches, seq);
   }
 
-  /** Call it once for each event, in an order in which effects follow their causes. */
+  /** Converts an event's time, and moves it after its causes if necessary. Call once per event, in causal order. */
   place(event: TraceEvent): EventTimes {
     const node = this.#node(event.node);
     let time = this.of(event);
@@ -74,7 +74,7 @@ export class CommonTime {
       sentAt = this.#sentAt(event.from, event.sent, event.sentAt);
       if (sentAt > time) time = this.#leap(node, event, sentAt - time) ?? time;
       if (this.#nodes.has(event.from)) time = moved(time, sentAt);
-      // The sender's clock is unknown or wrong. The message must still not arrive before it was sent.
+      // Even if the sender's clock is unknown or wrong, never show a message as arriving before it was sent.
       sentAt = Math.min(sentAt, time);
     }
     if (event.time >= node.ownTime) time = moved(time, node.time);

@@ -20,7 +20,7 @@ export type Seen = Pick<TraceEvent, 'node' | 'seq' | 'time'>;
 
 /**
  * Merges the traces of several nodes, and returns the events within `span`. Each trace consists of JSON lines with
- * increasing numbers. If the reader has `seen` one of the events, all times are by the reader's clock.
+ * increasing numbers. If `seen` gives one event's time on the caller's clock, all times are converted to that clock.
  */
 export function exportTrace(
   texts: readonly string[],

@@ -7,7 +7,7 @@ import { countOf, formatEvent, runOf, type TraceEvent } from '../events/event.ts
 export interface TraceFormat {
   /** The text before the first event. */
   readonly head: string;
-  /** `times` are in one clock for all nodes. */
+  /** Formats one event. `times` are on the reference clock that all nodes share. */
   line(event: TraceEvent, times: EventTimes): string;
 }
 

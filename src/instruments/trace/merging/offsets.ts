@@ -4,15 +4,15 @@ import { ClockLead } from './clock-offset.ts';
 
 /** For each sender and receiver, only the fastest message in each period of this length is kept. */
 const CELL_MS = 1000;
-/** A message that seems this much faster than the earlier ones follows a sleep. It is always kept. */
+/** If a message's apparent delay drops by more than this, its receiver has slept, so the message is always kept. */
 const LEAST_SLEEP_MS = 1000;
 /** After a device wakes, a message from a device that stayed awake reveals the sleep within this time. */
 export const SIGN_MS = 500;
-/** Contradictions within this time may all result from one sleep. */
+/** Messages that appear to arrive before they were sent are attributed to one sleep if they are this close together. */
 const ONE_SLEEP_MS = 2000;
-/** A running node records an event more often than this, unless it is alone. */
+/** A longer interval between events counts as a pause. A running node with peers records events more often. */
 const PAUSE_MS = 400;
-/** After a pause, a node may record other events before it notices the pause. */
+/** How long after a pause its `gap` event may come, because the node may record other events first. */
 const NOTICING_MS = 1000;
 const MAX_ROUNDS = 16;
 /**
@@ -42,7 +42,7 @@ interface Process {
   readonly run: number;
   lastSeq: number;
   lastTime: number;
-  /** The last period without events, by the node's own clock. */
+  /** The most recent pause between events, on the node's own clock. */
   pause: { readonly from: number; readonly to: number };
   /** When the node noticed that its clock had stood still, and for how long. */
   readonly sleeps: (Jump & { readonly ms: number })[];
@@ -70,7 +70,7 @@ interface Stretch {
   /** The stretch's first event: its number, and its time on the node's clock. Both are 0 at the start of a run. */
   readonly from: number;
   readonly since: number;
-  /** By this clock, events after this time may already belong to the next stretch. */
+  /** The last local time that certainly belongs to this stretch. Later events may belong to the next one. */
   readonly surelyUntil: number;
   /** How long the clock stood still before this stretch, if the node noticed it. */
   readonly sleptMs: number | null;
@@ -194,8 +194,8 @@ export class ClockOffsets {
   }
 
   /**
-   * Finds the events before which a clock stood still. One sleep shows in the messages with every other process. So
-   * each round takes only the first sign of a sleep, and checks whether it explains the others.
+   * Finds the points at which each clock stopped. One sleep contradicts the timing of messages with every other
+   * process, so each round adds a jump only for the first contradiction, and the next round checks whether any remain.
    */
   #findJumps(): Jumps {
     const jumps = new Map<Process, Jump[]>();
@@ -276,7 +276,10 @@ function newProcess(node: MemberId, run: number): Process {
   return { node, run, lastSeq: 0, lastTime: 0, pause: { from: 0, to: 0 }, sleeps: [] };
 }
 
-/** Records a sleep if the reported gap is longer than the node's clock measured. A mere pause does not stop it. */
+/**
+ * Records a sleep if a `gap` event reports more time than passed on the node's clock. If the two agree, the node was
+ * only paused and its clock kept running.
+ */
 function noteSleep(
   { lastTime, pause, sleeps }: Process,
   { seq, time, ms }: TraceEvent & { kind: 'gap' },
@@ -352,7 +355,7 @@ function referenceOf(stretches: readonly Stretch[]): Stretch | undefined {
   return best.sort((a, b) => offsetOf(a) - offsetOf(b))[Math.floor((best.length - 1) / 2)];
 }
 
-/** How far the clocks are ahead of the reference's. */
+/** Computes each clock's offset from the reference, along the path of least uncertainty (Dijkstra's algorithm). */
 function spread(reference: Stretch | undefined): Map<Stretch, Found> {
   const known = new Map<Stretch, Found>();
   const open = new Map<Stretch, Found>();

@@ -113,10 +113,7 @@ function addSnapshot(hash: TraceHash, { metadata, data }: HeldSnapshot): void {
   if (data !== null) hash.ends(data);
 }
 
-/**
- * Entries are contiguous and their terms never decrease. So if the first and the last have the same term, all have
- * it.
- */
+/** Hashes the entries' indexes and terms. If the first and last have the same term, those two determine the rest. */
 function addPlaces(hash: TraceHash, entries: readonly LogEntry[]): void {
   hash.number(entries.length);
   const [first] = entries;

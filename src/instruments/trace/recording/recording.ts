@@ -78,7 +78,7 @@ const EFFECT_TYPES = new Map(Object.entries(EFFECT_CODES).map(([type, code]) => 
 const SEGMENTS = 2;
 /** The recording pauses if inputs arrive so fast that it would cover less than this time. */
 const MIN_HELD_MS = 10_000;
-/** The shortest pause, and the length of each measurement during it. */
+/** The shortest pause of the recording, and the interval at which the input rate is measured during a pause. */
 const REST_MS = 5000;
 
 /**
@@ -180,7 +180,7 @@ class CoreRecording {
    */
   #startAnew(time: number): void {
     this.#rest = null;
-    // This state already includes the current step.
+    // The current step need not be recorded, because the new segment's initial state already includes it.
     this.#segments = [this.#begin(time, this.#segments[0]?.steps)];
   }
 
@@ -209,7 +209,7 @@ function restoredBytes(effect: AnyEffect): number {
   return effect.type === 'restore' ? effect.snapshot.metadata.bytes : 0;
 }
 
-/** Whether the log was just compacted. Then the log is short, and so a state needs little memory. */
+/** Whether this step compacts the log. That is a good time to copy the state, because the log is short. */
 function isCompacting(effects: readonly AnyEffect[]): boolean {
   return effects.some(
     (effect) => effect.type === 'persist' && 'compactTo' in effect && effect.compactTo !== null,
@@ -277,7 +277,7 @@ export class Recording {
   }
 }
 
-/** The state of Raft, with the log as bytes. Its entries would be thousands of objects for the garbage collector. */
+/** Copies the Raft state. The log is packed into bytes, to avoid retaining thousands of entry objects. */
 function ofRaft(raft: Raft): State {
   const rest = imageWithoutLog(raft);
   const log = raft.log.copy();

@@ -6,7 +6,7 @@ import { entryIn, fateOf, type Stored } from './entry-fate.ts';
 import { SLACK_MS, type EventOf, type TraceStory, type Telling } from './telling.ts';
 import { troubleOf } from './trouble.ts';
 
-/** An operation without a response, as its client knows it. Times are by the clock of the events. */
+/** The client's record of an operation that got no response. Times are on the same clock as the trace events. */
 export interface Unanswered {
   /** The member that got the operation. */
   readonly node: MemberId;
@@ -18,7 +18,10 @@ export interface Unanswered {
   readonly term: number;
 }
 
-/** The clocks of a page and its node differ by less than this. An older entry cannot belong to the operation. */
+/**
+ * The maximum skew between a page's clock and its node's. An entry appended more than this long before an operation
+ * started cannot belong to it.
+ */
 const CLOCK_MS = 20;
 
 /** Explains what happened to the operation. `events` has the events of all nodes, sorted by time. */
@@ -42,7 +45,7 @@ export function storyOf(events: readonly TraceEvent[], asked: Unanswered, tellin
   const who = leader === node ? [leader] : [leader, node];
   const causes = new Set(who.flatMap((one) => troubleOf(events, one, asked, telling)));
   const writes = writesDuring(events, timeAtNode(events, asked), leader);
-  // A resent command has the same digest.
+  // Retries of one command share a digest, so different digests mean that other writes were in flight.
   if (new Set(writes.map(({ digest }) => digest)).size > 1) {
     const open = 'Other writes were in flight, so the trace does not show which entry it became.';
     return { sentences: [way, ...causes, open], event, entry: null };

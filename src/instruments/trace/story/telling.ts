@@ -6,19 +6,19 @@ export interface TraceStory {
   readonly sentences: readonly string[];
   /** The operation's event in the timeline. Null: none is known. */
   readonly event: { readonly node: MemberId; readonly seq: number } | null;
-  /** The entry that the leader appended for it. Null: there is none, or it is not known. */
+  /** The log entry that the leader appended for the operation. Null if there is none, or if it is unknown. */
   readonly entry: { readonly index: number; readonly term: number } | null;
 }
 
 export interface Telling {
   readonly nameOf: (id: MemberId) => string;
-  /** The time of day. */
+  /** Formats a timestamp as the time of day. */
   readonly clock: (time: number) => string;
 }
 
 export type EventOf<K extends TraceEvent['kind']> = TraceEvent & { readonly kind: K };
 
-/** The client and the node report the end at slightly different times. */
+/** The tolerance between the end times that the client and the node report for one operation. */
 export const SLACK_MS = 250;
 
 /** Formats names as “A, B and C”. */

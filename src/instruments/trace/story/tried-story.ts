@@ -5,7 +5,7 @@ import { isResultOf } from './story.ts';
 import { listOf, type TraceStory, type Telling } from './telling.ts';
 import { troubleOf } from './trouble.ts';
 
-/** A write that got no response, as its client knows it. Times are by the clock of the events. */
+/** The client's record of a write that got no response. Times are on the same clock as the trace events. */
 export interface TriedWrite {
   readonly key: string;
   /** Identifies the write's entry in events. All attempts have the same digest. */
@@ -71,9 +71,7 @@ function storedAs(events: readonly TraceEvent[], digest: number): readonly Store
 
 const ORDER: readonly Fate['end'][] = ['committed', 'open', 'lost'];
 
-/**
- * The state machine applies a write once. So this chooses the committed entry, or else one that may still be committed.
- */
+/** Chooses the attempt that decides the write's outcome: a committed entry, or else one that may still commit. */
 function choose(
   events: readonly TraceEvent[],
   entries: readonly Stored[],

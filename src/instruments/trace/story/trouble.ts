@@ -12,7 +12,7 @@ export function troubleOf(
 ): string[] {
   const name = nameOf(node);
   const own = events.filter((event) => event.node === node);
-  /** The last period of this kind that overlaps the operation. */
+  /** Finds the last period between an `isBegin` and an `isEnd` event, if it overlaps the operation. */
   const during = (
     isBegin: (event: TraceEvent) => boolean,
     isEnd: (event: TraceEvent) => boolean,
