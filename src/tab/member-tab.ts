@@ -63,6 +63,8 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly log?: DataLog;
   /** As in `SupervisorDeps`. */
   readonly keepsRemoved?: boolean;
+  /** As in `SupervisorDeps`. */
+  readonly trackJoin?: (secret: string, write: Promise<void>) => Promise<void>;
   /** Replaces `catalog.list` when the tab looks up the successor of `secret`. */
   readonly listCatalog?: (catalog: Catalog) => Promise<CatalogEntry[]>;
   /** The key of `tabStorage` that names the member of this tab. Absent: one for each opening of each cluster. */
@@ -162,6 +164,7 @@ export class MemberTab<
         app,
         catalog,
         keepsRemoved: setup.keepsRemoved ?? false,
+        trackJoin: setup.trackJoin,
         // This is a getter because the key changes when the tab moves to another cluster.
         get memoryKey() {
           return memoryKey();

@@ -1,4 +1,5 @@
 import { Rollbacks } from '../rollbacks/rollbacks.ts';
+import { PendingRooms } from '../member/pending-rooms.ts';
 import { Redirects } from '../member/redirects.ts';
 import { fragmentOf } from '../../tab/net/fragment.ts';
 import type { ClusterKeys } from '../../tab/net/secret.ts';
@@ -13,6 +14,7 @@ import { TabRoom } from './tab-room.ts';
 
 /** The rooms that an app can offer its user to open. A replaced room is left out, because it leads to its successor. */
 export async function listRooms(platform: RoomPlatform, app: string): Promise<KnownCluster[]> {
+  await new PendingRooms(platform, app).finish();
   const rooms = await currentRooms(platform, app);
   return Promise.all(
     rooms.map(async ({ secret, openedAt }) => ({

@@ -5,6 +5,7 @@ import { forgetTakenLink, onLinkOpened, takenLinkWith } from '../api/taken-link.
 import type { ClusterKeys } from '../../tab/net/secret.ts';
 import { lastSuccessor } from '../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
+import { PendingRooms } from '../member/pending-rooms.ts';
 import { setCopyFlags } from './copy-flags.ts';
 
 const UNKNOWN_ROOM = 'This browser does not have this room. Ask a member for the room’s link.';
@@ -31,6 +32,7 @@ export class TabRoom {
    */
   async choose({ secret, roomId }: RoomRequest): Promise<string | null> {
     const { tabStorage } = this.platform;
+    await new PendingRooms(this.platform, this.app).finish();
     if (roomId === undefined) return secret ?? this.#findSecret(tabStorage.getItem(this.#key));
     if (secret !== null) {
       // The app's call `takeLink` moves a link from the address into the tab's storage, and keeps returning it after
@@ -64,6 +66,7 @@ export class TabRoom {
   forget(keys: ClusterKeys): void {
     const { tabStorage, browserStorage } = this.platform;
     setCopyFlags(browserStorage, this.app, keys, false);
+    new PendingRooms(this.platform, this.app).remove(keys.secret);
     forgetTakenLink(tabStorage, keys.secret);
     // This is the highest version of the app's actions that the tab has seen. Its next room may have a lower one.
     tabStorage.removeItem(STORAGE_KEYS.seenVersion.key(`actions/${this.app}`));

@@ -4,6 +4,7 @@ import type { Catalog, CatalogEntry } from '../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 import type { AppHandle } from './app-handle.ts';
 import { MemberTab, type TabSetup } from '../../tab/member-tab.ts';
+import { PendingRooms } from './pending-rooms.ts';
 import { Redirects } from './redirects.ts';
 
 export interface RoomSetup<V> extends TabSetup<RoomConfig, V> {
@@ -23,5 +24,7 @@ export function openRoomTab<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) 
   const keepsRemoved = setup.config.voting !== undefined;
   const listCatalog = (catalog: Catalog): Promise<CatalogEntry[]> =>
     new Redirects(catalog, setup.platform.browserStorage).list();
-  return MemberTab.open({ ...setup, keepsRemoved, listCatalog }, start);
+  const trackJoin = (secret: string, write: Promise<void>): Promise<void> =>
+    setup.app === null ? write : new PendingRooms(setup.platform, setup.app).track(secret, write);
+  return MemberTab.open({ ...setup, keepsRemoved, listCatalog, trackJoin }, start);
 }

@@ -49,6 +49,11 @@ export const STORAGE_KEYS = {
   takenLink: define('sessionStorage', 'tab', () => 'tabraft/link'),
   /** The id of the tab's last room. If lost, a reload opens the browser's last room. */
   tabRoom: define('sessionStorage', 'tab', (app: string) => `tabraft/room/${app}`),
+  /**
+   * The secrets of the joined rooms whose catalog entries are being written. If lost, a page that unloads during that
+   * write leaves its room unlisted until the link is opened again.
+   */
+  pendingRooms: define('localStorage', 'room', (app: string) => `tabraft/pending/${app}`),
   /** The member that the tab's nth opening of a room runs. If lost, a reload may run another stored member. */
   tabMember: define(
     'sessionStorage',

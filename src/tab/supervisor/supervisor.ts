@@ -23,6 +23,8 @@ export interface SupervisorDeps<R extends Supervised> {
    * A removed member stays stored, until a node that has downloaded the data deletes it. Otherwise it is wiped at once.
    */
   readonly keepsRemoved?: boolean;
+  /** Wraps the catalog write of a joining tab, which no call waits for and a navigation may abort. */
+  readonly trackJoin?: ((secret: string, write: Promise<void>) => Promise<void>) | undefined;
   createRun(options: RunOptions): R;
   /** The cluster exists: others may be told its secret. */
   onNamed(secret: string): void;
@@ -332,7 +334,9 @@ export class Supervisor<R extends Supervised> {
   }
 
   #onJoined(): void {
-    this.#remember().catch((error: unknown) => {
+    const track = this.isCreating || this.#remembering !== null ? undefined : this.deps.trackJoin;
+    const write = this.#remember();
+    (track?.(this.keys.secret, write) ?? write).catch((error: unknown) => {
       const text = `This browser could not save the cluster for new tabs: ${messageOf(error)}`;
       this.deps.onNotice({ level: 'warning', text });
     });
