@@ -92,6 +92,7 @@ export function keptRoomRig() {
     backups: {
       isDue: vi.fn().mockResolvedValue(false),
       add: vi.fn().mockResolvedValue(undefined),
+      addManual: vi.fn().mockResolvedValue(undefined),
       addRollbacks: vi.fn<KeptRoomDeps['backups']['addRollbacks']>().mockResolvedValue(),
       newest: vi.fn().mockResolvedValue(null),
     },

@@ -89,7 +89,7 @@ async function addRoom(keeper: Keeper, text: string): Promise<TaskResult> {
 async function backUpRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   const link = await expectLink(keeper, id);
   const room = await openedRoom(keeper, link);
-  const { file, isLinearizable } = await room.backUp().catch((error: unknown) => {
+  const { file, isLinearizable } = await room.backUp('manual').catch((error: unknown) => {
     throw new Error(`Room ${id} was not backed up. ${withoutSecrets(causeOf(error), link.secret)}`, {
       cause: error,
     });

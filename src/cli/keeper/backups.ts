@@ -10,10 +10,11 @@ export interface BackupPolicy {
   readonly count: number;
 }
 
-const NAME = /^([\da-f]{8})-\d{8}T\d{9}Z(?:-empty|-last)?\.jsonl$/;
+const NAME = /^([\da-f]{8})-\d{8}T\d{9}Z(?:-manual)?(?:-empty|-last)?\.jsonl$/;
 const ROLLBACK_NAME = /^([\da-f]{8})-\d{8}T\d{9}Z-rollback-[\da-f]{8}\.jsonl$/;
 const MAX_ROLLBACK_FILES = 10;
 const EMPTY = '-empty.jsonl';
+const MANUAL = '-manual';
 const LAST = '-last.jsonl';
 /** A backup's first line is shorter than this. */
 const HEADER_BYTES = 4096;
@@ -27,7 +28,7 @@ export function roomOfBackup(file: string): string | undefined {
  * The backup files that `tabraft keep` writes for one room, named by the room's id and the time. There are three kinds:
  * regular ones, `-last` from a stop of the keeper, and `-empty` without any key of the app. A new file pushes out only
  * older ones of its kind, so neither restarts nor an emptied room can displace good backups. Other files are left
- * alone.
+ * alone. A backup that an operator asked for has `-manual` in its name, and takes no part in this rotation.
  *
  * Rollbacks share the folder, but never count as backups, because they have data that the room has discarded.
  */
@@ -94,6 +95,15 @@ export class RoomBackups {
     return file;
   }
 
+  /** Writes a backup that rotation never deletes, and returns its path. */
+  async addManual(text: string): Promise<string> {
+    const ending = MANUAL + (hasAppKeys(text) ? '.jsonl' : EMPTY);
+    const file = join(this.policy.folder, this.#stemAt(this.now()) + ending);
+    await this.#createFolder();
+    await writePrivateFile(file, text, this.#partFile);
+    return file;
+  }
+
   /** Whether a backup at `revision` may replace the file. An unreadable file is kept. */
   isSuperseded(name: string, revision: number): Promise<boolean> {
     return readHeader(join(this.policy.folder, name)).then(
@@ -141,9 +151,13 @@ export class RoomBackups {
     return `${this.room}-${new Date(time).toISOString().replaceAll(/[-:.]/g, '')}`;
   }
 
+  async #createFolder(): Promise<void> {
+    await mkdir(this.policy.folder, { recursive: true, mode: 0o700 });
+  }
+
   /** The names of this room's backups or rollbacks, newest first. Creates the folder if it is missing. */
   async #names(pattern = NAME): Promise<string[]> {
-    await mkdir(this.policy.folder, { recursive: true, mode: 0o700 });
+    await this.#createFolder();
     const names = await readdir(this.policy.folder);
     return names
       .filter((name) => pattern.exec(name)?.[1] === this.room)

@@ -15,7 +15,7 @@ import { verifyTrialPage, TrialSlots } from './trial.ts';
 
 export interface KeptRoomDeps extends DeployPlanDeps {
   readonly link: RoomLink;
-  readonly backups: Pick<RoomBackups, 'isDue' | 'add' | 'addRollbacks' | 'newest'>;
+  readonly backups: Pick<RoomBackups, 'isDue' | 'add' | 'addManual' | 'addRollbacks' | 'newest'>;
   newPage(): Promise<RoomPage>;
   diskSpace(): DiskSpace;
   onChange(state: KeptState): void;
@@ -108,13 +108,14 @@ export class KeptRoom {
    * Writes a backup and any new rollbacks. If one fails, it still writes the other. Called
    * when a backup is due, for `--backup-now`, when the keeper stops, and before a restore replaces the room.
    */
-  backUp(): Promise<SavedBackup> {
+  backUp(kind: 'rotated' | 'manual' = 'rotated'): Promise<SavedBackup> {
+    const { backups } = this.deps;
     return this.#inTurn(() => {
       // If this page fails after its export, its rollbacks must count as unsaved.
       const page = this.diagnosis === null ? null : this.#page;
       return this.#export()
         .then(async ({ text, isLinearizable }) => ({
-          file: await this.deps.backups.add(text),
+          file: await (kind === 'manual' ? backups.addManual(text) : backups.add(text)),
           isLinearizable,
         }))
         .finally(() => page && this.#saveRollbacks(page));

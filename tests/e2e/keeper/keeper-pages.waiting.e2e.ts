@@ -96,6 +96,7 @@ function keep(browser: BrowserContext, link: RoomLink) {
       newest: () => Promise.resolve(null),
       isDue: () => Promise.resolve(false),
       add: () => Promise.reject(new Error('None is due.')),
+      addManual: () => Promise.reject(new Error('None is due.')),
       addRollbacks: () => Promise.resolve(),
     },
     deploys: new DeployWatch(),

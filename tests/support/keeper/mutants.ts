@@ -18,10 +18,10 @@ export const KEEPER_MUTANTS = {
   'restore-erases-unsaved-replica': patch(
     KeptRoom.prototype,
     'backUp',
-    (real) => () => real().catch(() => ({ file: '', isLinearizable: true })),
+    (real) => (kind) => real(kind).catch(() => ({ file: '', isLinearizable: true })),
   ),
-  'local-backup-counts-as-complete': patch(KeptRoom.prototype, 'backUp', (real) => async () => ({
-    ...(await real()),
+  'local-backup-counts-as-complete': patch(KeptRoom.prototype, 'backUp', (real) => async (kind) => ({
+    ...(await real(kind)),
     isLinearizable: true,
   })),
 };

@@ -256,7 +256,7 @@ describe('a restore', () => {
     journal.write = (id, task) =>
       task?.step === 'unlist' ? Promise.reject(new Error('ENOSPC')) : write(id, task);
     await expect(runTask(keeper, restoreOf(machine))).rejects.toThrow('The disk is full.');
-    await runTask(keeper, { kind: 'backup-now', room: LINK.id });
+    await keeper.roomOf(LINK.id)?.backUp();
     expect(machine.backups.filter((name) => name.includes(LINK.id))).toHaveLength(1);
   });
 
@@ -506,5 +506,5 @@ test('a backup waits for a room that is about to become ready', async () => {
   const depsOf = keeper.deps.depsOf.bind(keeper.deps);
   vi.spyOn(keeper.deps, 'depsOf').mockImplementation((link) => ({ ...depsOf(link), timeoutMs: 3_600_000 }));
   const { message } = await runTask(keeper, { kind: 'backup-now', room: LINK.id });
-  expect(message).toMatch(/^Room \w+ was backed up/);
+  expect(message).toMatch(/^Room \w+ was backed up to .*Z-manual/);
 });

@@ -71,3 +71,16 @@ test.each([
     await backups.add(backupOf('dish').replace('}', `,"revision":${revision}}`));
   expect(readdirSync(folder).sort()).toEqual([nameAt(1, mark), nameAt(3, mark)]);
 });
+
+test('a manual backup is never rotated out, displaces no other, and is deleted with its room', async () => {
+  const { at, names } = await afterThreeBackups();
+  const file = await at(4000).addManual(backupOf('before the migration'));
+  await at(5000).addManual(backupOf(ACTIONS_VERSION_KEY));
+  const manual = [nameAt(4, '-manual'), nameAt(5, '-manual-empty')];
+  expect([names(), await at(5000).newest()]).toEqual([[nameAt(2), nameAt(3), ...manual], file]);
+  for (const second of [6, 7, 8])
+    for (const key of ['dish', ACTIONS_VERSION_KEY]) await at(1000 * second).add(backupOf(key));
+  expect(names().slice(0, -4)).toEqual(manual);
+  await at(9000).deleteAll();
+  expect(names()).toEqual([]);
+});
