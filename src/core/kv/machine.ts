@@ -152,6 +152,12 @@ export class KeyValueMachine {
     return growth;
   }
 
+  /** Advances an initial state to `revision`. A watch from any earlier revision then starts with the full state. */
+  skipTo(revision: number): void {
+    this.#revision = revision;
+    this.#history.startAt(revision);
+  }
+
   /** Deletes the ephemeral keys and releases the locks of sessions that have ended. */
   end(sessions: readonly number[], revision: number): void {
     this.#revision = revision;

@@ -1,4 +1,4 @@
-import type { BaseContent } from './fingerprint.ts';
+import { REVISION_GAP, type BaseContent } from './fingerprint.ts';
 
 /** A room from which `startAnew()` led to this one. The list is stored under `ANCESTORS_KEY`, oldest first. */
 export interface Ancestor {
@@ -12,4 +12,15 @@ export interface Ancestor {
 /** Only the library writes this key, and no backup may contain it, so the value needs no validation. */
 export function parseAncestors(stored: string | null | undefined): Ancestor[] {
   return JSON.parse(stored ?? '[]') as Ancestor[];
+}
+
+/** Whether `startAnew()` skipped this revision. Only an ancestor can have issued it, for a write that this room lacks. */
+export function isSkipped(revision: number, ancestors: readonly Ancestor[]): boolean {
+  return ancestors.some(
+    ({ base }) =>
+      base !== null &&
+      base.lastIndex > 0 &&
+      revision > base.lastIndex &&
+      revision < base.lastIndex + REVISION_GAP,
+  );
 }

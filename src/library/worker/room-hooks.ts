@@ -1,6 +1,9 @@
 import type { MemberId } from '../../core/common/ids.ts';
+import type { KeyValueMachine } from '../../core/kv/machine.ts';
+import { ANCESTORS_KEY } from '../../core/kv/reserved.ts';
 import type { Message } from '../../core/message.ts';
 import type { NodeStatus, SeenWrite } from '../../node/contract/contract.ts';
+import { isSkipped, parseAncestors } from '../contract/ancestors.ts';
 import type { RoomHint, RoomStatus } from '../contract/room-contract.ts';
 import { CopyGuard } from './copies/copy-guard.ts';
 import { StoredCopies } from './copies/stored-copies.ts';
@@ -15,6 +18,7 @@ export class RoomHooks implements ExtensionHooks {
   readonly copies: StoredCopies;
   readonly departures: Departures;
   readonly #quiescence: Quiescence;
+  readonly #values: KeyValueMachine;
 
   constructor(
     private readonly parts: RunningParts,
@@ -22,6 +26,7 @@ export class RoomHooks implements ExtensionHooks {
   ) {
     const { platform, clusterId, config } = parts;
     const { clock } = platform;
+    this.#values = core.values;
     this.guard = new CopyGuard({ ...core, clock, run, onChange: () => links.review() });
     this.copies = new StoredCopies(platform, clusterId, config.storage.kind);
     this.departures = new Departures({
@@ -63,7 +68,11 @@ export class RoomHooks implements ExtensionHooks {
     };
   }
 
-  markAt(revision: number): number | undefined {
+  markAt(revision: number): number | null | undefined {
+    const values = this.#values;
+    // Each watch message asks for the current revision, which needs no lookup.
+    if (revision < values.revision && isSkipped(revision, parseAncestors(values.get(ANCESTORS_KEY))))
+      return null;
     return this.guard.own.runAt(revision);
   }
 

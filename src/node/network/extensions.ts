@@ -62,7 +62,7 @@ export interface ExtensionHooks {
   /** The page is told to replace the replica. Raft treats the node as removed, but its status must not say so. */
   readonly isOutdated: boolean;
   /** Identifies the node's history up to a revision, for resumed watches. */
-  markAt(revision: number): number | undefined;
+  markAt(revision: number): number | null | undefined;
   /** Returns the newest applied write once, so that the page learns of it no later than of its effects. */
   takeNewWrite(): SeenWrite | null;
   /** Sees each incoming message first. True: the node ignores it. */

@@ -12,8 +12,8 @@ import { sizeOf, WatchRoutes } from './watch-routes.ts';
 /** The node's end of the port to a reader. */
 export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
 
-/** Identifies the node's history up to a revision. Undefined: it cannot. */
-export type MarkAt = (revision: number) => number | undefined;
+/** Identifies the node's history up to a revision. Undefined: it cannot. Null: the history skips that revision. */
+export type MarkAt = (revision: number) => number | null | undefined;
 
 /** The size of the changes that may wait for a busy reader. The largest transaction has half this size. */
 export const MAX_BACKLOG = 32 * 1024 * 1024;
@@ -97,8 +97,8 @@ class Watch {
   /** The additional scopes whose keys the reader lacks. Null: it knows the current list. */
   #added: readonly KeyScope[] | null;
   #cancelAlarm: (() => void) | null = null;
-  /** The reader's mark, until this node has reached its revision and compared it. */
-  #mark: number | undefined;
+  /** The reader resumes from a revision that this node has yet to reach and compare with its own history. */
+  #isUnverified: boolean;
   #isOtherHistory = false;
   /** `confirmed` also stands for a reader that does not ask. */
   #standing: CopyStanding;
@@ -112,7 +112,7 @@ class Watch {
     private readonly routes: WatchRoutes<Watch>,
     private readonly onEnd: () => void,
   ) {
-    this.#mark = scope.mark;
+    this.#isUnverified = scope.from !== undefined;
     this.#standing = scope.standing ?? 'confirmed';
     this.#also = scope.also ?? [];
     this.#added = scope.also ?? null;
@@ -177,7 +177,7 @@ class Watch {
 
   /** The reader has seen a later revision than this node has. */
   get #isAhead(): boolean {
-    return this.#mark !== undefined && this.values.revision + 1 < (this.scope.from ?? 0);
+    return this.#isUnverified && this.values.revision + 1 < (this.scope.from ?? 0);
   }
 
   get needsConfirmation(): boolean {
@@ -195,15 +195,18 @@ class Watch {
   }
 
   #compareHistory(): void {
-    if (this.#mark === undefined || this.#isAhead) return;
-    if ((this.markAt((this.scope.from ?? 0) - 1) ?? this.#mark) !== this.#mark) this.#startOver();
-    this.#mark = undefined;
+    if (!this.#isUnverified || this.#isAhead) return;
+    // A revision that the app has saved comes without a mark.
+    const { from = 0, mark } = this.scope;
+    const own = this.markAt(from - 1);
+    if (own === null || (own !== undefined && mark !== undefined && own !== mark)) this.#startOver();
+    this.#isUnverified = false;
   }
 
   /** Resends the full state, because the reader's state comes from a different history. */
   #startOver(): void {
     this.scope = { ...this.scope, from: 0 };
-    this.#mark = undefined;
+    this.#isUnverified = false;
     this.#backlog = null;
     this.#isOtherHistory = true;
   }
@@ -218,7 +221,7 @@ class Watch {
     }
     const mark = this.markAt(this.values.revision);
     const history = {
-      ...(mark !== undefined && { mark }),
+      ...(typeof mark === 'number' && { mark }),
       ...(this.#isOtherHistory && { isOtherHistory: true }),
       ...(this.#standing !== 'confirmed' && { standing: this.#standing }),
       ...(this.#changedKeys !== null && { changedKeys: [...this.#changedKeys] }),
@@ -253,7 +256,7 @@ class Watch {
   }
 
   close(): void {
-    this.#mark = undefined;
+    this.#isUnverified = false;
     this.#standing = 'confirmed';
     this.#isReady = false;
     this.#cancelAlarm?.();

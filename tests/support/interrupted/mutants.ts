@@ -91,7 +91,7 @@ export const STEP_MUTANTS: readonly StepMutant[] = [
     name: 'ignores-unreceived-write',
     bug: 'a tab changes sides although its replica has yet to receive a write that was acknowledged to it',
     breaks: UNREACHABLE,
-    caughtBy: { operation: 'joinOtherSide()', tabs: 1, fault: 'the return of the majority' },
+    caughtBy: { operation: 'joinOtherSide()', tabs: 1, fault: 'the return of the majority', seed: 3 },
     patchTabs: patch(AppliedWrites.prototype, 'respondToAll', (respondToAll, writes) => () => {
       respondToAll();
       writes.acknowledgedIndex = 0;

@@ -17,15 +17,15 @@ export function backupWith(key: string): Blob {
 
 /** The browser whose storage is interrupted, and the other browsers of its room. */
 export class Scene {
-  readonly tabs = new SimTabs();
+  readonly tabs: SimTabs;
   /** The tab that performs the operation. */
-  readonly tab = this.tabs.openTab();
-  readonly browser = this.tab.browser;
-  readonly steps = new StorageSteps(this.browser);
+  readonly tab: SimTab;
+  readonly browser: SimTab['browser'];
+  readonly steps: StorageSteps;
   /** `tab`, and the browser's second tab if there is one. */
   readonly ownTabs: readonly SimTab[];
-  readonly host = this.tabs.openTab();
-  readonly other = this.tabs.openTab();
+  readonly host: SimTab;
+  readonly other: SimTab;
   /** The room that each tab has open. */
   readonly rooms = new Map<SimTab, Cluster>();
   /** The keys of the acknowledged writes that the browser has had. */
@@ -33,7 +33,13 @@ export class Scene {
   /** The link of the first room. */
   link = '';
 
-  constructor(hasSecondTab: boolean) {
+  constructor(hasSecondTab: boolean, seed?: number) {
+    this.tabs = new SimTabs(seed === undefined ? {} : { seed });
+    this.tab = this.tabs.openTab();
+    this.browser = this.tab.browser;
+    this.steps = new StorageSteps(this.browser);
+    this.host = this.tabs.openTab();
+    this.other = this.tabs.openTab();
     this.ownTabs = hasSecondTab ? [this.tab, this.tabs.openTab(this.browser)] : [this.tab];
   }
 

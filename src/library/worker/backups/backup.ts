@@ -2,11 +2,13 @@ import { encodeTransaction } from '../../../core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../core/kv/machine.ts';
 import { ANCESTORS_KEY, GUESTS, ORIGIN_KEY, RESERVED, TRANSIENT } from '../../../core/kv/reserved.ts';
 import { CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
+import { crc32 } from '../../../core/raft/checksum.ts';
 import { MAX_STATE_BYTES } from '../../../core/raft/log-entry.ts';
 import { SessionMachine } from '../../../core/session/machine.ts';
 import { checkKey, checkValue } from '../../../shared/base/text-checks.ts';
 import { encodingOf } from '../../../shared/text/decode.ts';
 import { LineSplitter } from '../../../shared/text/lines.ts';
+import { REVISION_GAP } from '../../contract/fingerprint.ts';
 import type { RoomConfig } from '../../contract/room-contract.ts';
 import { type BootstrapState, BackupError } from '../../../node/replica/bootstrap-state.ts';
 import type { Backup } from '../../../node/contract/contract.ts';
@@ -29,6 +31,8 @@ const RESERVED_PREFIX_BYTES = 64;
  * writes that are not applied yet (`size-limit.ts`). Its backup must still open.
  */
 const MAX_RESTORED_BYTES = (MAX_STATE_BYTES * 4) / 3;
+/** A higher revision in a header is ignored, so that the restored room's revisions stay safe integers. */
+const MAX_REVISION = 2 ** 44;
 
 /** Writes a captured state as a backup. The node keeps running meanwhile. */
 export async function writeBackup(
@@ -83,6 +87,7 @@ class BackupReader {
   readonly #invitations = new Map<string, string>();
   #invitationChars = 0;
   #hasInvitations = false;
+  #exportedRevision = 0;
   #stage: 'header' | 'keys' | 'end' = 'header';
 
   constructor(
@@ -102,17 +107,22 @@ class BackupReader {
 
   finish(createId: () => string): BootstrapState {
     if (this.#stage !== 'end') throw rejection(this.#stage === 'header' ? 'it is empty' : TRUNCATED);
-    let index = 1;
-    if (this.#invitations.size > 0) this.#set(ORIGIN_KEY, createId(), index);
+    const origin = createId();
+    let revision = 1;
+    if (this.#invitations.size > 0) this.#set(ORIGIN_KEY, origin, revision);
     // The list of invitations is in the order of their revisions.
     for (const [key, value] of this.#invitations) {
-      index += 1;
-      this.#set(key, value, index);
+      revision += 1;
+      this.#set(key, value, revision);
     }
+    const index = firstIndexAfter(this.#exportedRevision, origin);
+    this.#values.skipTo(index);
     return { index, term: 1, timeMs: 0, data: this.#machine.snapshot(), registers: [] };
   }
 
-  #takeHeader({ format, version, app }: BackupRecord): string | null {
+  #takeHeader({ format, version, app, revision }: BackupRecord): string | null {
+    if (typeof revision === 'number' && revision > 0 && revision < MAX_REVISION)
+      this.#exportedRevision = revision;
     this.#stage = 'keys';
     this.#hasInvitations = version === VERSION_WITH_INVITATIONS;
     if (format !== FORMAT) return 'it is not a tabraft backup';
@@ -158,6 +168,15 @@ class BackupReader {
     const at = { clusterVersion: CLUSTER_VERSION, revision, hasSession: () => false };
     this.#values.apply(encodeTransaction([{ op: 'SET', key, val }]), at);
   }
+}
+
+/**
+ * Where a restored room's log starts. A watch can recognize a revision of another room only if this room never uses it.
+ * The gap avoids the original's revisions, and the random offset those of other rooms restored from its backups.
+ */
+function firstIndexAfter(exportedRevision: number, randomId: string): number {
+  const offset = crc32(new TextEncoder().encode(randomId)) % (REVISION_GAP / 2);
+  return (Math.ceil(exportedRevision / REVISION_GAP) + 1) * REVISION_GAP + offset;
 }
 
 const TRUNCATED = 'it is truncated';

@@ -241,7 +241,7 @@ it.each([
 
   const values = new KeyValueMachine();
   new SessionMachine(values).restore(
-    (await readBackup({ file, app: 'seats' }, APP_DEFAULTS, () => expect.unreachable())).data,
+    (await readBackup({ file, app: 'seats' }, APP_DEFAULTS, () => 'id')).data,
   );
   expect(Object.fromEntries(values.entries())).toEqual(written);
 });

@@ -10,6 +10,7 @@ import {
 } from '../../../../../src/core/kv/reserved.ts';
 import { checksumOfInvitations } from '../../../../../src/library/worker/backups/backup-invitations.ts';
 import { readBackup } from '../../../../../src/library/worker/backups/backup.ts';
+import { stateOfBootstrap } from '../../../../../src/library/worker/copies/replica-state.ts';
 import { hasReleases, withSources } from '../../../../support/release-sources.ts';
 
 const ID = 'i'.repeat(22);
@@ -39,7 +40,8 @@ function read(records: object[], reader = readBackup) {
 
 describe('the invitations in a backup', () => {
   it('may be of release 0.3.0, or absent', async () => {
-    expect(await read(recordsOf(VALID))).toMatchObject({ index: 3 });
+    const { values } = stateOfBootstrap(await read(recordsOf(VALID)));
+    expect(values.item(KEY)).toMatchObject({ modified: 3 });
     expect((await read(recordsOf({}))).data).toEqual((await read(recordsOf({}, 1))).data);
   });
 

@@ -1,0 +1,75 @@
+import { expect, it, vi } from 'vitest';
+import type { Cluster } from '../../../../src/library/index.ts';
+import { visit } from '../../../support/sim-guests.ts';
+import { inTabs } from '../../../support/sim-tabs.ts';
+
+const APP = { app: 'test', signaling: '/signaling' };
+
+async function write(room: Cluster, count: number): Promise<number> {
+  let revision = 0;
+  for (let n = 0; n < count; n += 1) ({ revision } = await room.put(`order/${n}`, '1'));
+  return revision;
+}
+
+async function expectResume(
+  reader: Pick<Cluster<unknown>, 'watch'>,
+  saved: number,
+  type: 'state' | 'changes',
+) {
+  const onMissed = vi.fn();
+  const watch = reader.watch({ prefix: 'order/', from: saved + 1 }, { batch: true, onMissed });
+  expect(await watch.next()).toMatchObject({ value: { type } });
+  expect(onMissed).toHaveBeenCalledTimes(type === 'state' ? 1 : 0);
+}
+
+it.each([1, 30])(
+  'a watch from the original room starts over in each restored room, after %i writes',
+  (count) =>
+    inTabs(async (tabs) => {
+      let room = await tabs.openTab().createCluster(APP);
+      const link = await room.invite({ read: ['order/'] });
+      const from = await room.export({ invitations: true });
+      for (let restores = 0; restores < 2; restores += 1) {
+        const saved = await write(room, 10);
+        await room.close();
+        room = await tabs.openTab().createCluster({ ...APP, from });
+        await write(room, count);
+        await expectResume(room, saved, 'state');
+        await expectResume((await visit(tabs, link)).guest, saved, 'state');
+      }
+    })(),
+);
+
+it(
+  'a watch starts over if the room has not reached its revision, but not if only its tab lags',
+  inTabs(async (tabs) => {
+    const [host, follower] = await tabs.gather('ab');
+    const { guest } = await visit(tabs, await host.cluster.invite({ read: ['order/'] }));
+    for (const reader of [follower.cluster, guest]) await expectResume(reader, 1000, 'state');
+    follower.tab.closeWithGoodbye();
+    const saved = await write(host.cluster, 5);
+    const { cluster } = await tabs.open(follower.tab);
+    await Promise.all([
+      expectResume(cluster, saved, 'changes'),
+      tabs.sleep(3000).then(() => write(cluster, 1)),
+    ]);
+  }),
+);
+
+it(
+  'a watch starts over in a successor only if it has seen a write that the successor lacks',
+  inTabs(async (tabs) => {
+    const [ada, bob] = await tabs.gather('ab');
+    const shared = await write(ada.cluster, 1);
+    await tabs.sleep(1000);
+    bob.tab.closeWithGoodbye();
+    const lost = await write(ada.cluster, 2);
+    ada.tab.closeWithGoodbye();
+    const { cluster } = await tabs.open(bob.tab);
+    await tabs.until(() => cluster.status.advice === 'start-anew');
+    await cluster.startAnew();
+    await write(cluster, 1);
+    await expectResume(cluster, shared, 'changes');
+    await expectResume(cluster, lost, 'state');
+  }),
+);
