@@ -16,6 +16,7 @@ import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
 import { LOST_COPY, setCopyFlags } from './copy-flags.ts';
+import { OpenRooms } from './open-rooms.ts';
 import { PageLife } from './page-life.ts';
 import { CopyRenewal } from '../recovery/copy-renewal.ts';
 import { dismissFork } from '../recovery/dismiss-fork.ts';
@@ -164,6 +165,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       // The node's first report may still be in flight. Without it, the status would name no members.
       if (supervisor.run?.status === null) await supervisor.run.refresh();
       new TabRoom(platform, app).onOpened(supervisor.keys, secret);
+      new OpenRooms(platform.clock, app).add(supervisor);
       return this;
     } catch (error) {
       // If the tab was asked to create the cluster, its data is wiped: the app never got the secret.
@@ -339,10 +341,14 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    * their votes.
    */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
+    const { platform, app } = this.#setup;
+    const earlier = new OpenRooms(platform.clock, app).remove(this.#tab.supervisor);
+    const returning = earlier && new TabRoom(platform, app).returnTo(earlier).catch(this.#reportError);
     this.#successorAnnouncer.update(null);
     // `begin` lets the status explain a slow hand-over of the vote, and returns the function that ends this wait.
     await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
     await Promise.all([this.#standIns.close(), this.#recovery.close()]);
+    if (returning !== null) await returning;
     this.#stopListening();
     this.#model.close(this.#isDeleted ? DELETED : CLOSED);
   }

@@ -59,6 +59,12 @@ export class TabRoom {
     if (asked !== null) onLinkOpened(tabStorage, asked, STORAGE_KEYS.selfId.key(clusterId), this.app);
   }
 
+  /** Makes a room that is still open the one that a reload or a new tab opens, because a later one has closed. */
+  async returnTo({ roomId, secret }: ClusterKeys): Promise<void> {
+    this.platform.tabStorage.setItem(this.#key, roomId);
+    await this.platform.openCatalog(this.app).rememberKnown(secret);
+  }
+
   /**
    * Called when this tab starts to leave the room, or the browser starts to delete it. Removes the notes by which a
    * reload would choose the room, or report its data as lost. The catalog stays unchanged.

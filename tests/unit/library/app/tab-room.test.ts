@@ -222,6 +222,38 @@ it.each([
   })(),
 );
 
+it.each(['close', 'leave', 'delete'] as const)(
+  'a tab returns to its first room after a later one ends by %s',
+  (end) =>
+    inTabs(async (tabs) => {
+      const tab = tabs.openTab();
+      const first = await tab.createCluster(OPTIONS);
+      await tab.createCluster({ ...OPTIONS, app: 'other' });
+      const second = await tab.createCluster(OPTIONS);
+      const third = await tab.createCluster(OPTIONS);
+      await second.close();
+      await (end === 'delete'
+        ? tab.deleteCluster({ ...OPTIONS, invitation: third.invitation })
+        : third[end]());
+      expect((await tab.listClusters(OPTIONS))[0]?.roomId).toBe(first.roomId);
+      expect(await roomAfterReload(tab)).toBe(first.roomId);
+    })(),
+);
+
+it(
+  'a tab does not return to a room that it has closed, or that an earlier page opened',
+  inTabs(async (tabs) => {
+    const tab = tabs.openTab();
+    await tab.createCluster(OPTIONS);
+    tab.closeWithGoodbye();
+    const first = await tab.createCluster(OPTIONS);
+    const second = await tab.createCluster(OPTIONS);
+    await first.close();
+    await second.close();
+    expect(await roomAfterReload(tab)).toBe(second.roomId);
+  }),
+);
+
 it('an id that two rooms have opens neither', async () => {
   const platform = {
     browserStorage: { getItem: () => null },
