@@ -21,6 +21,7 @@ import { PageLife } from './page-life.ts';
 import { CopyRenewal } from '../recovery/copy-renewal.ts';
 import { dismissFork } from '../recovery/dismiss-fork.ts';
 import { dropsWritesOf, joinOtherSide } from '../recovery/join-other-side.ts';
+import { Reconciler } from '../recovery/reconciler.ts';
 import { RecoveryCalls, type CallName } from '../recovery/recovery-calls.ts';
 import type { RecoveryDeps } from '../recovery/recovery-deps.ts';
 import { SuccessorAnnouncer, type Speaker } from '../successors/successor-announcer.ts';
@@ -384,12 +385,14 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { log } = this.#setup;
     const catalogRepair = new CatalogRepair(this.#tab);
     const ancestorMigration = new AncestorMigration(this.#tab.data.calls);
+    const reconciler = new Reconciler(this.#tab, (text) => this.#setup.onNotice({ level: 'warning', text }));
     const changeLog = log ? new ChangeLog(log) : null;
     model.subscribe(() => this.#pageLife.onChange());
     model.subscribe(({ liveRun }) => {
       if (liveRun !== null) this.#renewal.update(liveRun).catch(this.#reportError);
     });
     model.subscribe(({ liveRun }) => ancestorMigration.update(liveRun));
+    model.subscribe(({ liveRun }) => reconciler.update(this.#recovery.isRunning ? null : liveRun));
     model.subscribe(({ usableStatus, liveRun }) =>
       this.#standIns.setOwnStatus(usableStatus, liveRun?.newestLog ?? null),
     );

@@ -145,13 +145,13 @@ export interface CopyCalls {
   digestAt(revision: number): Promise<string | null>;
   /** Prepares a successor of this room, whose secret is `secret`, from one of its replicas. */
   successorState(state: BootstrapState, secret: string): Promise<SuccessorState>;
-  /** The members of this room that the browser stores. */
-  storedMembers(): Promise<string[]>;
+  /** The members that the browser stores of a room, by default this one. */
+  storedMembers(clusterId?: string): Promise<string[]>;
   /** Prepares to discard this node's replica. It also works after `stop`, and deletes nothing. */
   discardOwn(terms: DiscardTerms): Promise<DiscardResult>;
   /** Like `discardOwn`, for a replica that another worker of this browser runs. */
   discardFetched(state: BootstrapState, terms: DiscardTerms): Promise<DiscardResult>;
-  /** Like `discardOwn`, for a closed replica. Null: a worker runs it. */
+  /** Like `discardOwn`, for a closed replica of the room `terms.clusterId`. Null: a worker runs it. */
   discardClosed(member: string, terms: DiscardTerms): Promise<DiscardResult | null>;
   /** The data of a closed replica, for a successor. Null: a worker runs it, or it is empty or unreadable. */
   closedState(member: string): Promise<BootstrapState | null>;

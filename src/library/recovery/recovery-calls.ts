@@ -30,6 +30,10 @@ export class RecoveryCalls {
     private readonly onChange: () => void,
   ) {}
 
+  get isRunning(): boolean {
+    return this.#running !== null;
+  }
+
   isDoubleClick(name: CallName): boolean {
     return this.#succeeded?.name === name && this.clock.now() - this.#succeeded.at < DOUBLE_CLICK_MS;
   }

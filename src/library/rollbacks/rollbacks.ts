@@ -17,6 +17,8 @@ export interface RollbackEntry {
   /** The ids of the room that it was saved in, and of the rooms to which the browser has moved since. */
   readonly clusters: readonly string[];
   readonly fingerprint: Fingerprint;
+  /** The keys of the replica's invitations and removed guests, which contain no secret. Absent up to release 0.7.0. */
+  readonly grantKeys?: readonly string[] | undefined;
 }
 
 export interface RollbackFile {
@@ -46,10 +48,14 @@ export class Rollbacks {
     private readonly clusterId: string,
   ) {}
 
+  async entries(): Promise<RollbackEntry[]> {
+    return (await this.store.index()).filter(this.#isOwn);
+  }
+
   /** Newest first. */
   async list(): Promise<Rollback[]> {
     const found: Rollback[] = [];
-    for (const { id, savedAt } of (await this.store.index()).filter(this.#isOwn)) {
+    for (const { id, savedAt } of await this.entries()) {
       const backup = await this.store.read(id);
       if (backup !== null) found.push({ savedAt, backup });
     }
@@ -60,8 +66,13 @@ export class Rollbacks {
    * A browser has a replica for each tab, and they must not push earlier rollbacks out. So a rollback is dropped if
    * another one contains all of its writes.
    */
-  async add(file: RollbackFile, fingerprint: Fingerprint, savedAt: number): Promise<void> {
-    const entry = { id: file.id, savedAt, clusters: [this.clusterId], fingerprint };
+  async add(
+    file: RollbackFile,
+    fingerprint: Fingerprint,
+    savedAt: number,
+    grantKeys?: readonly string[],
+  ): Promise<void> {
+    const entry = { id: file.id, savedAt, clusters: [this.clusterId], fingerprint, grantKeys };
     await this.store.update((index) => {
       const own = index.filter(this.#isOwn);
       if (own.some((each) => !hasOwnWrites(fingerprint, each.fingerprint))) return index;

@@ -115,6 +115,8 @@ export const STORAGE_KEYS = {
   forkRecord: define('localStorage', 'room', ofRoom('fork-record')),
   /** A fork with this closed member has been reported. If lost, it is reported again. */
   reportedMember: define('localStorage', 'room', ofMember('reported')),
+  /** The last write of an ancestor's member when it was compared with this room. If lost, it is compared again. */
+  comparedMember: define('localStorage', 'room', ofMember('compared')),
   /** The last room that could not be joined, by reason. If lost, the status advises that attempt again. */
   failedJoin: define(
     'localStorage',

@@ -19,7 +19,7 @@ export async function expectRecovery(scene: Scene, operation: Operation): Promis
   const room = await scene.open(scene.tab, link);
   for (const deadline = time.now + RECOVERY_MS; time.now < deadline;) {
     const [write] = await Promise.allSettled([room.put('after', '1')]);
-    if (write.status === 'fulfilled') return;
+    if (write.status === 'fulfilled') return operation.afterRecovery?.(scene);
     await Promise.allSettled([operation.retry?.(room), time.sleep(1000)]);
   }
   throw new Error(`The room does not recover: ${room.status.message}`);

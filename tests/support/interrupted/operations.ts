@@ -14,6 +14,8 @@ export interface Operation {
   judge?(scene: Scene, outcome: Outcome): Promise<void> | void;
   /** What the user does if the reloaded room cannot write. Absent: wait. */
   retry?(room: Cluster): Promise<void>;
+  /** Checks that the reloaded tab has finished the interrupted work. */
+  afterRecovery?(scene: Scene): Promise<void>;
   /** The outcome without a fault. Absent: `resolved`. */
   readonly usualOutcome?: Outcome;
   /** `missing`: the host has the only vote, and is closed. `none`: there is no other browser. Absent: the host is open. */
@@ -48,8 +50,9 @@ async function missSuccessor(scene: Scene): Promise<void> {
 }
 
 /** This browser has the only vote of the first room, the host has a successor, and both have written. */
-async function fork(scene: Scene): Promise<void> {
+async function fork(scene: Scene, before?: (room: Cluster) => Promise<unknown>): Promise<void> {
   await scene.create(scene.tab);
+  await before?.(scene.roomOf(scene.tab));
   await scene.join(scene.host);
   scene.close(scene.tab);
   await scene.tabs.sleep(3000);
@@ -178,6 +181,22 @@ export const OPERATIONS = {
     perform: (scene) => scene.roomOf(scene.tab).joinOtherSide(),
     judge: judgeMove,
     retry: (room) => room.joinOtherSide({ dropWrites: true }),
+  },
+  'opening a successor’s link': {
+    async prepare(scene) {
+      await fork(scene, (room) => room.invite({ read: [''] }));
+      const room = scene.roomOf(scene.tab);
+      for (const { id } of await room.invitations()) await room.revoke(id);
+      scene.close(...scene.ownTabs);
+      scene.link = scene.roomOf(scene.host).invitation;
+    },
+    perform: openAndWrite,
+    async afterRecovery(scene) {
+      const room = scene.roomOf(scene.tab);
+      await scene.tabs.sleep(2000);
+      expect(await room.rollbacks()).toHaveLength(1);
+      expect(await room.invitations()).toEqual([]);
+    },
   },
   'joinOtherSide() with dropWrites': {
     prepare: fork,

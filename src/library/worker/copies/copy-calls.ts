@@ -40,7 +40,7 @@ export function createCopyCalls(
     successorState: (state, secret) =>
       successorStateOf(state, { secret, id: platform.createId() }, fingerprinter),
     digestAt: (revision) => fingerprinter.digestAt(core.values, revision),
-    storedMembers: () => stored.list(),
+    storedMembers: (clusterId) => stored.of(clusterId).list(),
     discardOwn: async (terms) => {
       const state = whole();
       // The leader's response to a write can arrive before its entry. No fingerprint or rollback has that write.
@@ -51,8 +51,8 @@ export function createCopyCalls(
     },
     discardFetched: (state, terms) => discarder.discard(stateOfBootstrap(state), terms),
     discardClosed: (member, terms) =>
-      stored.ifClosed(member as MemberId, async () => {
-        const copy = await stored.readIfIntact(member as MemberId);
+      stored.of(terms.clusterId).ifClosed(member as MemberId, async () => {
+        const copy = await stored.of(terms.clusterId).readIfIntact(member as MemberId);
         if (copy === 'deleted') return 'discarded';
         return copy === 'unreadable' ? 'unknown' : discarder.discard(copy.state, terms);
       }),

@@ -1,3 +1,5 @@
+import { rangeOfPrefix } from '../../../core/kv/range.ts';
+import { INVITATIONS_PREFIX } from '../../../core/kv/reserved.ts';
 import type { DiscardResult, DiscardTerms } from '../../contract/discard-terms.ts';
 import { hasOwnWrites, isBehind } from '../../contract/fingerprint.ts';
 import { writeBackup } from '../backups/backup.ts';
@@ -37,6 +39,7 @@ export class Discarder {
     if (!hasOwnWrites(fingerprint, survivor)) return 'discarded';
     if (ownWrites === 'keep') return isBehind(survivor, fingerprint) ? 'ahead' : 'diverged';
     const capture = { revision: replica.index, view: replica.values.view(), roomId };
+    const grantKeys = replica.values.range(rangeOfPrefix(INVITATIONS_PREFIX)).map(([key]) => key);
     const file = {
       id: platform.createId(),
       backup: await writeBackup(capture, app, platform.inShortTasks),
@@ -46,6 +49,7 @@ export class Discarder {
         file,
         fingerprint,
         Math.round(platform.clock.deviceNow()),
+        grantKeys,
       );
       return 'discarded';
     } catch (error) {

@@ -34,6 +34,11 @@ export class StoredCopies {
     private readonly kind: StorageKind,
   ) {}
 
+  /** The copies of any cluster in this browser. */
+  of(clusterId = this.clusterId): StoredCopies {
+    return clusterId === this.clusterId ? this : new StoredCopies(this.platform, clusterId, this.kind);
+  }
+
   async list(): Promise<MemberId[]> {
     return (await this.platform.listMembers(this.clusterId, this.kind)) as MemberId[];
   }

@@ -1,0 +1,86 @@
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
+import type { ClusterKeys } from '../../tab/net/secret.ts';
+import type { DiscardTerms } from '../contract/discard-terms.ts';
+import type { AppHandle } from '../member/app-handle.ts';
+import { Redirects } from '../member/redirects.ts';
+import type { RoomTab } from '../member/room-tab.ts';
+import { readSeenWrite } from '../member/seen-writes.ts';
+import { MAX_ROLLBACKS, Rollbacks, type RollbackStore } from '../rollbacks/rollbacks.ts';
+
+/** Where a replica's writes are: all in this room, also in a rollback, or only in the replica. */
+type Finding = 'contained' | 'saved' | 'unsaved';
+
+/**
+ * Compares the browser's closed replicas of a room's ancestors with that room, for a tab that entered it without a
+ * recovery call. The user has not agreed to lose anything, so no replica is hidden or deleted.
+ */
+export async function compareAncestors<V>(
+  tab: RoomTab<V>,
+  run: AppHandle,
+  warn: (text: string) => void,
+): Promise<void> {
+  const { platform, app } = tab.setup;
+  const ancestors = run.lineage.ancestors();
+  if (ancestors.length === 0) return;
+  for (const { secret, successor } of await new Redirects(tab.catalog, platform.browserStorage).list()) {
+    // The tab that stored a redirect has examined the replicas behind it.
+    if (successor === undefined && ancestors.some((each) => each.secret === secret))
+      await compareRoom(tab, run, await platform.deriveKeys(secret, app), warn);
+  }
+}
+
+async function compareRoom<V>(
+  { setup, data }: RoomTab<V>,
+  run: AppHandle,
+  { clusterId, roomId }: ClusterKeys,
+  warn: (text: string) => void,
+): Promise<void> {
+  const { browserStorage, rollbacks } = setup.platform;
+  const { target } = run.replica;
+  const reported = new Set<Finding>();
+  for (const member of await run.node.storedMembers(clusterId)) {
+    const key = STORAGE_KEYS.comparedMember.key(target.clusterId, member);
+    const lastWrite = String(readSeenWrite(browserStorage, clusterId, member)?.index ?? 0);
+    if (browserStorage.getItem(key) === lastWrite) continue;
+    // After a linearizable read, the fingerprint covers all committed writes.
+    await data.withOwnTimeout((timeout) => data.items([], { timeout }, 'apart'));
+    const survivor = await run.node.fingerprint();
+    const finding = await compareReplica(run, member, { ...target, clusterId, roomId, survivor }, rollbacks);
+    if (finding === null) continue;
+    if (finding !== 'contained' && !reported.has(finding)) warn(warningOf(finding, roomId));
+    reported.add(finding);
+    if (finding !== 'unsaved') browserStorage.setItem(key, lastWrite);
+  }
+}
+
+/** Null: another tab runs the replica, and its own status reports the successor. */
+async function compareReplica(
+  run: AppHandle,
+  member: string,
+  terms: Omit<DiscardTerms, 'ownWrites'>,
+  store: RollbackStore,
+): Promise<Finding | null> {
+  const result = await run.node.discardClosed(member, { ...terms, ownWrites: 'keep' });
+  if (result === null) return null;
+  if (result === 'discarded') return 'contained';
+  const { clusterId } = run.replica.target;
+  const existing = (await store.index()).filter(
+    ({ clusters }) => clusters.includes(clusterId) || clusters.includes(terms.clusterId),
+  );
+  // This replica stays stored, so it must not displace a rollback that is the only copy of its writes.
+  if (existing.length >= MAX_ROLLBACKS) return 'unsaved';
+  if ((await run.node.discardClosed(member, { ...terms, ownWrites: 'save' })) !== 'discarded')
+    return 'unsaved';
+  return new Rollbacks(store, terms.clusterId).carryTo(clusterId).then(
+    () => 'saved',
+    () => 'unsaved',
+  );
+}
+
+function warningOf(finding: Finding, roomId: string): string {
+  const remedy =
+    finding === 'saved'
+      ? 'They were saved as a rollback.'
+      : 'No rollback could be saved. Open that room to recover them, and repeat any revocations here.';
+  return `This room may lack writes that this browser has in the earlier room ${roomId}. ${remedy}`;
+}

@@ -1,0 +1,113 @@
+import { describe, expect, it } from 'vitest';
+import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+
+const GUEST = `guest-${'a'.repeat(22)}`;
+const RECONCILED = [
+  { name: 'shared', removed: [GUEST] },
+  { name: 'later', removed: [] },
+];
+
+const invite = ({ cluster }: OpenTab, name: string) => cluster.invite({ name, read: [''] });
+const warningsOf = ({ tab }: OpenTab) => tab.notices.filter((text) => text.includes('earlier room'));
+
+async function reload(tabs: SimTabs, { tab }: OpenTab, invitation: string): Promise<OpenTab> {
+  tab.closeWithGoodbye();
+  tabs.invitation = invitation;
+  const opened = await tabs.open(tab);
+  await tabs.sleep(5000);
+  return opened;
+}
+
+async function writeAndRevoke(ada: OpenTab): Promise<void> {
+  await ada.cluster.put('booking', 'Ada');
+  await ada.cluster.revoke(await invite(ada, 'leaked'));
+  await ada.cluster.revoke(await invite(ada, 'shared'), { guest: GUEST });
+}
+
+/** Ada acts while Bob is away, and closes. Bob then starts anew, and creates a link that Ada has never seen. */
+async function split(tabs: SimTabs, act = writeAndRevoke) {
+  const [ada, first] = await tabs.gather('ab');
+  for (const name of ['leaked', 'shared']) await invite(ada, name);
+  await tabs.sleep(1000);
+  first.tab.closeWithGoodbye();
+  await act(ada);
+  ada.tab.closeWithGoodbye();
+  const bob = await tabs.open(first.tab);
+  await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+  await bob.cluster.startAnew();
+  await invite(bob, 'later');
+  return { ada, bob, oldLink: ada.cluster.invitation, newLink: bob.cluster.invitation };
+}
+
+describe('opening a successor’s link', () => {
+  it(
+    'saves the browser’s own writes, warns once for each change, and keeps the old room',
+    inTabs(async (tabs) => {
+      const { ada, bob, oldLink, newLink } = await split(tabs);
+      await reload(tabs, ada, newLink);
+      expect(await bob.cluster.invitations()).toMatchObject(RECONCILED);
+      const saved = async () => {
+        const rollbacks = await (await reload(tabs, ada, newLink)).cluster.rollbacks();
+        return tabs.time.holdFor(Promise.all(rollbacks.map(({ backup }) => backup.text())));
+      };
+      expect(await saved()).toEqual([expect.stringContaining('booking')]);
+      expect(warningsOf(ada)).toHaveLength(1);
+      await (await reload(tabs, ada, oldLink)).cluster.put('afterthought', '1');
+      expect(await saved()).toEqual([expect.stringContaining('afterthought')]);
+      expect(warningsOf(ada)).toHaveLength(2);
+    }),
+  );
+
+  it(
+    'changes nothing if the successor has all writes',
+    inTabs(async (tabs) => {
+      const { ada, newLink } = await split(tabs, () => Promise.resolve());
+      const { cluster } = await reload(tabs, ada, newLink);
+      expect([await cluster.rollbacks(), warningsOf(ada)]).toEqual([[], []]);
+      expect(await cluster.invitations()).toHaveLength(3);
+    }),
+  );
+
+  it(
+    'warns if the rollback does not fit',
+    inTabs(async (tabs) => {
+      const { ada, newLink } = await split(tabs);
+      ada.tab.browser.storage.onRollback = () => {
+        throw new DOMException('The disk is full.', 'QuotaExceededError');
+      };
+      expect((await reload(tabs, ada, newLink)).cluster.status.phase).toBe('ready');
+      expect(warningsOf(ada)).toEqual([expect.stringContaining('No rollback could be saved')]);
+    }),
+  );
+});
+
+describe('dropping writes repeats their revocations, and spares the other side’s links', () => {
+  it(
+    'in a successor',
+    inTabs(async (tabs) => {
+      const { ada, bob, oldLink } = await split(tabs);
+      await (await reload(tabs, ada, oldLink)).cluster.joinOtherSide({ dropWrites: true });
+      await tabs.sleep(3000);
+      expect(await bob.cluster.invitations()).toMatchObject(RECONCILED);
+    }),
+  );
+
+  it(
+    'in a copied browser',
+    inTabs(async (tabs) => {
+      const [first] = await tabs.gather('a');
+      for (const name of ['leaked', 'shared']) await invite(first, name);
+      await tabs.sleep(1000);
+      const copy = tabs.openTab();
+      copy.browser.restore(first.tab.browser.backUp());
+      await writeAndRevoke(first);
+      first.tab.closeWithGoodbye();
+      const other = await tabs.open(copy);
+      await invite(other, 'later');
+      const { cluster } = await reload(tabs, first, tabs.invitation);
+      await cluster.joinOtherSide({ dropWrites: true });
+      await tabs.sleep(5000);
+      expect(await other.cluster.invitations()).toMatchObject(RECONCILED);
+    }),
+  );
+});
