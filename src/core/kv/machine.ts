@@ -20,7 +20,7 @@ import type { KeyRange } from './range.ts';
 import { isHidden, isUserData } from './reserved.ts';
 import { decodeResult, encodeResult, shortened, type MachineResult } from './transaction.ts';
 
-/** Is told of every change in the order of the log. It must not change the machine. */
+/** Receives every change, in log order. A listener must not modify the machine. */
 export interface KeyValueListener {
   /** The listener needs no `onSet` at the moment, so no value is decoded for it. */
   readonly isIdle?: boolean;
@@ -89,8 +89,8 @@ export class KeyValueMachine {
   }
 
   /**
-   * Applies all instructions or none. A condition sees the effect of earlier changes in the same transaction. No text has
-   * half of a surrogate pair, because instructions are decoded from UTF-8.
+   * Applies all instructions or none. A condition sees the effect of earlier changes in the same transaction. No string
+   * contains a lone surrogate, because instructions are decoded from UTF-8.
    */
   transact(instructions: readonly MachineInstruction[], at: EntryContext): MachineResult {
     this.#revision = at.revision;
@@ -164,7 +164,7 @@ export class KeyValueMachine {
     this.#release(sessions);
   }
 
-  /** The sessions that own a key or a lock, or wait for one. One that has both comes twice. */
+  /** The sessions that own a key, or hold or await a lock. A session with both keys and locks is yielded twice. */
   *owners(): IterableIterator<number> {
     yield* this.#owned.owners();
     yield* this.locks.owners.owners();
@@ -175,8 +175,8 @@ export class KeyValueMachine {
   }
 
   /**
-   * Upgrades the state to a higher cluster version. Before `COORDINATION_VERSION`, nodes knew different revisions of a
-   * key.
+   * Upgrades the state to a higher cluster version. Revisions restart on reaching `COORDINATION_VERSION`, because in
+   * earlier versions nodes could disagree about a key's revision.
    */
   upgrade(from: number, to: number, revision: number): void {
     if (from >= COORDINATION_VERSION || to < COORDINATION_VERSION) return;
@@ -187,7 +187,7 @@ export class KeyValueMachine {
     this.#items.startRevisionsAt(revision);
   }
 
-  /** All nodes know the same revisions. */
+  /** True if the cluster version supports revisions, so that all nodes agree on them. */
   get hasRevisions(): boolean {
     return this.#hasRevisions;
   }
@@ -252,7 +252,7 @@ export class KeyValueMachine {
     return followedBy(itemChunks(head, this.view(), hasRevisions, chunkBytes), rest);
   }
 
-  /** Reads a snapshot beside the current state, which stays until `finish`. */
+  /** Starts to load a snapshot. The current state remains in use until `finish` is called. */
   restoring(clusterVersion: number): ArrivingState {
     const hasRevisions = clusterVersion >= COORDINATION_VERSION;
     const arriving = new ArrivingItems(hasRevisions);

@@ -63,8 +63,8 @@ export const STORAGE_KEYS = {
   /** The log index up to which the tab has shown data. If lost, local reads after a reload may return older data. */
   shownIndex: define('sessionStorage', 'tab', (tabMember: string) => `${tabMember}/shown`),
   /**
-   * The member that led last, or in an app the one that outlived it. A new tab prefers it, because it may be the only
-   * voter. If lost, a new tab may start more slowly, with an older replica.
+   * The member that was leader last or, in an app, a member whose tab stayed open after that leader's closed. A new tab
+   * prefers it, because it may be the only voter. If lost, a new tab may start more slowly, with an older replica.
    */
   preferredMember: define('localStorage', 'room', ofRoom('leader')),
 
@@ -82,9 +82,12 @@ export const STORAGE_KEYS = {
   lastVoters: define('localStorage', 'room', ofRoom('last-voters')),
   /** The member's page and lease. If lost, the locks of a crashed tab stay held until the lease expires. */
   lease: define('localStorage', 'member', ofMember('lease')),
-  /** The member's last applied write. If lost, a copied browser can overwrite a closed tab's last half second unnoticed. */
+  /**
+   * The member's last applied write. If lost, a copy of this browser profile can silently overwrite the writes from a
+   * closed tab's last half second.
+   */
   seenWrite: define('localStorage', 'member', ofMember('seen')),
-  /** Tests whether there is space for those records, and is removed at once. Nothing reads it. */
+  /** Written and removed at once, to test whether `localStorage` has space. Nothing reads it. */
   probe: define('localStorage', 'site', () => 'tabraft/probe'),
   /** `stored` or `lost`: the browser has had the room's data. If lost, an eviction of that data causes no warning. */
   roomCopyFlag: define('localStorage', 'room', ofRoom('copy')),
