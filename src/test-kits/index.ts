@@ -1,4 +1,4 @@
-/** `tabraft/testing`: docs/testing/your-app.md. */
+/** The entry point of `tabraft/testing`. See docs/testing/your-app.md. */
 
 import { SimulatedNetwork } from './simulated/network.ts';
 import type { NetworkOptions, TestNetwork } from './simulated/types.ts';

@@ -166,7 +166,7 @@ function initialOf(argument: string | undefined, { notation }: ValidHistory): st
 function check(file: string, history: ValidHistory, { timeLimitMs, initial }: Options): CheckedFile {
   const progress = new ProgressLine();
   const began = performance.now();
-  // The search never yields, so no timer can show its progress. It does read the clock often.
+  // Show progress whenever the search reads the clock. A timer would not fire, because the search never yields.
   const now = (): number => {
     const time = performance.now();
     const spent = `${Math.floor((time - began) / 1000)} s of at most ${timeLimitMs / 1000} s`;

@@ -78,7 +78,7 @@ export async function runClient(assets: ToolAssets): Promise<void> {
       console.error('Interrupted: healing the faults …');
       interrupt.abort();
     });
-  // The terminal has closed. Without a handler, this process would end without killing its browser.
+  // SIGHUP means that the terminal has closed. Exit explicitly, so that the exit handler kills the browser.
   process.on('SIGHUP', () => process.exit(129));
   process.exitCode = await exitStatusOf('client', () => main(assets));
 }
@@ -87,11 +87,11 @@ interface Options {
   readonly url: string | undefined;
   readonly tabs: number;
   readonly algorithms: readonly Algorithm[];
-  /** Null: all tests that this number of tabs can run. */
+  /** The tests to run, or null for all tests that are possible with this number of tabs. */
   readonly tests: readonly string[] | null;
   readonly seed: number;
   readonly durationMs: number;
-  /** Empty: all kinds. */
+  /** The kinds of fault to inject. An empty list selects all kinds. */
   readonly faults: readonly string[];
   readonly config: string | undefined;
   readonly logDir: string;

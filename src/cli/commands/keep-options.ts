@@ -46,15 +46,17 @@ type GivenFlags = ReturnType<typeof parseArgs<{ options: typeof FLAGS }>>['value
 /** A task from the command line. For `add`, the link has yet to be read from standard input. */
 type AskedTask = Exclude<RoomTask, { kind: 'add' }> | { readonly kind: 'add' };
 
-/** All paths are absolute. */
+/** The parsed command line of `tabraft keep`. All paths are absolute. */
 export interface KeepCommand {
   readonly task:
     AskedTask | { readonly kind: 'keep' } | { readonly kind: 'health'; readonly room: string | null };
   readonly profile: string;
   readonly json: boolean;
-  /** Null: the command does not name the file. */
+  /** The path given with `--links`, or null if that flag is absent. */
   readonly links: string | null;
-  /** `former` has the values for the flags that are absent. */
+  /**
+   * Returns the settings for this command. Absent flags take their values from `former`, the previous run's settings.
+   */
   settingsAfter(former: KeeperSettings | null): KeeperSettings;
 }
 

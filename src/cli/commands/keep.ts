@@ -23,7 +23,8 @@ import { TaskJournal } from '../keeper-commands/task-journal.ts';
 import { KEEP_HELP, parseKeepCommand, type KeepCommand } from './keep-options.ts';
 import { exitStatusOf } from './usage.ts';
 
-// The command works in the profile's folder, because the path of a socket may have only about 100 bytes.
+// The user's working directory. The command later changes to the profile's folder, so that the lock's socket can have a
+// relative path: socket paths are limited to about 100 bytes.
 
 const STOP_TIMEOUT_MS = 5000;
 const HEALTH_TIMEOUT_MS = 10_000;
@@ -35,7 +36,7 @@ const NO_ANSWER =
 
 const START_FOLDER = process.cwd();
 
-/** Null: no page has been needed yet. */
+/** The keeper's browser, or null until a page is needed. */
 let browser: KeptBrowser | null = null;
 
 const status = await exitStatusOf('keep', async () => {
@@ -142,7 +143,7 @@ async function holding(
   try {
     await work(untilSignal());
   } finally {
-    // A page that does not close ends with the browser.
+    // Ignore pages that fail to close, because closing the browser ends them anyway.
     await withTimeout('page', STOP_TIMEOUT_MS, keeper.closeAll()).catch(() => undefined);
     await browser?.close();
     lock.close();
@@ -214,7 +215,7 @@ function depsOf(
 }
 
 function findBrowser(profile: string, { timeoutMs }: KeeperSettings): KeptBrowser {
-  // With these, Playwright would print links and backups.
+  // Disable Playwright's debug output, which would print secret links and backups.
   delete process.env['DEBUG'];
   delete process.env['PWDEBUG'];
   const { chromium, executablePath } = findInstallation();
@@ -235,7 +236,7 @@ function print(report: KeptReport, json: boolean): void {
   console.log(json ? JSON.stringify(report) : formatReport(report));
 }
 
-/** Returns a handler that throws the error again, with the option that led to it. */
+/** Returns a handler that rethrows an error with the name of the responsible option as a prefix. */
 function failOf(option: string): (error: unknown) => never {
   return (error) => {
     throw new Error(`${option}: ${causeOf(error)}`);

@@ -166,7 +166,7 @@ export async function mergeFiles(
   };
 }
 
-/** Joins the files of each node and reads them in parallel. A file with several nodes is read once for each. */
+/** Returns one event stream per node, merged from all of its files. A file with several nodes is read once per node. */
 function streamsOf(
   { files }: Survey,
   counts: { repeated: number; misplaced: number },
@@ -189,7 +189,7 @@ async function isOver({ onProgress, isInterrupted }: MergeDeps, text: string): P
 }
 
 interface Messages {
-  /** The next messages up to this time. */
+  /** Consumes and yields the messages logged up to `time`. */
   until(time: number): Generator<LogMessage>;
 }
 

@@ -9,7 +9,7 @@ import { plural } from '../../shared/text/plural.ts';
 import type { MonitorReport } from './merge-files.ts';
 
 const SHOWN = 10;
-/** A smaller change of a clock's offset within a run is not worth a line. */
+/** The report omits changes in a clock's offset that are smaller than this. */
 const LEAST_CHANGE_MS = 1000;
 
 const MISSING_MEANS =
@@ -21,7 +21,7 @@ const HOLDS_MEANS =
 const VIOLATED_MEANS = 'VIOLATED means that the events listed under the invariant break it.';
 const NUMBER_MEANS = 'An event number such as 2:5 means the 5th event after the 2nd start of its node.';
 
-/** Describes the report for people. The verdict is the last line, and `notes` stand before it. */
+/** Formats the report as text. It ends with `notes`, followed by the verdict. */
 export function describeReport(report: MonitorReport, notes: readonly string[] = []): string {
   const { files, events, nodes, messages } = report;
   return [
@@ -42,7 +42,7 @@ export function describeReport(report: MonitorReport, notes: readonly string[] =
   ].join('\n');
 }
 
-/** Explains only the marks that this report has. */
+/** Returns the legend for the labels, such as HOLDS or MISSING, that occur in this report. */
 function legendLines(report: MonitorReport): string[] {
   const hasGaps = report.gaps.length > 0;
   const isViolated = invariantsWith('violated', report).length > 0;
@@ -78,7 +78,7 @@ function offsetLines({ offsets }: MonitorReport): string[] {
     const before = told.get(`${node}/${run}`) ?? null;
     const isKnown = uncertaintyMs !== null && Math.abs(offsetMs) > uncertaintyMs;
     const now = isKnown ? offsetMs : 0;
-    // Clocks drift, so that a long run has many offsets that hardly differ.
+    // Skip small changes, because clock drift gives a long run many nearly identical offsets.
     if (before === null ? !isKnown : Math.abs(now - before) < LEAST_CHANGE_MS) return [];
     told.set(`${node}/${run}`, now);
     const since = from === 1 ? '' : ` from event ${run}:${from} on`;

@@ -38,11 +38,11 @@ type Format = (typeof FORMATS)[number];
 
 interface Options {
   readonly directory: string;
-  /** Null: standard output. */
+  /** The output file, or null for standard output. */
   readonly output: string | null;
   readonly format: Format;
   readonly json: boolean;
-  /** The merged trace is checked, but not written. */
+  /** True if the merged trace is only checked, and not written. */
   readonly isReportOnly: boolean;
 }
 
@@ -77,7 +77,7 @@ async function main(assets: ToolAssets): Promise<number> {
     throw new UsageError(`--format: expected ${FORMATS.join(', ')}, received "${values.format}"`);
   if (values.json && values.output === undefined) throw new UsageError('--json requires --output');
   const output = values.output ?? null;
-  // Thousands of events would bury the report.
+  // On a terminal, print only the report by default, because thousands of events would bury it.
   const isReportOnly = output === null && values.format === undefined && process.stdout.isTTY;
   return monitor({ directory: values['log-dir'], output, format, json: values.json, isReportOnly }, assets);
 }

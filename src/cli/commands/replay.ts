@@ -114,7 +114,7 @@ function read(file: string): string {
   }
 }
 
-/** Names the column too if the line is not JSON. */
+/** Describes a parse error with its line number, and with its column if the line is not valid JSON. */
 function problemOf(
   text: string,
   { line, reason }: { readonly line: number; readonly reason: string },

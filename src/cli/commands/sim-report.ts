@@ -10,7 +10,7 @@ import { shrink } from '../../sim/sweep.ts';
 import { HOME } from './home/checkout.ts';
 
 const LAST_EVENTS = 40;
-/** The lab's default address. A link works on any other address too. */
+/** The lab's default URL, used in printed links. The links also work with any other host that serves the lab. */
 const LAB_URL = 'http://localhost:5173/';
 
 /** Every field describes the same run: the seed with only the faults in `keep`. */
@@ -21,7 +21,7 @@ export interface FailureReport extends Violation {
   readonly faults: readonly ScheduledFault[];
   readonly lastEvents: readonly string[];
   readonly command: string;
-  /** The lab at the moment of the violation. Null: the lab cannot show whole tabs. */
+  /** A link that opens the lab at the violation. Null for simulations of whole tabs, which the lab cannot show. */
   readonly link: string | null;
 }
 

@@ -166,7 +166,7 @@ async function main(): Promise<number> {
   return watchSeed(settings, values.trace, values.record ?? null);
 }
 
-/** Null: all of them. The default for a mutant is the algorithm that it belongs to. */
+/** Parses `--algorithm`. Returns null for `both`. With a mutant, the default is the algorithm that it modifies. */
 function readAlgorithm(text: string | undefined, mutant: Mutant | null): SimAlgorithm | null {
   if (text === undefined) return mutant === null ? 'raft' : algorithmOfMutant(mutant);
   if (text === 'both') return null;
@@ -187,7 +187,9 @@ function readProfile(text: string | undefined, algorithm: SimAlgorithm | null): 
   return profile;
 }
 
-/** The replay commands that earlier releases printed have no --profile. */
+/**
+ * Replays default to `released`, so that the commands printed by earlier releases, which lack --profile, still work.
+ */
 function defaultProfile(isReplay: boolean, mutant: Mutant | null): SweepProfile {
   if (isReplay) return 'released';
   return mutant === null ? 'shipped' : profileOfMutant(mutant);
@@ -202,7 +204,10 @@ function readKeep(text: string | undefined, { seed, algorithm, profile }: SeedOp
   return [...new Set(numbers)].sort((a, b) => a - b);
 }
 
-/** Node handles SIGINT only in the event loop, and a run uses only microtasks. */
+/**
+ * Yields to the event loop, and returns false after Ctrl-C. A simulation runs only microtasks, so Node would otherwise
+ * never handle SIGINT.
+ */
 async function mayGoOn(): Promise<boolean> {
   await new Promise(setImmediate);
   return !isInterrupted;

@@ -81,7 +81,7 @@ async function runTool(name: string): Promise<void> {
     process.exitCode = USAGE_STATUS;
     return;
   }
-  // The tool gets the same arguments as from its npm script.
+  // Remove the subcommand, so that the tool sees the same arguments as when its npm script runs it.
   process.argv.splice(2, 1);
   await (checkout === null ? tool.run() : checkout.runTool(name));
 }

@@ -15,13 +15,13 @@ export function isNodeLog(file: string): boolean {
   return text.startsWith(`${basename(file, '.log')}: `) || text.startsWith('tabraft: ');
 }
 
-/** Empty if the file cannot be read. */
+/** Returns the first `count` lines of a file, or none if it cannot be read. */
 function firstLinesOf(file: string, count: number): string[] {
   const lines: string[] = [];
   try {
     for (const { line } of readLines(file)) if (lines.push(line) === count) break;
   } catch {
-    // It is a directory, or this user may not read it.
+    // The path is a directory, or the user lacks read permission.
   }
   return lines;
 }
@@ -56,11 +56,11 @@ export interface FoundFiles extends TraceFiles {
 
 /** The extensions under which the page, a browser or a user may save a trace as JSON Lines. */
 const MAY_BE_TRACE = /\.(jsonl|ndjson|json|txt)$/i;
-/** The lab names an export after the time at which it starts. */
+/** Matches the names of traces exported by the lab, which contain the export's start time. */
 const EXPORT_NAME = /^trace-\d{4}-/;
-/** The page's other export formats describe the events in prose, which lacks the fields that the checks need. */
+/** Matches exports in the text and ShiViz formats, which are skipped because they lack fields that the checks need. */
 const RENDERED_EXPORT = /^trace.*\.(text|shiviz)(\.txt)?$/i;
-/** A file is a trace if one of this many first lines is an event. */
+/** A file counts as a trace if it has an event within this many lines of its start. */
 const SAMPLED_LINES = 10;
 
 /** Finds the nodes' traces by name, and exported ones by content. `output` is the file that the monitor will write. */
@@ -101,12 +101,12 @@ export function* readEvents(
   node: MemberId | null,
   onDamaged: OnDamaged = () => undefined,
 ): Generator<TraceEvent> {
-  // Lines of other nodes need no parsing, unless a tool has changed their spacing.
+  // Use a substring search to skip other nodes' lines without parsing them. Reformatted lines are still parsed.
   const mark = node === null ? null : `"node":${JSON.stringify(node)}`;
   for (const { line, number } of readLines(file)) {
     if (line.trim() === '' || (mark !== null && !line.includes(mark) && line.includes('"node":"'))) continue;
     const parsed = parseEvent(line);
-    // JSON.parse would accept the `INVALID` marker inside a string.
+    // Check for undecodable bytes separately, because JSON.parse accepts their `INVALID` marker inside a string.
     if (!parsed.ok || indexOfInvalid(line) !== -1)
       onDamaged({ file, line: number, reason: problemOf(line, parsed.ok ? INVALID_REASON : parsed.reason) });
     else if (node === null || parsed.event.node === node) yield parsed.event;

@@ -5,7 +5,7 @@ import type { TimelineFiles } from './home/home.ts';
 /** A browser can hold and draw this many events without trouble. */
 const MAX_EVENTS = 100_000;
 
-/** Events as JSON lines. All times, including those at which messages were sent, are in one clock. */
+/** Formats events as JSON Lines. All times, including send times, are corrected for the nodes' clock offsets. */
 export const CORRECTED_EVENTS: TraceFormat = {
   head: '',
   line: (event, { time, sentAt }) =>

@@ -7,7 +7,7 @@ export { UsageError };
 /** The largest count that an option accepts. */
 const MAX_COUNT = 999_999_999;
 
-/** Parses the whole number of an option. */
+/** Parses an option's value as an integer from `least` to `most`. */
 export function integerOf(option: string, text: string, least: number, most = MAX_COUNT): number {
   if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
   const range = most === MAX_COUNT ? `of at least ${least}` : `from ${least} to ${most}`;
@@ -16,7 +16,7 @@ export function integerOf(option: string, text: string, least: number, most = MA
 
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
-/** Parses the time of an option and returns it in milliseconds. */
+/** Parses an option's value as a duration, such as `30s`, and returns it in milliseconds. */
 export function durationOf(option: string, text: string, leastMs: number, mostMs: number): number {
   const [, count, unit = ''] = /^(\d{1,9})(ms|s|m|h)$/.exec(text) ?? [];
   const ms = Number(count) * (UNITS[unit] ?? Number.NaN);
@@ -34,7 +34,7 @@ export function usageOf(tool: string, ...forms: readonly string[]): string {
   return start + lines.join(`\n${' '.repeat(start.length)}`);
 }
 
-// The reader of the output may close it early (`| head`).
+// Exit quietly if the reader closes the pipe early, as `| head` does.
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE') process.exit();
   throw error;
@@ -51,7 +51,10 @@ export async function exitStatusOf(command: string, main: () => Promise<number>)
   }
 }
 
-/** Quotes a path or a URL for a command that the user may copy. The shells of Windows have only double quotes in common. */
+/**
+ * Quotes a path or a URL for a command that the user may copy. On Windows it uses double quotes, which work in both
+ * cmd.exe and PowerShell.
+ */
 export function shellWord(text: string, platform: NodeJS.Platform = process.platform): string {
   if (/^[\w./:-]+$/.test(text)) return text;
   return platform === 'win32' ? `"${text}"` : `'${text.replaceAll("'", "'\\''")}'`;

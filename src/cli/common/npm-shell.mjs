@@ -1,5 +1,6 @@
-// npm and npx run a command in a shell, and pass SIGTERM only to that shell. dash, the shell of Debian and Ubuntu, then
-// ends and leaves the command running. This file uses only what comes with Node.
+// npm and npx run a command in a shell, and pass SIGTERM only to that shell. On Debian and Ubuntu, the shell (dash)
+// then exits and leaves the command running. This file ends the command in that case. It uses only Node's built-in
+// modules.
 
 import { clearInterval, setInterval } from 'node:timers';
 

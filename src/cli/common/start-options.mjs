@@ -1,5 +1,5 @@
-// The options, help and messages that `npm start` and the installed command `tabraft` share. This file uses only what
-// comes with Node.
+// The options, help and messages that `npm start` and the installed command `tabraft` share. This file uses only Node's
+// built-in modules.
 
 import { isIP } from 'node:net';
 import { parseArgs } from 'node:util';
@@ -9,21 +9,21 @@ const DEFAULT_PORT = 5173;
 const STUN_PORT = 3478;
 /** The names that `proxy-addr` has for ranges of addresses. */
 const PROXY_RANGES = ['loopback', 'linklocal', 'uniquelocal'];
-/** What a message shows in place of the values that may hold a secret. */
+/** The placeholders that messages show instead of option values that may contain a secret. */
 const SECRET_VALUES = { 'turn-secret': 'SECRET', redis: 'URL' };
 
-/** The ways to start the server. Each describes the same options in its own words. */
+/** The command line and help text for each way of starting the server. */
 const COMMANDS = {
-  /** In a checkout of the project. */
+  /** Run from a checkout of the project. */
   start: {
     line: 'npm start --',
     does: 'Installs missing packages, builds the lab, and serves it with the signaling server on one port.',
     config: 'configuration file (default: config.json)',
     aboutConfig: 'docs/configuration.md lists the keys of config.json. Most changes need no restart.',
   },
-  /** The installed package, by `npx`. */
+  /** The installed package, run with `npx`. */
   npx: installed('npx tabraft'),
-  /** The installed package, by a script of npm or from the PATH. */
+  /** The installed package, run from an npm script or from the PATH. */
   tabraft: installed('tabraft'),
 };
 
@@ -37,7 +37,7 @@ function installed(line) {
   };
 }
 
-/** The installed command as the person typed it. npm tells whether that was `npx`. */
+/** Returns whether the user started the installed command with `npx` or directly as `tabraft`. */
 export function installedCommand(env) {
   return env.npm_command === 'exec' ? 'npx' : 'tabraft';
 }
@@ -135,7 +135,8 @@ export function readStartOptions(args, env) {
   if (log !== 'text' && log !== 'json') throw new UsageError(`--log is "${log}": expected text or json`);
   if (config === '') throw new UsageError('--config is "": expected a file');
   if (appDir === '') throw new UsageError('--serve is "": expected a folder, such as dist');
-  // A hosting platform sets PORT, and connects from outside the app's container.
+  // If PORT is set for an app, assume a hosting platform. It connects from outside the container, so listen on all
+  // interfaces.
   const defaultHost = appDir !== null && port === undefined && env.PORT ? '0.0.0.0' : undefined;
   const turnSecret = rest['turn-secret'] ?? (env.TURN_SECRET || null);
   if (turnSecret === '') throw new UsageError('--turn-secret is "": expected the secret of the TURN servers');
@@ -187,7 +188,7 @@ function readPort(name, text) {
   throw new UsageError(`${name} is "${text}": expected a number from 0 to 65535`);
 }
 
-/** Null: only this machine. */
+/** Parses the address to listen on. Returns null if none is given, which means loopback only. */
 function readHost(name, text) {
   if (text === undefined) return null;
   const host = text.replace(/^\[(.*)\]$/, '$1');
@@ -202,7 +203,7 @@ function readStun(text) {
   return { port: readPort('--stun', port), host: readHost('--stun', host) };
 }
 
-/** False: the server trusts no proxy. */
+/** Parses `--trust-proxy`. Returns false, meaning that no proxy is trusted, if the option is absent. */
 function readProxies(text) {
   if (text === undefined) return false;
   if (/^[1-9]\d?$/.test(text)) return Number(text);

@@ -1,11 +1,11 @@
-// Finds the browsers that a machine has, and says how to start them. This file uses only what comes with Node and
-// installs nothing, so the package can contain it.
+// Finds the installed browsers and defines their launch options. This file uses only Node's built-in modules and
+// installs nothing, so it can ship in the package.
 
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 
-/** Where a system has its browsers: commands in PATH, and files outside it. */
+/** The places to look for Chromium: an environment variable, command names in PATH, and absolute paths. */
 const CHROMIUM = {
   variable: 'CHROMIUM_PATH',
   names: ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable', 'chrome'],
@@ -29,7 +29,7 @@ const FIREFOX = {
 
 /** Chromium uses only the last `--disable-features`, so all features are listed together. */
 const DISABLED_FEATURES = [
-  // WebRTC then names its host candidates by address, not by an mDNS name, which needs multicast.
+  // Without this feature, WebRTC host candidates use IP addresses instead of mDNS names, which need multicast.
   'WebRtcHideLocalIpsWithMdns',
   // These features load hidden pages for the address bar. In each window they cost as much as a page of the lab.
   'WebUIOmniboxPopup',
@@ -37,7 +37,7 @@ const DISABLED_FEATURES = [
   'WebUIOmniboxFullPopup',
 ];
 
-/** The arguments of every test browser. The browser must not use a network on its own. */
+/** The arguments of every test browser. They disable the browser's own background network traffic. */
 export const BROWSER_ARGS = [
   `--disable-features=${DISABLED_FEATURES.join(',')}`,
   '--disable-background-networking',
@@ -51,7 +51,7 @@ export const BROWSER_ARGS = [
  * off.
  */
 export const FIREFOX_PREFS = {
-  // WebRTC then names its host candidates by address, not by an mDNS name, which needs multicast.
+  // Make WebRTC host candidates use IP addresses instead of mDNS names, which need multicast.
   'media.peerconnection.ice.obfuscate_host_addresses': false,
   'ui.prefersReducedMotion': 1,
 };
@@ -81,7 +81,7 @@ export function findFirefox() {
 function findNamed({ variable }) {
   const named = process.env[variable];
   if (named === undefined || named === '') return undefined;
-  // A missing browser in the variable is an error. A fallback would test a browser that the user did not choose.
+  // Throw if the variable's path is invalid, because a fallback would test a browser that the user did not choose.
   if (!isExecutable(named)) throw new Error(`${variable} is ${named}, which is not an executable file`);
   return named;
 }

@@ -9,7 +9,7 @@ export const USAGE_STATUS = 2;
 export function reportUsageError(error, helpCommand) {
   const isFromParseArgs = error instanceof TypeError && String(error.code).startsWith('ERR_PARSE_ARGS');
   if (!isFromParseArgs && !(error instanceof UsageError)) return false;
-  // After the first sentence, `parseArgs` explains how to pass values that look like options.
+  // Keep only the first sentence of a `parseArgs` error. The rest explains how to pass values that look like options.
   const message = isFromParseArgs ? error.message.split('. ')[0] : error.message;
   console.error(`${message}\nSee ${helpCommand}`);
   return true;

@@ -18,7 +18,7 @@ export interface BrowserProcess {
   readonly child: ChildProcess;
   /** The port of the DevTools protocol. */
   readonly port: string;
-  /** Tells the user why the browser has no sandbox. Null: it has one. */
+  /** A message that explains why the browser has no sandbox, or null if it has one. */
   readonly sandboxNotice: string | null;
 }
 
@@ -50,7 +50,7 @@ async function start(
   const outputFile = join(profile, 'stderr.log');
   mkdirSync(profile, { recursive: true });
   rmSync(portFile, { force: true });
-  // A pipe would keep this process alive for as long as the browser's crash reporter runs.
+  // Log to a file, because a pipe would keep this process alive for as long as the browser's crash reporter runs.
   const output = openSync(outputFile, 'w');
   const child = spawn(executablePath, ['--remote-debugging-port=0', `--user-data-dir=${profile}`, ...args], {
     ...AS_TREE,

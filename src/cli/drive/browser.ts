@@ -17,11 +17,14 @@ export class RealBrowser {
     private readonly process: ChildProcess,
     private readonly browser: Browser,
     private readonly session: CDPSession,
-    /** Tells the user why the browser has no sandbox. Null: it has one. */
+    /** A message that explains why the browser has no sandbox, or null if it has one. */
     readonly sandboxNotice: string | null,
   ) {}
 
-  /** Pages are asked for reduced motion unless `hasMotion`, because drawing without a graphics card takes CPU time. */
+  /**
+   * Starts the browser. Unless `hasMotion` is set, it requests reduced motion, because animations are expensive without
+   * a GPU.
+   */
   static async launch(
     executablePath: string,
     profile: string,
@@ -78,7 +81,7 @@ export class RealBrowser {
   /** Kills the tab's process and closes the tab. */
   async crash(page: Page): Promise<void> {
     const crashed = page.waitForEvent('crash');
-    // Wait for the crash event instead, because this navigation cannot complete.
+    // This navigation never completes, so wait for the crash event instead.
     page.goto('chrome://crash').catch(() => undefined);
     await crashed;
     await page.close();
@@ -117,7 +120,7 @@ export async function untilLoaded(page: Page): Promise<void> {
   }
 }
 
-/** Waits until the node of a loaded page is a settled member. */
+/** Waits until the page's `tabraft.ready()` resolves, and returns its status. */
 export async function untilReady(page: Page, timeoutMs: number): Promise<Status> {
   return page.evaluate((ms) => window.tabraft.ready(ms), timeoutMs);
 }

@@ -26,11 +26,11 @@ export interface DrivenOptions {
   readonly executablePath: string;
   readonly url: string;
   readonly tabs: number;
-  /** A sentence for the user, before the first tab opens. */
+  /** Called with a notice for the user, such as a sandbox warning, before the first tab opens. */
   onNotice(text: string): void;
-  /** A line of a tab's console, with the name of its member. Null: the tab never became a member. */
+  /** Called for each line in a tab's console. `name` is the tab's member, or null if it never became one. */
   onLine(name: string | null, line: string): void;
-  /** The next events that a member's node has recorded, as whole JSON lines. */
+  /** Called with the new trace events of a member's node, as complete JSON lines. */
   onTrace(name: string, lines: string): void;
 }
 
@@ -70,7 +70,7 @@ export class DrivenCluster implements ClusterPort {
     private browser: RealBrowser,
   ) {}
 
-  /** Resolves once every tab is a settled member. */
+  /** Starts the browser and opens the tabs. Resolves once every tab has joined and is ready. */
   static async open(options: DrivenOptions): Promise<DrivenCluster> {
     const profile = await mkdtemp(join(tmpdir(), 'tabraft-driven-'));
     const browser = await RealBrowser.launch(options.executablePath, profile);
@@ -110,7 +110,7 @@ export class DrivenCluster implements ClusterPort {
     };
   }
 
-  /** The recorded inputs of the cores, from each member whose tab answers. */
+  /** Fetches the recording of the Raft core's inputs from each tab that responds. */
   async recordings(): Promise<{ readonly name: string; readonly text: string }[]> {
     const asked = this.#tabs.map(async ({ name, page, isFrozen }) => {
       if (name === null || page === null || isFrozen) return [];
@@ -189,7 +189,10 @@ export class DrivenCluster implements ClusterPort {
     }
   }
 
-  /** Opens a tab again. It takes any free member, which is its former one unless other tabs are closed too. */
+  /**
+   * Reopens a tab. It resumes any stored member that is not running, so it may get a different one if several tabs are
+   * closed.
+   */
   async #reopen(tab: Tab): Promise<void> {
     await this.#settle(tab, await this.#openPage(tab));
   }
@@ -224,7 +227,10 @@ export class DrivenCluster implements ClusterPort {
     await Promise.all(opened.map(({ tab, page }) => this.#settle(tab, page)));
   }
 
-  /** The leader refuses a change while a learner catches up, or another change is in progress. */
+  /**
+   * Retries a membership change until it takes effect. The leader refuses one while a learner is catching up or another
+   * change is in progress.
+   */
   async #changeMember(
     change: 'promote' | 'removeMember',
     name: string,
@@ -251,7 +257,7 @@ export class DrivenCluster implements ClusterPort {
   async #tracePage(member: string, after: number): Promise<TracePage | null> {
     const { page = null, isFrozen = false } = this.#tabs.find(({ name }) => name === member) ?? {};
     if (page === null || isFrozen) return null;
-    // A stopped node or a loading page has no answer. The next call asks again.
+    // Return null if the node has stopped or the page is loading. The next poll tries again.
     return withTimeout(
       page.evaluate(joinTracePages, after).catch(() => null),
       RESPONSE_TIMEOUT_MS,

@@ -44,7 +44,7 @@ function expectRecent(name: string, require: NodeJS.Require): void {
   const { version } = require(`${name}/package.json`) as { version: string };
   const [major = 0, minor = 0] = version.split('.').map(Number);
   if (major > 1 || minor >= LEAST_MINOR) return;
-  // `@playwright/test` brings `playwright` with it, so the user may have installed either.
+  // Name the package that the user should upgrade. `playwright` may be only a dependency of `@playwright/test`.
   const own = name === 'playwright' && isInstalled('@playwright/test', require) ? '@playwright/test' : name;
   throw new Error(`Real tabs need Playwright 1.${LEAST_MINOR} or newer. This is ${version}:
   npm install ${own}@latest`);

@@ -1,6 +1,9 @@
 import { spawnSync, type ChildProcess } from 'node:child_process';
 
-/** The options of `spawn` for a child that `killTree` may end. Windows has no process groups, and would open a console. */
+/**
+ * The `spawn` options that give a child its own process group, as `killTree` requires. On Windows, which has no process
+ * groups, `detached` would only open a console window.
+ */
 export const AS_TREE = { detached: process.platform !== 'win32' } as const;
 
 /**
@@ -12,7 +15,7 @@ export function killTree(child: ChildProcess, signal: NodeJS.Signals): boolean {
   if (pid === undefined || exitCode !== null || signalCode !== null) return false;
   if (process.platform === 'win32') {
     killTreeOf(pid);
-    // A policy may forbid taskkill. The child itself must still end, because callers wait for that.
+    // Also kill the child directly, in case a system policy forbids taskkill. Callers wait for the child to exit.
     child.kill();
   } else {
     process.kill(-pid, signal);

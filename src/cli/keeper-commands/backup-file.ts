@@ -15,9 +15,9 @@ type Fields = Partial<Record<string, unknown>>;
 export interface BackupFile {
   readonly path: string;
   readonly bytes: Buffer;
-  /** Empty: the file is not JSON. */
+  /** The parsed records, or an empty list if the file is not JSON. */
   readonly records: readonly Fields[];
-  /** Null: the header has none, as in release 0.6.0 and older. */
+  /** The room id in the header, or null if it has none, as in backups from release 0.6.0 and older. */
   readonly roomId: string | null;
   /** False for a rollback, and for an `export()` that did not include invitations. */
   readonly hasInvitations: boolean;
@@ -29,7 +29,7 @@ export async function readBackupFile(path: string): Promise<BackupFile> {
   });
   const records = recordsIn(decodeText(bytes));
   const { roomId, version } = records[0] ?? {};
-  // The id becomes part of file names and patterns.
+  // Validate the id, because it is later used in file names and regular expressions.
   const isId = typeof roomId === 'string' && /^[\da-f]{8}$/.test(roomId);
   return { path, bytes, records, roomId: isId ? roomId : null, hasInvitations: version !== 1 };
 }
@@ -50,8 +50,8 @@ function recordsIn(text: string): Fields[] {
 }
 
 /**
- * Returns the kept rooms that this backup belongs to, which restoring it as a separate room would fork. A direct match
- * of the room id takes precedence over weaker evidence, such as matching backup contents.
+ * Returns the ids of the keeper's rooms that this backup belongs to. Restoring it as a separate room would fork them. A
+ * direct match of the room id takes precedence over weaker evidence, such as matching backup contents.
  */
 export async function keptRoomsOf(backup: BackupFile, deps: KeeperDeps): Promise<string[]> {
   const kept = (await deps.file.rooms()).map(({ id }) => id);

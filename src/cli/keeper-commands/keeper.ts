@@ -16,7 +16,7 @@ export interface KeeperDeps {
 
 /** The health check's report for one line of the links file. */
 export interface HealthReport extends KeptReport {
-  /** The keeper has never had the room's data, and waits for a member that has it. */
+  /** True if the keeper has never had the room's data, and is waiting for a member that has it. */
   readonly awaitsHost?: true;
 }
 
@@ -32,11 +32,11 @@ const REMOVED =
 
 /** Manages the open rooms of one profile. `sync` reconciles them with the links file. */
 export class Keeper {
-  /** By their ids. */
+  /** The open rooms, by id. */
   readonly #rooms = new Map<string, ListedRoom>();
-  /** The reports of the lines whose rooms are not open, by line and message. */
+  /** A report for each line of the links file whose room is not open, keyed by line number and message. */
   #problems = new Map<string, KeptReport>();
-  /** The last task of each room that has one. `sync` leaves these rooms alone. */
+  /** The last queued task of each busy room, by room id. `sync` neither opens nor closes these rooms. */
   readonly #tasks = new Map<string, Promise<unknown>>();
   #syncing: Promise<void> = Promise.resolve();
   #isStopped = false;
@@ -51,7 +51,7 @@ export class Keeper {
     return this.#tasks.has(id);
   }
 
-  /** Null: the room's page is not being kept open. */
+  /** Returns the room with this id, or null if the keeper does not have it open. */
   roomOf(id: string): KeptRoom | null {
     return this.#rooms.get(id)?.room ?? null;
   }
@@ -164,7 +164,7 @@ export class Keeper {
     const isFree = (id: string): boolean => !busy.has(id) && !this.#tasks.has(id) && !this.#isStopped;
     for (const [id, open] of this.#rooms) {
       const link = links.find((each) => each.id === id);
-      // A typo in its line must not stop a room.
+      // Keep a room open if a task is using it, or if its line has become invalid, which may be only a typo.
       if (!isFree(id) || (link === undefined && problems.some(({ ids }) => ids.includes(id)))) continue;
       if (link === undefined) print(reportOf(open.link, { state: 'unlisted', message: REMOVED }));
       if (link?.url === open.link.url) open.link = link;

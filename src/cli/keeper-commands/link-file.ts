@@ -4,16 +4,22 @@ import { decodeText, indexOfInvalid } from '../../shared/text/decode.ts';
 import { LINE_END, parseLink, parseLinks, roomsIn, type BadLink, type RoomLink } from '../keeper/links.ts';
 import { writePrivateFile } from '../keeper/private-file.ts';
 
-/** With these errors, the file cannot be replaced, but may be writable: it is mounted, or its folder is not ours. */
+/**
+ * Error codes that mean the file cannot be replaced but may be writable in place, as when it is a mount point or its
+ * folder belongs to another user.
+ */
 const NOT_REPLACEABLE = ['EBUSY', 'EXDEV', 'EACCES', 'EPERM', 'EROFS'];
 
 const RESTORED = /^# Room (\w{8}) was restored as (\w{8})/gm;
 
 /** The replacement for a room's line. */
 export interface Retirement {
-  /** The line becomes a comment that starts with this. Null: it is deleted, with all comments that have its link. */
+  /**
+   * The start of the comment that replaces the line. If null, the line is deleted, along with all comments that contain
+   * its link.
+   */
   readonly note: string | null;
-  /** The link that follows the comment. */
+  /** The link of a replacement room, to insert after the comment. */
   readonly successor?: string | undefined;
 }
 
@@ -27,7 +33,7 @@ export class LinkFile {
     return (await this.#read()).text;
   }
 
-  /** A file that does not exist has no lines. */
+  /** Parses the file. A missing file counts as empty. */
   async lines(): Promise<(RoomLink | BadLink)[]> {
     return parseLinks(await this.#textIfAny());
   }
@@ -37,12 +43,12 @@ export class LinkFile {
     return (await this.lines()).filter((line) => 'id' in line);
   }
 
-  /** Null: no line names this room. */
+  /** Returns the room's link, or null if the file does not list it. */
   async find(id: string): Promise<RoomLink | null> {
     return (await this.rooms()).find((link) => link.id === id) ?? null;
   }
 
-  /** The comment that a restore or a release of the room has left. */
+  /** Returns the comment that `--restore` or `--release` wrote in place of the room's line, or null. */
   async noteOf(
     id: string,
   ): Promise<{ readonly text: string; readonly isRestored: boolean; readonly link: RoomLink | null } | null> {
@@ -54,7 +60,10 @@ export class LinkFile {
       : { text, isRestored: restored !== undefined, link: 'id' in link ? link : null };
   }
 
-  /** The rooms that were restored as this one, directly or not, and are not listed again. The oldest comes first. */
+  /**
+   * Returns the ids of the rooms that this one replaced through a chain of restores, oldest first. Omits rooms that are
+   * listed in the file again.
+   */
   async predecessorsOf(id: string): Promise<string[]> {
     const notes = [...(await this.#textIfAny()).matchAll(RESTORED)];
     const listed = (await this.rooms()).map((link) => link.id);
@@ -65,12 +74,12 @@ export class LinkFile {
     return [...chain].slice(1).reverse();
   }
 
-  /** A command calls this before it changes a room. */
+  /** Throws unless the file is writable. Commands call this before they change a room. */
   async expectWritable(mayCreate: boolean): Promise<void> {
     try {
       await mkdir(dirname(this.path), { recursive: true, mode: 0o700 });
       await (await open(this.path, mayCreate ? 'a' : 'r+', 0o600)).close();
-      // Windows can open a directory for writing. Reading one fails there too.
+      // Read the file too, to reject a directory, which Windows allows to be opened for writing.
       await readFile(this.path);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
@@ -78,7 +87,9 @@ export class LinkFile {
     }
   }
 
-  /** `check` gets the present lines, and returns whether the link must be added. No other edit comes in between. */
+  /**
+   * Appends the link if `check` returns true for the current lines. No other edit runs between the check and the write.
+   */
   add(url: string, check: (lines: readonly (RoomLink | BadLink)[]) => boolean): Promise<void> {
     return this.#edit((lines) => (check(parseLinks(lines.join('\n'))) ? appended(lines, [url]) : lines));
   }
@@ -111,7 +122,10 @@ export class LinkFile {
     return done;
   }
 
-  /** In a legacy encoding, only comments have non-ASCII bytes. Reading them as Latin-1 preserves them on write. */
+  /**
+   * Reads the file. A legacy 8-bit encoding is read as Latin-1, so that writing it back preserves its bytes. The exact
+   * encoding does not matter, because only comments contain non-ASCII characters.
+   */
   async #read(): Promise<{ readonly text: string; readonly encoding: 'utf8' | 'latin1' }> {
     const bytes = await readFile(this.path);
     const text = decodeText(bytes);
@@ -143,8 +157,9 @@ function appended(lines: readonly string[], added: readonly string[]): string[] 
 }
 
 /**
- * One write covers all of the old content, so a kill before the truncation leaves only empty lines. The file first
- * grows by empty lines, so that a full disk cannot cut that write short.
+ * Overwrites a file in place. It first pads the file with newlines to the new length, so that a full disk cannot cut
+ * the main write short. That write covers all of the old content, so a kill before the final truncation leaves only
+ * extra empty lines.
  */
 async function overwrite(path: string, bytes: Buffer): Promise<void> {
   const handle = await open(path, 'r+');

@@ -10,7 +10,10 @@ import { text } from 'node:stream/consumers';
 
 const IN_USE =
   'The profile is in use by another tabraft keep. Wait for it to exit, stop it, or use a different --profile.';
-/** The health check of release 0.5.0 sends nothing, and waits for the answer. */
+/**
+ * How long to wait for a request before treating the client as a health check. In release 0.5.0, that check connects
+ * without sending anything.
+ */
 const SILENCE_MS = 2000;
 const IS_WINDOWS = process.platform === 'win32';
 
@@ -24,7 +27,7 @@ export async function lockProfile(
 ): Promise<Server> {
   const own = IS_WINDOWS ? await pipeOf(folder) : join(folder, `keep-${randomBytes(4).toString('hex')}.sock`);
   const server = createServer((socket) => {
-    // A client may hang up before it has read the answer.
+    // Ignore socket errors, because a client may disconnect before it has read the response.
     socket.on('error', () => undefined);
     void requestOf(socket).then(async (request) => socket.end(await answer(request)));
   });
@@ -82,7 +85,7 @@ async function pipeOf(folder: string): Promise<string> {
   return `\\\\.\\pipe\\tabraft-keep-${createHash('sha256').update(path).digest('hex')}`;
 }
 
-/** Null: no process listens there. */
+/** Connects to the socket. Returns null if no process is listening on it. */
 async function reach(path: string): Promise<Socket | null> {
   const socket = connect(path);
   try {

@@ -4,15 +4,15 @@ import type { HealthReport, Keeper } from './keeper.ts';
 import { runTask, type RoomTask, type TaskResult } from './room-tasks.ts';
 import { finishTask } from './task-steps.ts';
 
-/** What a command sends to the keeper that holds the profile. `links` is the file that the command has named. */
+/** A request from another command to the running keeper. `links` is that command's `--links` path, if any. */
 export type KeeperRequest = { readonly kind: 'health' } | (RoomTask & { readonly links: string | null });
 
-/** Release 0.5.0 answers every request with its reports. */
+/** A running keeper's response. A keeper of release 0.5.0 responds to every request with health reports. */
 export type KeeperAnswer = HealthReport[] | { readonly result: TaskResult } | { readonly error: string };
 
 /** The links file is polled, because file watchers miss changes to a mounted file. */
 const POLL_MS = 1000;
-/** An unfinished command is tried again this often. Its site may be down. */
+/** The retry interval for unfinished commands, such as one that failed because the app's site was down. */
 const RETRY_MS = 600_000;
 
 /** Keeps the rooms of the file open, until the keeper stops. `tell` prints a line about a room. */
@@ -69,7 +69,10 @@ export async function answer(
   }
 }
 
-/** Ignores rooms that are still waiting for their first host, unless there is nothing else to report. */
+/**
+ * Whether all rooms are ready. Rooms that are still waiting for their first copy of the data are ignored, unless there
+ * are no others.
+ */
 export function isHealthy(reports: readonly HealthReport[]): boolean {
   const others = reports.filter(({ awaitsHost }) => awaitsHost !== true);
   return (others.length > 0 ? others : reports).every(({ state }) => state === 'ready');

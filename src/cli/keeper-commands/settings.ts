@@ -14,12 +14,12 @@ export interface KeeperSettings extends LinkLimits {
 
 const FILE = 'settings.json';
 
-/** A command for a keeper that is stopped uses the settings of its last run. */
+/** Saves the settings in the profile, so that other commands can use them while the keeper is stopped. */
 export function saveSettings(profile: string, settings: KeeperSettings): Promise<void> {
   return writePrivateFile(join(profile, FILE), JSON.stringify(settings, null, 2));
 }
 
-/** Null: no keeper of this release has run on the profile. */
+/** Returns the saved settings, or null if the profile has none that can be read. */
 export function loadSettings(profile: string): Promise<KeeperSettings | null> {
   return readFile(join(profile, FILE), 'utf8')
     .then((text) => JSON.parse(text) as KeeperSettings)

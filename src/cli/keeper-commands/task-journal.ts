@@ -33,7 +33,7 @@ export class TaskJournal {
     return JSON.parse(await readFile(this.#fileOf(id), 'utf8')) as TaskStep;
   }
 
-  /** Null: the command has ended. */
+  /** Records the room's next step. Pass null to delete the record once the command has ended. */
   async write(id: string, step: TaskStep | null): Promise<void> {
     if (step === null) await rm(this.#fileOf(id), { force: true });
     else await writePrivateFile(this.#fileOf(id), JSON.stringify(step));

@@ -8,9 +8,15 @@ import { causeOf, stateOf, withoutSecrets } from '../keeper/room-state.ts';
 // The steps of the commands that change a room. `TaskJournal` records the next step, so that an interrupted command can
 // resume.
 
-/** Only one restore creates a room at a time, so that undoing it cannot delete another restore's room. */
+/**
+ * The `Keeper.exclusively` key that lets only one restore create a room at a time, so that undoing a restore cannot
+ * delete another's room.
+ */
 export const CREATING = 'founding';
-/** A release gives up after leaving this many times. Deploys leave a profile with only a few replicas of a room. */
+/**
+ * The most replicas that `--release` removes before it gives up. Deploys leave only a few replicas of a room in a
+ * profile.
+ */
 const MAX_LEAVES = 8;
 
 /**
@@ -25,7 +31,8 @@ export async function finishTask(keeper: Keeper, id: string): Promise<string | n
     else if (task.step === 'unlist') {
       await keeper.close(id);
       if (task.note === null) {
-        // Each comment leads to the next older room, so the oldest goes first.
+        // Delete the oldest predecessor first, because each room is found through the links file's comment about its
+        // successor.
         for (const room of await file.predecessorsOf(id))
           leftover = (await forgetPredecessor(keeper, room)) ?? leftover;
         await keeper.deps.backupsOf(id).deleteAll();
@@ -44,7 +51,7 @@ export async function finishTask(keeper: Keeper, id: string): Promise<string | n
   return leftover;
 }
 
-/** A restore keeps the replica that it cannot back up, so a replaced room may have more than backups. */
+/** Deletes a room that a restore replaced, including its replica, which the restore keeps if it cannot back it up. */
 function forgetPredecessor(keeper: Keeper, id: string): Promise<string | null> {
   const { journal, file } = keeper.deps;
   return keeper.exclusively(id, async () => {
@@ -55,7 +62,8 @@ function forgetPredecessor(keeper: Keeper, id: string): Promise<string | null> {
 }
 
 /**
- * Hands the votes over. The journal then has the next step, or none if the room stays.
+ * Hands the keeper's votes to the other members, and records the next step in the journal. If the release is refused,
+ * the journal entry is cleared instead.
  *
  * Only the library knows whether the room still needs a replica, because the other members may leave at any moment. So
  * the keeper leaves with each of its replicas, until the library has deleted them all.
@@ -69,7 +77,7 @@ export async function takeLeaveStep(keeper: Keeper, link: RoomLink): Promise<voi
   return refuseRelease(keeper, id, 'The profile still has a replica. Run the command again.');
 }
 
-/** Leaves with one replica. Returns whether the profile has no other one. */
+/** Removes one of the keeper's replicas from the room. Returns true if the profile has none left. */
 async function leaveOnce(keeper: Keeper, link: RoomLink, page: RoomPage): Promise<boolean> {
   const { journal } = keeper.deps;
   const { id, url } = link;
@@ -86,7 +94,7 @@ async function leaveOnce(keeper: Keeper, link: RoomLink, page: RoomPage): Promis
   }
   const backups = keeper.deps.backupsOf(id);
   await backups.add(await page.export());
-  // Leaving erases the browser's rollbacks.
+  // Save the rollbacks first, because leaving deletes them from the browser.
   await page.withRollbacks((rollbacks) => backups.addRollbacks(rollbacks));
   await journal.write(id, { step: 'leave', url });
   return page.leave().catch((error: unknown) => {
@@ -95,7 +103,10 @@ async function leaveOnce(keeper: Keeper, link: RoomLink, page: RoomPage): Promis
   });
 }
 
-/** A missing name is not enough, because a node that cannot load its replica has none either. */
+/**
+ * Whether the profile has no replica of the room. A missing member name would not prove that, because a node that
+ * cannot load its replica has no name either.
+ */
 function hasNoReplica({ phase, node, links }: Diagnosis): boolean {
   return phase === 'joining' && node?.lastIndex === 0 && !links.some(({ channel }) => channel === 'local');
 }
@@ -114,23 +125,24 @@ export function obstacleToLeaving(diagnosis: Diagnosis): string | null {
 }
 
 /**
- * Deletes the link's room. With `stored`, it instead deletes the rooms that are neither among these nor in the file.
+ * Deletes the link's room from the browser. If `stored` is given, it undoes a restore instead, by deleting every room
+ * that is neither in `stored` nor in the links file.
  */
 async function erase(keeper: Keeper, link: RoomLink, stored: readonly string[] | null): Promise<void> {
   const { file, journal } = keeper.deps;
   if (stored === null) {
-    // The owner may have put the line back meanwhile.
+    // Keep the room if the owner has added it to the links file again.
     const isListed = (await file.find(link.id)) !== null;
     return isListed ? undefined : withLendingPage(keeper, link, (page) => page.erase(link.secret));
   }
   const undo = async (page: RoomPage): Promise<void> => {
-    // Another restore may be about to list its room.
+    // Keep the rooms that other restores are about to add to the links file.
     const steps = await Promise.all((await journal.rooms()).map((id) => journal.read(id)));
     const successors = steps.flatMap((task) => (task?.step === 'unlist' ? (task.successor ?? []) : []));
     const listed = roomsIn([...successors, await file.text()].join('\n'));
     const current = await page.storedRooms();
-    // A kept room that has moved to a successor has a new secret too, and cannot be distinguished from the restored
-    // one.
+    // Delete nothing if a listed room has moved to a successor, whose new secret cannot be told from the restored
+    // room's.
     if ((await file.rooms()).some(({ secret }) => stored.includes(secret) && !current.includes(secret)))
       return;
     for (const secret of current)

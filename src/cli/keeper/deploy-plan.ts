@@ -10,7 +10,7 @@ export interface DeployPlanDeps extends PageTiming {
 
 /** A failed trial is repeated with a backoff, because the deploy may have been only half uploaded. */
 const RETRY_MS = { first: 60_000, most: 900_000 };
-/** The pause between trials for missing or outdated actions, which a new page may not cure. */
+/** The pause between trials caused by missing or outdated actions. It is long, because reloading may not help. */
 const RELOAD_MS = 300_000;
 /** The state mentions failed checks once this many have failed in a row. */
 const REPORTED_FAILURES = 3;
@@ -22,7 +22,7 @@ const REPORTED_FAILURES = 3;
  */
 export class DeployPlan {
   readonly early: EarlyChecks;
-  /** The digests of the code that the server has, and the serving page lacks. */
+  /** The digests of the code that is on the server but not in the serving page. */
   #newCode: readonly string[] = [];
   /** `#newCode` at the end of the last trial. If a fresh page still lacks this code, a further trial would not help. */
   #triedCode: readonly string[] = [];
@@ -47,7 +47,8 @@ export class DeployPlan {
     try {
       const found = await deploys.findNewCode(page);
       this.#failedChecks.count = 0;
-      // Null: the code differs, and only the next check can tell a deploy from a token that changes with each request.
+      // Keep the previous result if `found` is null. The code then differs, but only the next check can tell a deploy
+      // from a token that changes with each request.
       if (found !== null) this.#setNewCode(found);
     } catch (error) {
       this.#failedChecks = { count: this.#failedChecks.count + 1, cause: causeOf(error) };
@@ -55,11 +56,11 @@ export class DeployPlan {
     this.#checkedAt = clock.now();
   }
 
-  /** Takes the result of a check. Without new code, a failed deploy has been rolled back, and is no longer reported. */
+  /** Records a check's result. If there is no new code, any failed deploy was reverted, so its failure is cleared. */
   #setNewCode(found: readonly string[]): void {
     if (found.length === 0) this.#failure = null;
-    // The list shrinks after a successful trial, because the new serving page has the code. It also shrinks after a
-    // rollback. In both cases, any remaining code deserves a new trial, and so does tried code that is found again later.
+    // A shorter list means that a trial succeeded or a deploy was reverted. Forget which code was tried, so that any
+    // code that remains or reappears gets a new trial.
     if (found.length < this.#triedCode.length) this.#triedCode = [];
     this.#newCode = found;
   }
@@ -86,15 +87,15 @@ export class DeployPlan {
     const now = this.deps.clock.now();
     const retries = this.#failure === null || this.#hasUntriedCode ? 0 : this.#failure.retries + 1;
     const retryAt = now + backoffMs(RETRY_MS, retries);
-    // Without new code, the trial was for the actions. A failure is then not a bad deploy, and `#reloadAt` schedules
-    // the retry.
+    // A trial without new code was caused by missing or outdated actions. Its failure is not reported as a bad deploy,
+    // and `#reloadAt` schedules the retry.
     const isDeploy = this.#newCode.length > 0;
     this.#failure = cause !== null && isDeploy ? { cause, retries, retryAt } : null;
     this.#triedCode = this.#newCode;
     this.#reloadAt = now + RELOAD_MS;
   }
 
-  /** Adds what is known of deploys to the serving page's state, before it is printed. A problem of that page comes first. */
+  /** Adds the deploy status to the serving page's state. That page's own problems take precedence. */
   withDeployState(own: KeptState): KeptState {
     if (this.#failure !== null) {
       const failed = `The new deploy failed, so the old page is still running. ${this.#failure.cause}`;

@@ -1,7 +1,8 @@
 import { statfsSync } from 'node:fs';
 import type { KeptState } from './room-state.ts';
 
-// `tabraft keep` watches the free space on the disk of its browser profile, and reports a lack in the state of each room.
+// `tabraft keep` watches the free space on the disk of its browser profile, and reports a shortage in the state of each
+// room.
 
 export type DiskSpace = 'enough' | 'low' | 'full';
 
@@ -16,7 +17,7 @@ const DISK_LOW: KeptState = {
   message: 'The profile’s disk is filling up. The room still works. Free some space.',
 };
 
-/** `low` begins at about the free space at which Chromium, by default, deletes the data of sites. */
+/** Classifies the free space. The `low` threshold is roughly where Chromium, by default, starts evicting site data. */
 export function diskSpaceOf(freeBytes: number, totalBytes: number): DiskSpace {
   if (freeBytes < FULL_BYTES) return 'full';
   return freeBytes < FULL_BYTES + Math.min(WARNING_SHARE * totalBytes, WARNING_BYTES) ? 'low' : 'enough';

@@ -1,12 +1,15 @@
 import type { Clock } from '../../shared/base/clock.ts';
 import type { OpenRoom } from './page/page-agent.ts';
 
-/** Any guest can claim a newer version, so at most one round of early checks starts in this time. */
+/**
+ * The minimum interval between rounds of early checks. They are rate-limited because any guest can claim a newer
+ * version.
+ */
 const ROUND_MS = 15_000;
-/** New code counts once two checks in a row have found it. */
+/** A round has two checks, because new code counts as a deploy only if two consecutive checks find it. */
 const CHECKS_PER_ROUND = 2;
 const CHECK_GAP_MS = 2000;
-/** Checks and trials start between polls, so polls are short during a round. */
+/** The poll timeout during a round. It is short because checks and trials can start only between polls. */
 const POLL_MS = 500;
 
 /**
@@ -30,7 +33,10 @@ export class EarlyChecks {
     return this.#isRequested || this.clock.now() < this.#roundEndsAt ? POLL_MS : Infinity;
   }
 
-  /** A newer guest sends a request, and a newer member raises the room's version. During a round, either queues another. */
+  /**
+   * Starts a round of checks if a newer guest has sent a request, or a newer member has raised the room's actions
+   * version. If a round is in progress, another is queued.
+   */
   onPoll({ newerRequests, diagnosis: { actions } }: OpenRoom): void {
     const highestVersion = actions?.highestVersion ?? 0;
     const hasNewerMember = highestVersion > Math.max(this.#seen.highestVersion, actions?.version ?? 0);

@@ -15,7 +15,7 @@ import { causeOf } from './room-state.ts';
 export interface KeptBrowserSetup {
   readonly chromium: Pick<BrowserType, 'launch' | 'launchPersistentContext'>;
   readonly executablePath: string;
-  /** An absolute path. The caller holds its lock. */
+  /** The absolute path of the profile. The caller must hold the profile's lock. */
   readonly profile: string;
   readonly hasSandbox: boolean;
   readonly timeoutMs: number;
@@ -96,7 +96,7 @@ export class KeptBrowser {
   async #launch(): Promise<Running> {
     const folder = this.#folder;
     await endFormerBrowser(this.#pidFile, folder, systemClock);
-    // A browser that ended without `close` has left its history, with the rooms' secrets.
+    // Delete any history left by a browser that ended without `close`, because it contains the rooms' secrets.
     await deleteHistory(folder);
     const context = await this.#openContext(folder);
     let state = 'starting' as 'starting' | 'running' | 'ended';
@@ -113,7 +113,7 @@ export class KeptBrowser {
       if (state === 'ended') throw new Error('It exited immediately.');
       state = 'running';
       const kill = (): void => {
-        // After the browser's end, another process may have its id.
+        // Kill only a running browser. Once it has exited, another process may reuse its id.
         if (state === 'running') killTreeOf(pid);
       };
       return { context, session, kill };
@@ -147,7 +147,7 @@ export class KeptBrowser {
       // A service worker would serve the old app after a deploy.
       serviceWorkers: 'block',
       acceptDownloads: false,
-      // Animations take CPU time.
+      // Reduce animations to save CPU time.
       reducedMotion: 'reduce',
     });
   }
@@ -157,7 +157,7 @@ export class KeptBrowser {
 async function prepare(context: BrowserContext): Promise<CDPSession> {
   const session = await context.browser()?.newBrowserCDPSession();
   if (session === undefined) throw new Error('Playwright could not attach to it.');
-  // The first, empty tab would keep a process of its own, and its memory.
+  // Close the initial blank tab to free its process and memory.
   for (const page of context.pages()) await page.close();
   return session;
 }
@@ -170,7 +170,7 @@ async function pidOf(session: CDPSession): Promise<number> {
   return main.id;
 }
 
-/** Why the browser did not start. Playwright's error quotes the browser's stderr, whose last line says the most. */
+/** Extracts why the browser did not start: the last line of its stderr, as quoted in Playwright's error. */
 function launchFailureOf(error: unknown): string {
   return [...String(error).matchAll(/\[err\] (?:\[.*?\] )?(\P{Cc}+)/gu)].at(-1)?.[1] ?? causeOf(error);
 }

@@ -6,7 +6,7 @@ import { parseUrl } from '../../shared/config/parse-url.ts';
 // with the room's secret after `#c=`. Any other `#` at the start of a word begins a comment, except a guest's `#g=`.
 
 export interface RoomLink {
-  /** Counts from 1. */
+  /** The line number in the links file, starting at 1. */
   readonly line: number;
   /** Names the room in the output and in backups. It does not reveal the secret. */
   readonly id: string;
@@ -16,25 +16,25 @@ export interface RoomLink {
 
 export interface BadLink {
   readonly line: number;
-  /** What is wrong. It never quotes the line, which may contain a secret. */
+  /** The error message. It never quotes the line, which may contain a secret. */
   readonly problem: string;
   /** The rooms that the line appears to refer to. Any that are already open stay open. */
   readonly ids: readonly string[];
 }
 
-/** What a keeper accepts. */
+/** Restrictions on the links that a keeper accepts. */
 export interface LinkLimits {
-  /** Empty: any. */
+  /** The allowed origins. An empty list allows all. */
   readonly origins: readonly string[];
-  /** Null: any number. */
+  /** The maximum number of rooms, or null for no limit. */
   readonly maxRooms: number | null;
 }
 
 export const LINE_END = /\r\n|\r|\n/;
-/** A bare `#c=…` is a link without its address. Skipping it as a comment would hide the mistake. */
+/** Matches a comment. A bare `#c=…` or `#g=…` is excluded, so that it is reported as an incomplete link. */
 const COMMENT = /(?:^|\s)#(?![cg]=).*/;
 const SECRETS = /(?<![\w-])c=([\w-]{22})/g;
-/** Appending to a file that lacks its last line end joins the new link to a link or a comment. */
+/** Matches a link joined to a previous link or comment, as happens when appending to a file without a final newline. */
 const JOINED_LINK = /#.*[^\s#:(<"'=]https?:\/\/\S*c=[\w-]{22}/i;
 
 const NO_ROOM = 'The URL does not identify a room. Append the room’s `invitation`, which starts with #c=.';
@@ -67,7 +67,10 @@ export function parseLinks(text: string): (RoomLink | BadLink)[] {
   return links;
 }
 
-/** Parses one link without a comment, from the file or from a command such as `--add`. `line` is 0 if it has none. */
+/**
+ * Parses one link without a comment, from the file or from a command such as `--add`. `line` is 0 for a link that is
+ * not from the file.
+ */
 export function parseLink(text: string, line: number): RoomLink | BadLink {
   const ids = roomsIn(text);
   const refuse = (problem: string): BadLink => ({ line, problem, ids });
@@ -82,7 +85,7 @@ export function parseLink(text: string, line: number): RoomLink | BadLink {
   return { line, id: roomIdOf(fragment.secret), url: url.href, secret: fragment.secret };
 }
 
-/** Why a keeper that has `count` other rooms does not accept this link. Null: it does. */
+/** Returns why a keeper with `count` other rooms refuses this link, or null if it accepts the link. */
 export function refusalOf(
   { url }: RoomLink,
   count: number,

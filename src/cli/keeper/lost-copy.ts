@@ -9,10 +9,10 @@ const FETCHED = 'The browser lost its copy of the room and downloaded it again f
 const PERHAPS_LOST = 'If this profile was that keeper, it has lost its copy.';
 
 /**
- * Adds to the state that `tabraft keep` reports for a room whether the browser has lost the room's data, and names the
- * newest backup. The library detects lost databases (`wasLost`). It cannot if the browser's whole folder is gone, or in
- * release 0.5.0. An empty log beside existing backups then only suggests a loss, because the keeper may have left the
- * room on purpose.
+ * Extends a room's reported state if the browser has lost the room's data, and names the newest backup. The library
+ * detects lost databases (`wasLost`), except in release 0.5.0 or if the browser's whole folder is gone. In those cases,
+ * an empty log together with existing backups only suggests a loss, because the keeper may have left the room on
+ * purpose.
  */
 export async function withLostCopy(
   seen: KeptState,
@@ -22,11 +22,11 @@ export async function withLostCopy(
   if (seen.state === 'ready' && storage.wasLost) return { state: 'ready', message: seen.message ?? FETCHED };
   // Only a keeper that waits with an empty log needs advice. If the room was started anew, `seen` has the advice already.
   if (seen.state !== 'joining' || node?.lastIndex !== 0 || hasSuccessor) return seen;
-  // The room's state matters more than a folder that cannot be read.
+  // Report the room's state even if the backup folder cannot be read.
   const newest = await backups.newest().catch(() => null);
   const backup = newest === null ? 'No backup was found.' : `The newest backup is ${newest}.`;
   if (storage.wasLost) return { state: 'lost', message: `${LOST} ${backup} ${CURE}` };
-  // The loss is only a guess here. It needs a backup as evidence, and a reported problem to add the hint to.
+  // The loss is unconfirmed, so add a hint only if a backup exists and the room already reports a problem.
   if (newest === null || seen.message === null) return seen;
   // `keeper-away`: the members wait for a keeper's vote, which may be the one that this profile had.
   const hints = outage?.cause === 'keeper-away' ? [PERHAPS_LOST, backup] : [backup];

@@ -60,7 +60,7 @@ export async function* pollPage(
   }
 }
 
-/** A sentence to append to a message, or nothing. */
+/** Returns a sentence that quotes the page's last error, or an empty string if there is none. */
 export function lastErrorOf({ lastError }: RoomPage): string {
   return lastError === null ? '' : ` The page’s last error: ${lastError}`;
 }

@@ -2,9 +2,9 @@ import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 /**
- * Writes a file that only this user can read, because the links and backups of `tabraft keep` are secret. It writes
- * `part` and renames that, so after a crash or a power cut the file has its old content or all of the new. A room's
- * backups have different names but share one `part`, so the next backup removes the leftover of a crash.
+ * Writes a file that only this user can read, because the links and backups of `tabraft keep` are secret. It writes the
+ * temporary file `part` and renames it, so after a crash or a power cut the file has its old content or all of the new.
+ * A room's backups have different names but share one `part`, so the next backup removes the leftover of a crash.
  */
 export async function writePrivateFile(
   file: string,
@@ -13,7 +13,7 @@ export async function writePrivateFile(
 ): Promise<void> {
   await rm(part, { force: true });
   try {
-    // The mode applies only to a new file. So a leftover was removed above, and `wx` refuses an existing one.
+    // The mode applies only to a new file, so any leftover was removed above, and `wx` fails if the file exists.
     const handle = await open(part, 'wx', 0o600);
     try {
       await handle.writeFile(content);

@@ -29,7 +29,7 @@ export interface RoomPage extends LoadedPage {
    * only restores, lists or deletes rooms.
    */
   load(link: RoomLink, purpose: AgentOptions['purpose']): Promise<void>;
-  /** The actions of a page with the purpose `trial` may execute from now on. */
+  /** Allows a page that was loaded with the purpose `trial` to commit actions. */
   endTrial(): Promise<void>;
   /** Returns the page's state once it has changed since the last poll, or after `waitMs`. */
   poll(waitMs: number): Promise<PageState>;
@@ -39,7 +39,7 @@ export interface RoomPage extends LoadedPage {
   withRollbacks<T>(use: (rollbacks: PageRollback[]) => Promise<T>): Promise<T>;
   /** Creates a new room from a backup, and returns its invitation. It needs the purpose `restore`. */
   restore(backup: Buffer): Promise<string>;
-  /** Deletes this browser's copies of a room of the app, and asks no member. It needs the purpose `restore`. */
+  /** Deletes this browser's replicas of a room without contacting other members. Requires the purpose `restore`. */
   erase(secret: string): Promise<void>;
   /** The secrets of the app's rooms in this browser. It needs the purpose `restore`. */
   storedRooms(): Promise<string[]>;
@@ -48,19 +48,23 @@ export interface RoomPage extends LoadedPage {
    * Resolves with whether the library has deleted the browser's last replica of the room. It needs the purpose `leave`.
    */
   leave(): Promise<boolean>;
-  /** It never rejects, and may be called again. */
+  /** Closes the page. It never rejects, and is safe to call more than once. */
   close(): Promise<void>;
 }
 
 /**
- * Slow calls get this many timeouts. Exports, restores and the start of a node take time in proportion to the data.
- * `erase` waits for the room's tabs to close, and for the disk. `leave` waits for other members over the network.
+ * The factor by which the timeout is multiplied for slow calls. Exports, restores and the start of a node take time in
+ * proportion to the data. `erase` waits for the room's tabs to close, and for the disk. `leave` waits for other members
+ * over the network.
  */
 export const BULK_FACTOR = 10;
 const CHUNK_BYTES = 1 << 20;
 const GOODBYE_MS = 3000;
 const FREE_EVERY_MS = 2000;
-/** The browser logs each failed request. The room's state names those that matter. */
+/**
+ * Matches console errors about failed requests. They are not logged, because the room's state reports those that
+ * matter.
+ */
 const NETWORK_NOISE = /^(?:Failed to load resource|WebSocket connection to)/;
 const STACK_FRAME = /\n {4}at .*/g;
 
@@ -97,7 +101,7 @@ export class ChromiumPage implements RoomPage {
 
   /** Passes the console's errors and the library's warnings to `onError`, without stack traces. */
   #onConsole(message: ConsoleMessage): void {
-    // Each handle keeps its object alive, in the page or in a worker.
+    // Dispose of the handles, which would keep the logged objects alive in the page or worker.
     for (const handle of message.args()) handle.dispose().catch(() => undefined);
     const text = message.text();
     const isError = message.type() === 'error' && !NETWORK_NOISE.test(text);
@@ -137,7 +141,7 @@ export class ChromiumPage implements RoomPage {
     await code.start();
   }
 
-  /** Polls come regularly, so they also free the memory that a long-lived page piles up. */
+  /** Returns the page's state. Because it is called regularly, it also frees the memory that the page accumulates. */
   async poll(waitMs: number): Promise<PageState> {
     if (this.#loaded !== null && performance.now() - this.#freedAt >= FREE_EVERY_MS) {
       this.#freedAt = performance.now();
@@ -181,7 +185,7 @@ export class ChromiumPage implements RoomPage {
   }
 
   async #export(consistency: Consistency): Promise<string> {
-    // With the invitations, the guests' links still work after a restore.
+    // Include the invitations, so that guest links still work after a restore.
     const options = { invitations: true, consistency, timeoutMs: this.timeoutMs };
     return takeText(await this.page.evaluateHandle((given) => tabraftKeeper.room().export(given), options));
   }
@@ -226,10 +230,11 @@ export class ChromiumPage implements RoomPage {
   }
 
   /**
-   * `leave()` also resolves for the room's last member. Every release lists a room for as long as it keeps a replica.
+   * Leaves the room, and returns whether its last replica was deleted. `leave()` can resolve without deleting it, as
+   * for the room's last member, so this checks whether the room is still listed. That works in every release.
    */
   async #leave(): Promise<boolean> {
-    // After a recovery, this is not the link's secret.
+    // Ask the room for its secret, because after a recovery it differs from the link's.
     const secret = await this.page.evaluate(() => tabraftKeeper.room().invitation.slice('#c='.length));
     const before = await listRooms(this.page);
     await this.page.evaluate(() => tabraftKeeper.room().leave());

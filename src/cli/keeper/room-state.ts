@@ -34,7 +34,7 @@ export interface KeptReport {
   readonly message: string | null;
   /** When the state began. */
   readonly time: string;
-  /** Null: the line has no usable link. */
+  /** The room's id, or null if its line in the links file has no usable link. */
   readonly room: string | null;
   /** The room's line in the links file. */
   readonly line: number;
@@ -45,7 +45,9 @@ const NO_COPY =
 const NO_VOTES = 'The keepers do not have the votes yet. If this persists, reload the members’ tabs.';
 const FORKED = 'The room has forked (split brain). Changes on one side do not reach the other.';
 const REPLACED = 'This side of the room cannot write, and the members are using another side.';
-/** Unlike `joinOtherSide()`, `--forget` neither checks for writes nor saves a rollback. */
+/**
+ * Advises a backup first, because `--forget`, unlike `joinOtherSide()`, neither checks for writes nor saves a rollback.
+ */
 const MOVE =
   'Run --backup-now, and copy the room’s files out of the backup folder. Then pass this room’s id to --forget, which deletes them, and a member’s link from the other side to --add.';
 const MOVE_WITHOUT_DATA =
@@ -97,7 +99,8 @@ function forkStepOf(diagnosis: Diagnosis): string | null {
     return successorStepOf(diagnosis);
   if (advice === 'dismiss-fork')
     return 'The other side is now offline. If it is no longer needed, call dismissFork() in any member’s tab.';
-  // During an outage, `wait` and `ask-owner` can be about the missing voters.
+  // Check the phase too, because during an outage `wait` and `ask-owner` can refer to missing voters instead of the
+  // fork.
   if (advice === 'wait' && phase === 'ready')
     return 'Tabs on the other side have been asked to join this one.';
   if (advice === 'ask-owner' && (phase === 'ready' || fork?.kind === 'restored-backup'))
@@ -127,9 +130,9 @@ export function causeOf(error: unknown): string {
 }
 
 /**
- * Makes a text fit for the log or a command's output: one short line without control characters. Errors of Playwright
- * and of the app may quote links, so `redact` cuts each URL down to its origin. The next steps remove this room's
- * secret, and that of any member's (`c=`) or guest's (`g=`) link, even URL-encoded.
+ * Makes a string safe for the log or a command's output: one short line without control characters. Errors of
+ * Playwright and of the app may quote links, so `redact` cuts each URL down to its origin. The next steps remove this
+ * room's secret, and that of any member's (`c=`) or guest's (`g=`) link, even URL-encoded.
  */
 export function withoutSecrets(text: string, secret: string): string {
   return redact(text)

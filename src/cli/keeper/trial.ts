@@ -4,8 +4,9 @@ import { lastErrorOf, pollPage, type PageTiming } from './poll-page.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
 import { NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';
 
-// After a deploy of the app, `tabraft keep` opens a second page beside the one that serves a room. That is a *trial*. The
-// new page replaces the old one only once it has shown that it works, so a broken deploy does not take the room down.
+// After a deploy of the app, `tabraft keep` opens a second page alongside the one that serves a room. That is a
+// *trial*. The new page replaces the old one only once it has shown that it works, so a broken deploy does not take the
+// room down.
 
 /** A new page must work for this long. An app may hang or close its room just after it has opened it. */
 const MUST_WORK_MS = 2000;
@@ -20,7 +21,7 @@ const POLL_MS = 250;
 export class TrialSlots {
   constructor(private free = 2) {}
 
-  /** Takes a slot if one is free, and returns whether it has. */
+  /** Takes a slot. Returns false if none is free. */
   take(): boolean {
     if (this.free === 0) return false;
     this.free -= 1;
@@ -67,8 +68,8 @@ export async function verifyTrialPage(
 }
 
 /**
- * Why the new page cannot replace the serving one yet. It needs a quorum and the signaling server only if the serving
- * page has them. Null: it can. Throws if waiting cannot help.
+ * Returns why the new page cannot replace the serving page yet, or null if it can. The new page needs a quorum and the
+ * signaling server only if the serving page has them. Throws if waiting cannot help.
  */
 function obstacleOf({ diagnosis, roomActions }: OpenRoom, serving: Diagnosis | null): string | null {
   const { phase, signaling, actions } = diagnosis;

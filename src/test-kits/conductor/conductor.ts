@@ -11,13 +11,15 @@ import type { TestSession, SessionTab } from './session.ts';
 import type * as T from '../contract/types.ts';
 
 const POLL_MS = 20;
-/** How long `leader` and `ready` wait. */
+/** The timeout of `leader` and `ready`. */
 const MAX_WAIT_MS = 60_000;
 
 /** Fails to compile unless the kits have a method for every fault kind. */
 type RuleMethods<H> = Pick<T.Faults<H>, FaultKind>;
 
-/** The faults and the verdict of a test, for both kits. `H` is the test's handle of a tab. */
+/**
+ * Injects faults and verifies the history, for both the simulated and the Playwright kit. `H` is a test's tab handle.
+ */
 export abstract class Conductor<H extends object, S extends SessionTab = SessionTab>
   implements T.Faults<H>, RuleMethods<H>
 {
@@ -29,7 +31,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
   readonly #faults: BookedFault[] = [];
   readonly #nemeses = new Set<TabNemesis>();
 
-  /** `actions`: what the kit can do to a tab. */
+  /** `actions` lists the operations that this kit can perform on a tab, such as a reload. */
   constructor(
     readonly session: TestSession,
     private readonly actions: readonly MemberAction[],
@@ -151,7 +153,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     try {
       for (let round = 0; round === 0 || (deps.now() < endsAt && this.#nemeses.has(nemesis)); round += 1) {
         await work(round);
-        // Without this, work that never waits would stop virtual time.
+        // Sleep between rounds, so that virtual time advances even if `work` never waits.
         await deps.sleep(1);
       }
     } catch (error) {
@@ -284,7 +286,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     checkOptions(kind, filter, ['from', 'to', 'messages', 'probability']);
     const { from, to, ...rest } = filter;
     const ends = { ...(from && { from: this.#namesOf(from) }), ...(to && { to: this.#namesOf(to) }) };
-    // A tab that is undefined by mistake must not stand for all tabs.
+    // Reject an undefined or empty `from` or `to`, which would otherwise select all tabs by mistake.
     for (const end of ['from', 'to'] as const)
       if (end in filter && !ends[end]?.length)
         throw new TypeError(`${kind}: ${end}: expected at least one tab`);

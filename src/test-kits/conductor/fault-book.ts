@@ -9,7 +9,7 @@ import {
   type FaultView,
 } from '../contract/contract.ts';
 
-/** The rules or the block that one call has set. */
+/** The fault rules or the direct-path block created by one call, such as `partition`. */
 export interface BookedFault {
   readonly what: string;
   readonly ids: readonly string[];
@@ -26,7 +26,8 @@ export class FaultBook {
     const rules = given.map((rule): FaultRule => {
       const { from, to, messages, ...rest } = rule;
       const id = `${rule.kind}:${(this.#lastId += 1)}`;
-      // A tab's name is checked when the tab opens. It need not have the form of a member's name.
+      // Leave `from` and `to` out of the validation. They hold tab names, which are checked when a tab opens and need
+      // not be valid member names.
       const parsed = parseFaultRule({ ...rest, id });
       if (!parsed.ok) throw new TypeError(`${what}: ${parsed.problems.join('; ').replaceAll('rule.', '')}`);
       const problem = messages === undefined ? null : problemOfMessages(rule.kind, messages);

@@ -7,7 +7,10 @@ export interface TabOpenings {
   readonly statuses: readonly OpeningStatus[];
 }
 
-/** Says why the tab cannot fork its room. Null: it can. `others` are the other open tabs that are members of that room. */
+/**
+ * Returns why the tab cannot fork its room, or null if it can. `others` are the other open tabs that are members of
+ * that room.
+ */
 export function whyNoFork(tab: TabOpenings, others: readonly TabOpenings[]): string | null {
   const { name, browser, statuses } = tab;
   const [own] = statuses;

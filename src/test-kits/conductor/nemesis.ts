@@ -18,9 +18,9 @@ const ON_REQUEST = ['freeze', 'reload', 'block-direct'];
 const OF_NODES: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
 const MOMENTARY = ['restart', 'campaign', 'reload'];
 const NEED_THREE = ['majorities-ring', 'bridge'];
-/** These kinds leave guests out. */
+/** The fault kinds that apply only to voters, and never to guests. */
 const OF_VOTERS = ['majorities-ring', 'swizzle'];
-/** How soon a waiting nemesis notices that it must stop. */
+/** How often a waiting nemesis checks whether it must stop. */
 const POLL_MS = 100;
 
 type TabTarget = NemesisTarget & Pick<TabNemesis, 'block' | 'leave' | 'appTabs'>;
@@ -38,7 +38,10 @@ const BLOCK_DIRECT: TabFaultKind = {
   },
 };
 
-/** Ends a page, and opens it again later. The kit must know how to start the tab's app, or the test would wait forever. */
+/**
+ * Faults that close or crash a page and reopen it later. They affect only tabs whose app the kit can restart, because
+ * the test would otherwise wait forever.
+ */
 const PAGE_ENDS = (['close-tab', 'crash-tab'] as const).map((name): TabFaultKind => ({
   name,
   needs: ['open-tab'],
@@ -51,7 +54,7 @@ const PAGE_ENDS = (['close-tab', 'crash-tab'] as const).map((name): TabFaultKind
 
 /** A fault that a nemesis has injected. */
 export interface NemesisRecord {
-  /** Counts from 1, including the faults that were left out. */
+  /** The fault's sequence number, starting at 1. Faults that a replay skips are counted too. */
   readonly number: number;
   readonly what: string;
   /** The links to which its rules apply. */
@@ -83,17 +86,20 @@ export class TabNemesis implements NemesisTarget {
   members: readonly string[] = [];
   readonly records: NemesisRecord[] = [];
   readonly faultsInForce = new FaultsInForce();
-  /** The members that have no node. */
+  /** The names in `members` that belong to guests, which run no Raft node. */
   #guests: readonly string[] = [];
   readonly #booked: BookedFault[] = [];
   #hasActed = false;
   #lastNumber = 0;
-  /** Null: this nemesis is not replayed. `keep` has the numbers of the faults that take effect, or is null for all. */
+  /**
+   * The replay settings, or null if this nemesis is not replayable. `keep` lists the numbers of the faults to inject,
+   * or is null for all.
+   */
   #replay: { readonly keep: readonly number[] | null } | null = null;
   /** Whether a replay skips the current fault. A skipped fault takes as long as usual, but has no effect. */
   #isLeftOut = false;
   #links = new Set<string>();
-  /** `soon`: stop once a fault has had an effect, or else at the end of the current one. */
+  /** The pending stop request, if any. `soon` waits until a fault has had an effect or the current fault ends. */
   #stops: 'now' | 'soon' | null = null;
   #running: Promise<void> = Promise.resolve();
 
@@ -150,7 +156,7 @@ export class TabNemesis implements NemesisTarget {
     });
   }
 
-  /** Resolves once all its faults are healed. */
+  /** Stops the nemesis, and resolves once all its faults are healed. */
   async stop(when: 'now' | 'soon'): Promise<void> {
     if (this.#stops !== 'now') this.#stops = when;
     await this.#running;
@@ -172,7 +178,7 @@ export class TabNemesis implements NemesisTarget {
     return this.#isLeftOut ? [] : this.#book(this.session.book.add('nemesis', rules));
   }
 
-  /** Returns the ids that `clearRules` takes. */
+  /** Blocks direct paths. Returns the ids to pass to `clearRules` to unblock them. */
   async block(ends: Omit<DirectBlock, 'id'>): Promise<string[]> {
     return this.#isLeftOut ? [] : this.#book(this.session.book.block('nemesis', ends));
   }
@@ -218,7 +224,7 @@ export class TabNemesis implements NemesisTarget {
     return this.faultsInForce.repair();
   }
 
-  /** Numbers and records the faults of a kind. */
+  /** Wraps a fault kind so that each injection is numbered and added to `records`. */
   #recorded(kind: TabFaultKind): TabFaultKind {
     const { deps } = this.session;
     const inject: TabFaultKind['inject'] = async (run, voter) => {
@@ -236,7 +242,7 @@ export class TabNemesis implements NemesisTarget {
         atMs: deps.now(),
         endedAtMs: null as number | null,
       };
-      // A run may fail while a fault is still being injected.
+      // Record the fault before injecting it, because the run may fail during the injection.
       if (!isLeftOut) this.records.push(record);
       this.#isLeftOut = isLeftOut;
       this.#links = new Set();

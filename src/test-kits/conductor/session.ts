@@ -7,7 +7,7 @@ import { CallLog, hasSucceeded, isOfExecutor } from '../history/call-log.ts';
 import { KnownKeys } from '../history/keys.ts';
 import { checkHistories, type CheckedHistory } from '../history/verdict.ts';
 
-/** The newest events of each member that are kept, in their compact form. */
+/** The size limit of each member's encoded trace. Only the newest events are kept. */
 const TRACE_BYTES = 256 * 1024;
 /** How many keys each tab reads at the end. */
 const MAX_READ_BACK = 100;
@@ -18,11 +18,11 @@ export interface SessionTab {
   /** The same object for all tabs of one browser. */
   readonly browser: object;
   isOpen(): boolean;
-  /** Its page is frozen, or its device sleeps. */
+  /** Whether the tab's page is frozen or its device is asleep. */
   isSuspended?(): boolean;
-  /** The agents of its documents that can respond now. */
+  /** The test agents in the tab's documents, limited to those that can currently respond. */
   agents(): readonly AgentCalls[];
-  /** The kit can start the tab's app again in a new page. */
+  /** Whether the kit can restart the tab's app in a new page. */
   hasApp?(): boolean;
   /** Ends the page, and returns the function that loads a new one. */
   leave?(saysGoodbye: boolean): Promise<Undo>;
@@ -40,7 +40,7 @@ export interface TestSessionDeps {
   sleep(delayMs: number): Promise<void>;
   /** A real clock, for the checker's time limit. */
   realNow(): number;
-  /** The result of `GuestNetwork.digest` in the pages. */
+  /** Computes the same digest as `GuestNetwork.digest` does in the pages. */
   digestOf(text: string): string;
   /** Called when the test changes something, and when a call succeeds. */
   onProgress?(): void;
@@ -51,7 +51,7 @@ export class TestSession {
   readonly tabs: SessionTab[] = [];
   readonly book = new FaultBook();
   readonly log = new CallLog();
-  /** By member. */
+  /** The trace of each member, by member id. */
   readonly traces = new Map<string, MemoryTrace>();
   #pages = 0;
 
@@ -61,7 +61,7 @@ export class TestSession {
     return this.tabs.filter((tab) => tab.isOpen());
   }
 
-  /** Throws if another tab has the wanted name. */
+  /** Returns the name for a new tab: `wanted`, or a numbered default. Throws if it is invalid or already in use. */
   nameFor(wanted: string | undefined): string {
     const name: unknown = wanted ?? `tab ${this.tabs.length + 1}`;
     if (typeof name !== 'string' || !/^\p{L}/u.test(name))
@@ -71,7 +71,7 @@ export class TestSession {
     return name;
   }
 
-  /** Each document that a tab loads gets an uplink of its own. */
+  /** Creates the channel through which one newly loaded document reports to this session. */
   connect(tab: string): Uplink {
     const page = (this.#pages += 1);
     return {
@@ -103,7 +103,7 @@ export class TestSession {
     };
   }
 
-  /** Resolves once all nodes have the faults in force. */
+  /** Sends the active faults to all pages, and resolves once their nodes apply them. */
   async publish(): Promise<void> {
     await this.#tellAll((agent) => agent.setView(this.book.view));
   }
@@ -155,7 +155,7 @@ export class TestSession {
     return checkHistories(this.log, this.deps.clockErrorMs, () => this.deps.realNow());
   }
 
-  /** The first lines say which tab has run which member. */
+  /** Merges all members' traces into one string, headed by a legend of which tab runs each member. */
   mergedTrace(): string {
     const texts = [...this.traces].map(([member, trace]) => ({ member, text: trace.text() }));
     const legend = texts.map(({ member, text }) => {

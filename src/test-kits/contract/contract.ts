@@ -1,6 +1,6 @@
 /**
  * The messages between the three parts of a test kit. The conductor runs in the test. An agent runs in each page, and
- * reaches the page's workers. All of them are plain data.
+ * reaches the page's workers. All messages are plain data.
  */
 
 import type { Instruction } from '../../core/kv/instruction.ts';
@@ -24,13 +24,13 @@ export interface DirectBlock {
 
 /** The faults in force. Their rules name tabs, because a member gets its name only once it has joined. */
 export interface FaultView {
-  /** Increases with each view. */
+  /** Increases with each change, so that receivers can ignore an outdated view. */
   readonly version: number;
   readonly rules: readonly FaultRule[];
   /** The name of the tab that runs each member, by the member's id. */
   readonly tabs: Readonly<Record<string, string>>;
   readonly blocks: readonly DirectBlock[];
-  /** The name of the tab of each page, by the id under which the page connects. */
+  /** Maps the id that each page uses for its connections to the name of its tab. */
   readonly pages: Readonly<Record<string, string>>;
 }
 
@@ -71,7 +71,7 @@ export interface InitialItem extends ItemView {
 }
 
 export type KitNodeReport =
-  /** The rule has applied to a message for the first time, or the block to a pair of pages. */
+  /** Sent the first time that a rule affects a message, or a block affects a pair of pages. */
   | { readonly type: 'hit'; readonly rule: string }
   | { readonly type: 'founded'; readonly cluster: string; readonly items: readonly InitialItem[] }
   | { readonly type: 'trace'; readonly member: string; readonly chunk: TraceChunk };
@@ -82,7 +82,7 @@ export type Report = CallReport | KitNodeReport;
 export interface Uplink {
   /** Resolves once all other nodes know which tab runs this member. */
   register(member: string): Promise<Registration>;
-  /** Says that this tab connects under the id `page`. */
+  /** Tells the conductor that the page id `page` belongs to this tab. */
   introduce(page: string): Promise<unknown>;
   report(report: Report): void;
 }
@@ -91,11 +91,11 @@ export type KitNodeAction = 'pause' | 'resume' | 'campaign';
 /** `crash` ends the worker, and `restart` starts a new one. */
 export type TabAction = KitNodeAction | 'crash' | 'restart';
 
-/** What an agent can do to the node of a worker. */
+/** The methods through which a page's agent controls the node in a worker. */
 export interface NodeControl {
   setView(view: FaultView): unknown;
   act(action: KitNodeAction): unknown;
-  /** Reports the rest of the trace. */
+  /** Reports the trace events that have not been sent yet. */
   flush(): unknown;
 }
 
@@ -106,19 +106,19 @@ export const DIGEST = 'digest:';
 export interface OpeningStatus {
   readonly cluster: string;
   readonly invitation: string;
-  /** Null: it is a member. */
+  /** The state of a guest's invitation, or null for a member. */
   readonly guest: 'invited' | 'revoked' | null;
   readonly member: string | null;
   readonly isReady: boolean;
-  /** The term in which this tab leads a quorum. Null: it does not. */
+  /** The current term if this tab is a leader with a quorum, or null otherwise. */
   readonly leads: number | null;
   readonly message: string | null;
   readonly isForked: boolean;
   /** Whether this tab reaches fewer than a majority of the voters. */
   readonly lacksMajority: boolean;
-  /** The other tabs have no majority without this one. */
+  /** True if the other tabs have no majority without this one. */
   readonly isEssential: boolean;
-  /** The number of voters. 0: it is changing. */
+  /** The number of voters, or 0 while the set of voters is changing. */
   readonly voters: number;
   readonly maxVoters: number;
   /** This tab is a keeper, or is about to become one. */
@@ -128,7 +128,7 @@ export interface OpeningStatus {
   readonly unreachable: readonly string[];
 }
 
-/** What the conductor can ask of an agent. */
+/** The methods that the conductor can call on a page's agent. */
 export interface AgentCalls {
   setView(view: FaultView): Promise<void>;
   act(action: TabAction): Promise<void>;

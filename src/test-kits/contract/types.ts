@@ -4,13 +4,16 @@ import type { PresetName } from '../../instruments/proxy/presets.ts';
 
 /** Which messages between the tabs a fault applies to. */
 export interface MessageFilter<T> {
-  /** Absent: all tabs. */
+  /** The sending tabs. Defaults to all tabs. */
   readonly from?: T | readonly T[];
-  /** Absent: all tabs. */
+  /** The receiving tabs. Defaults to all tabs. */
   readonly to?: T | readonly T[];
-  /** Message types, such as `appendRequest` of nodes, `action`, `channel`, `claim` and `clock` of pages, or `guest`. Absent: all types. */
+  /**
+   * The message types to match: Raft messages such as `appendRequest`, page messages (`action`, `channel`, `claim` and
+   * `clock`), or `guest` for guest traffic. Defaults to all types.
+   */
   readonly messages?: readonly string[];
-  /** From 0 to 1. Absent: 1. */
+  /** The probability that a matching message is affected, from 0 to 1. Defaults to 1. */
   readonly probability?: number;
 }
 
@@ -47,28 +50,28 @@ export type NemesisFault =
 
 /** A fault in force. */
 export interface Fault {
-  /** Ends this fault, and leaves the others. */
+  /** Ends this fault. Other faults stay active. */
   heal(): Promise<void>;
 }
 
 export interface NemesisOptions {
-  /** Absent: all kinds except `block-direct`, `freeze` and `reload`. */
+  /** The kinds of fault to inject. Defaults to all except `block-direct`, `freeze` and `reload`. */
   readonly faults?: readonly NemesisFault[];
-  /** The work is repeated for this long. Absent: it runs once. */
+  /** How long to keep repeating `work`. By default, it runs once. */
   readonly durationMs?: number;
   /** Decides the order and the victims of the faults. */
   readonly seed?: number;
 }
 
-/** What `verify` has checked. */
+/** The result of `verify`. */
 export interface Verified {
-  /** The operations in the histories, the final reads included. */
+  /** The number of operations checked, including the final reads. */
   readonly operations: number;
 }
 
-/** Each call that starts a fault resolves once all nodes apply it. */
+/** Methods that inject faults and check the results. A call that starts a fault resolves once all nodes apply it. */
 export interface Faults<T> {
-  /** Cuts the groups off from each other. With one group, the other one has all remaining tabs. */
+  /** Cuts the groups off from each other. If only one group is given, the remaining tabs form a second one. */
   partition(...groups: (T | readonly T[])[]): Promise<Fault>;
   /** Cuts each tab off from all others, including those that open later. */
   isolate(...tabs: T[]): Promise<Fault>;
@@ -78,7 +81,7 @@ export interface Faults<T> {
   hold(filter?: MessageFilter<T>): Promise<Fault>;
   duplicate(filter?: MessageFilter<T>): Promise<Fault>;
   reorder(filter?: MessageFilter<T>): Promise<Fault>;
-  /** One of the lab's presets. */
+  /** Injects one of the lab's predefined network faults. */
   preset(name: PresetName, ...tabs: T[]): Promise<Fault>;
   /**
    * Blocks WebRTC between each of these tabs and all others, so that they use the signaling server's relay. Without tabs, it

@@ -17,9 +17,11 @@ export interface RecordedCall {
   readonly tab: string;
   readonly call: Call;
   readonly calledAt: CallMoment;
-  /** The clusters that may have got the call. A call can wait in its page while `startAnew` changes the cluster. */
+  /**
+   * The clusters that may have received the call. There can be several if `startAnew` ran while the call was queued.
+   */
   clusters: readonly string[];
-  /** Null: there is no response yet. */
+  /** The response and its time, or null while the call is pending. */
   ending: { readonly answer: Answer; readonly at: CallMoment } | null;
   /** When a lock's running callback last confirmed that it held the lock. */
   heldAt?: CallMoment;

@@ -49,7 +49,10 @@ function byTime({ at: one }: Step, { at: other }: Step): number {
   return compareMoments(one, other);
 }
 
-/** Shifts only steps that are close to another page's step. The rest keep their exact order within their page. */
+/**
+ * Moves calls earlier and responses later to allow for clock skew. It shifts only steps that are close in time to
+ * another page's step, so the rest keep their exact order within their page.
+ */
 function widened(steps: Step[], errorMs: number): Step[] {
   if (errorMs === 0) return steps;
   const hasNeighbour = ({ atMs, page }: CallMoment, from: number, direction: number): boolean => {
@@ -68,7 +71,10 @@ function widened(steps: Step[], errorMs: number): Step[] {
     .sort(byTime);
 }
 
-/** A process of a history has one operation at a time. A tab with more in flight gets more processes. */
+/**
+ * Assigns operations to the checker's processes. A process runs one operation at a time, so a tab with concurrent
+ * operations gets several.
+ */
 class Processes {
   readonly #running = new Map<TimedOperation, number>();
   /** For each client, whether each of its processes is busy. A process with an unknown outcome stays busy. */

@@ -4,7 +4,10 @@ import { isHidden } from '../../core/kv/reserved.ts';
 import type { InitialItem } from '../contract/contract.ts';
 import type { RecordedCall } from './call-log.ts';
 
-/** What the calls of one cluster say about its keys. The checker's model needs this for ranges, prefixes and JSON. */
+/**
+ * Collects the keys that one cluster's calls use, and how they use them. This is needed to express ranges, prefixes and
+ * JSON comparisons in the checker's model.
+ */
 export class KnownKeys {
   /** Every key that may have existed, sorted. */
   readonly all: readonly string[];
@@ -37,7 +40,7 @@ export class KnownKeys {
     this.written = [...written];
   }
 
-  /** Whether a read or a condition could tell that the key is there. */
+  /** Whether any read or condition covers the key. */
   isObserved(key: string): boolean {
     return this.#observed.has(key) || [...this.#ranges.values()].some((range) => isWithin(range, key));
   }
@@ -46,7 +49,10 @@ export class KnownKeys {
     return this.#withVersions.has(key);
   }
 
-  /** The checker compares strings. So values that are compared as JSON get their object keys sorted. */
+  /**
+   * Normalizes a value for the checker, which compares strings. Values that are compared as JSON get sorted object
+   * keys.
+   */
   valueOf(key: string, text: string): string {
     if (!this.#comparedAsJson.has(key)) return text;
     try {

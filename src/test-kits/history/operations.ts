@@ -21,7 +21,7 @@ export interface TimedOperation {
   readonly client: string;
   readonly asked: RecordedRequest;
   readonly calledAt: CallMoment;
-  /** Null: the outcome is unknown. */
+  /** The operation's outcome and end time, or null if the outcome is unknown. */
   readonly ending: {
     readonly at: CallMoment;
     readonly type: 'ok' | 'fail';
@@ -82,7 +82,8 @@ function ofWrite(
 ): TimedOperation[] {
   const { tab: client, calledAt, ending } = recorded;
   const write = { client, asked: transact(transactionOf(instructions, keys)), calledAt };
-  // The model has no conditions on ranges. So it accepts any conflict, and ranges.ts checks the applied ones.
+  // The checker's model has no range conditions. A write that has one and was not applied is treated as failed, and
+  // ranges.ts checks the writes that were applied.
   const hasRange = instructions.some(({ op }) => op === 'ASSERT_RANGE');
   const hasLost = hasRange && ending?.answer.outcome === 'written' && !ending.answer.applied;
   if (ending?.answer.outcome === 'failed' || hasLost)
@@ -100,7 +101,9 @@ function ofWrite(
   return [{ ...write, ending: { at: ending.at, type: 'ok', answer } }, ...expiries];
 }
 
-/** An ephemeral key may be deleted at any time after it was set. */
+/**
+ * Models an ephemeral key's expiry as a delete with an unknown outcome, which may happen at any time after `calledAt`.
+ */
 function expiry(
   client: string,
   condition: StoreCondition & { key: string },
@@ -157,7 +160,7 @@ export function transactionOf(instructions: readonly Instruction[], keys: KnownK
   return { if: conditions, then, else: otherwise };
 }
 
-/** A read without a response changes nothing, and is omitted. */
+/** Translates a read for the checker. A read without a result has no effect, so it is omitted. */
 function ofRead(recorded: RecordedCall, { of }: CallOf<'read'>, keys: KnownKeys): TimedOperation[] {
   const { tab: client, calledAt, ending } = recorded;
   if (ending?.answer.outcome !== 'read') return [];
@@ -170,7 +173,8 @@ function ofRead(recorded: RecordedCall, { of }: CallOf<'read'>, keys: KnownKeys)
       ending: { at: ending.at, type: 'ok', answer: value === undefined ? {} : { value } },
     },
   ];
-  // The model's prefixes do not hide reserved keys.
+  // The library hides reserved keys from prefix reads, but the model does not. Use the model's prefix read only if no
+  // key is hidden.
   const hides = (prefix: string): boolean =>
     keys.all.some((key) => key.startsWith(prefix) && isHidden(key, prefix));
   if ('limit' in of && items.length < of.limit && boundsOfPrefix(of.from).to === of.to && !hides(of.from)) {
@@ -190,7 +194,7 @@ function ofRead(recorded: RecordedCall, { of }: CallOf<'read'>, keys: KnownKeys)
   return read(transact({ if: covered.map((each) => ({ key: each, value: values.get(each) ?? null })) }));
 }
 
-/** A read that has reached its limit says nothing about the keys after its last one. */
+/** Returns the known keys that a range read covers. If it reached its limit, it covers none after its last result. */
 function coveredBy(range: KeyRange, items: readonly ItemView[], { all }: KnownKeys): string[] {
   const last = items.length < range.limit ? undefined : items.at(-1)?.key;
   const isReached = (key: string): boolean =>
@@ -199,8 +203,8 @@ function coveredBy(range: KeyRange, items: readonly ItemView[], { all }: KnownKe
 }
 
 /**
- * A lock counts as held until the last moment at which its holder confirmed it. A holder learns of a steal late, so a
- * confirmation counts only up to the call of the first steal that may have hit it.
+ * Translates a lock request for the checker. The lock counts as held until its holder last confirmed it. A holder
+ * learns of a steal late, so that period ends no later than the call of the first steal that may have taken the lock.
  */
 function ofLock(
   recorded: RecordedCall,
@@ -226,7 +230,10 @@ function ofLock(
   ];
 }
 
-/** A steal that was sent once and granted can only have hit holders with a lower token. */
+/**
+ * Whether this steal may have taken the lock from the holder of `token`. A steal that was sent once and granted affects
+ * only holders with a lower token than its own.
+ */
 function maySteal({ call, ending }: RecordedCall, name: string, token: number): boolean {
   if (call.f !== 'acquire' || call.name !== name) return false;
   const answer = ending?.answer;

@@ -7,7 +7,7 @@ import { transactionOf } from './operations.ts';
 
 type Version = Pick<ItemView, 'key' | 'value' | 'revision'>;
 
-/** Checks that each read's result fits its request, whatever the state was. Returns null if it finds no violation. */
+/** Checks that each read returned only keys that its request allows. Returns the first violation, or null. */
 export function problemOfResults(calls: readonly RecordedCall[]): string | null {
   for (const { tab, call, ending } of calls) {
     if (call.f !== 'read' || ending?.answer.outcome !== 'read') continue;
@@ -31,9 +31,10 @@ function mismatchOf(request: readonly string[] | KeyRange, found: readonly strin
 }
 
 /**
- * Checks the revisions of all reads; the linearizability search knows only those of whole prefixes. A read must return
- * the revision of a write of that value, and none older than a call had returned before the read began. A write with
- * an unknown outcome may have any revision. `errorMs` is the maximum clock skew. Returns null if it finds no violation.
+ * Checks the revisions that reads returned, because the linearizability search checks them only for whole-prefix reads.
+ * Each revision must belong to a write of that value, and must not be older than one that any call returned before the
+ * read began. A write with an unknown outcome may have any revision. `errorMs` is the maximum clock skew. Returns the
+ * first violation, or null.
  */
 export function problemOfRevisions(
   calls: readonly RecordedCall[],
@@ -62,7 +63,7 @@ export function problemOfRevisions(
       const { key, revision } = version;
       newest.set(key, Math.max(revision, newest.get(key) ?? 0));
       const floor = floors.get(recorded)?.[at];
-      // A cluster whose version has no revisions returns 0.
+      // Skip revision 0, which reads return if the cluster version does not support revisions.
       if (floor === undefined || revision === 0) continue;
       const read = `A read of ${recorded.tab} returned the key "${key}" at revision ${revision}`;
       if (!written.has(idOf(version)) && !written.has(idOf({ ...version, revision: 0 })))
@@ -91,7 +92,7 @@ function stepsOf(calls: readonly RecordedCall[], errorMs: number): Step[] {
   return steps.sort((one, other) => compareMoments(one.at, other.at));
 }
 
-/** What a read has returned, or what a write may have stored. An unknown revision is 0. */
+/** Returns the entries that a read returned or a write may have stored. An unknown revision is given as 0. */
 function versionsOf({ call, ending }: RecordedCall, keys: KnownKeys): readonly Version[] {
   const answer = ending?.answer;
   if (answer?.outcome === 'read') return answer.items;

@@ -19,7 +19,10 @@ export interface CheckedHistory {
   readonly violation?: string | null;
 }
 
-/** `errorMs`: how far the clocks of two pages may differ. `now` is a real clock, in milliseconds. */
+/**
+ * Checks each cluster's history. `errorMs` is the maximum clock skew between pages. `now` is a real clock, in
+ * milliseconds.
+ */
 export function checkHistories(log: CallLog, errorMs: number, now: () => number): CheckedHistory[] {
   return [...log.byCluster()].flatMap(([cluster, calls]): CheckedHistory[] => {
     const initial = log.founded.get(cluster);
@@ -40,7 +43,7 @@ export function checkHistories(log: CallLog, errorMs: number, now: () => number)
   });
 }
 
-/** Null: the history is linearizable. */
+/** Describes why the history failed its check, or returns null if it passed. */
 export function problemOf({ result, violation = null }: CheckedHistory): string | null {
   if (result === null)
     return 'The history cannot be checked: its cluster was created outside this test, so its initial state is not known.';

@@ -61,7 +61,10 @@ export class PageAgent implements AgentCalls {
     );
   }
 
-  /** Records the reads of a guest that is about to connect. Its members record its presence and its actions. */
+  /**
+   * Records the reads of a guest that is about to connect. Its presence and action writes are recorded by the members
+   * that perform them.
+   */
   attachGuest<V>(guest: Guest<V>, options: unknown): TestedGuest {
     const tested = new TestedGuest(guest, options);
     this.#guests = [...this.#guests.filter(({ status }) => status !== null), tested];
@@ -121,7 +124,7 @@ export class PageAgent implements AgentCalls {
     const readers = this.#open().filter(
       ({ cluster, tab }) => cluster.status.hasQuorum && tab.supervisor.keys.clusterId === clusterId,
     );
-    // A failed read is recorded as failed, and proves nothing.
+    // Ignore read errors. They are recorded in the history as failures, which do not affect the verdict.
     await Promise.allSettled(readers.flatMap(({ data }) => keys.map((key) => data.items([key], {}))));
   }
 
@@ -132,8 +135,8 @@ export class PageAgent implements AgentCalls {
 
   async startApart(): Promise<void> {
     for (const { cluster, tab } of this.#open()) {
-      // Fault rules do not stop the page from asking others whether they have a majority, so mute its mesh. The
-      // successor gets a new one.
+      // `startAnew` asks the other pages whether they have a majority, and fault rules do not block that query. Mute
+      // the mesh so that they cannot be asked. The successor room gets a new mesh.
       const { mesh = null } = tab.supervisor.run ?? {};
       if (mesh === null) throw new Error('stageFork: the tab’s node has stopped.');
       const send = mesh.send.bind(mesh);
@@ -161,7 +164,8 @@ export class PageAgent implements AgentCalls {
         answer: (answer) => uplink.report({ ...stamp(), type: 'answer', answer }),
         hold: (signal) => {
           const report = (type: 'held' | 'released' = 'held'): void => {
-            // Reading `aborted` checks the lease, so the lock was still held when the clock was read.
+            // Take the timestamp first. Reading `aborted` checks the lease, so if it is false, the lock was held at
+            // that time.
             const stamped = stamp();
             if (!signal.aborted) uplink.report({ ...stamped, type });
           };

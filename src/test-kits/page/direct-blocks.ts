@@ -19,7 +19,7 @@ export class DirectBlocks {
   setView(view: FaultView): void {
     const former = this.#view;
     this.#view = view;
-    // A mesh dials again when it is notified. So it is notified only when the blocks change.
+    // Notify the meshes only if the blocks have changed, because each notification makes them redial.
     if (responsesOf(view) !== responsesOf(former)) for (const mesh of this.#meshes) this.#tell(mesh);
   }
 
@@ -39,7 +39,7 @@ export class DirectBlocks {
     mesh.blockDirect((page) => this.#isBlocked(mesh.self, page));
   }
 
-  /** A page that is not introduced yet may belong to any tab. It counts as blocked until its tab is known. */
+  /** Whether the direct path between two pages is blocked. A page whose tab is not yet known matches every block. */
   #isBlocked(self: string, page: string): boolean {
     const { blocks, pages } = this.#view;
     const own = pages[self];
@@ -57,7 +57,7 @@ function joins({ one, other }: DirectBlock, from: string | undefined, to: string
   return has(one, from) && has(other, to);
 }
 
-/** Equal for views that block the same pages. */
+/** Returns a comparison key that is equal for views that block the same pages. */
 function responsesOf({ blocks, pages }: FaultView): string {
   return blocks.length === 0 ? '' : JSON.stringify([blocks, pages]);
 }

@@ -79,7 +79,9 @@ export class TestedNode implements NodeControl {
   }
 }
 
-/** A backup has reserved keys, such as the timers of actions. */
+/**
+ * Lists all entries of a replica, including reserved keys such as action timers, which a restored backup can contain.
+ */
 function itemsOf({ values }: Replica): InitialItem[] {
   return ['', RESERVED]
     .flatMap((prefix) =>

@@ -8,7 +8,7 @@ import { NO_FAULTS, PAGE_MESSAGES, type FaultView } from '../contract/contract.t
 
 const MAX_KEPT_MESSAGES = 10_000;
 
-/** The proxy addresses members. Here, these are the ids of pages. */
+/** A page message in the form that the fault proxy expects. Despite their type, `from` and `to` hold page ids. */
 interface Routed {
   readonly from: MemberId;
   readonly to: MemberId;
@@ -35,7 +35,8 @@ export class PageFaults {
         clock: deps.clock,
         nameOf: (page) => this.#view.pages[page] ?? null,
         send: ({ from, to, message }) => {
-          // A restart of the node ends its connections, together with the messages that wait on them.
+          // Drop a delayed message if the node has restarted, because the restart closed the connection that carried
+          // it.
           if (from === topics.page) transmit(to, message);
           return true;
         },
@@ -49,7 +50,7 @@ export class PageFaults {
         from: topics.page as MemberId,
         to: page as MemberId,
         type: topic === REQUEST_TOPIC || topic === RESPONSE_TOPIC ? 'action' : topic,
-        // The sender may change the body while the message waits.
+        // Copy the message, because the sender may mutate it while it is delayed.
         message: JSON.parse(JSON.stringify(message)) as TopicMessage,
       });
     };

@@ -72,12 +72,17 @@ export function recordReads(data: Pick<SharedData<unknown>, 'items'>, begin: Beg
   };
 }
 
-/** The add-on for actions reads the executor's record now and then, even in an idle tab. */
+/**
+ * Whether a read is only for the executor's record, which the actions add-on reads periodically, even in an idle tab.
+ */
 export function isUpkeep(of: Parameters<SharedData<unknown>['items']>[0] | string): boolean {
   return [of].flat().every((key) => key === EXECUTOR_KEY);
 }
 
-/** Returns the same promise, so that recording changes no order. `onEnd` gets null if it rejects. */
+/**
+ * Calls `onEnd` with the result of `work`, or with null if it rejects. Returns the original promise, so that recording
+ * does not change the order in which callbacks run.
+ */
 function followed<T>(work: Promise<T>, onEnd: (result: T | null) => void): Promise<T> {
   work.then(onEnd, () => onEnd(null));
   return work;

@@ -25,7 +25,7 @@ export class TestedGuest {
     this.data = data;
   }
 
-  /** Null: it is closed. */
+  /** The guest's status, or null once it has closed. */
   get status(): OpeningStatus | null {
     const { phase, message } = this.guest.status;
     if (phase === 'closed') return null;

@@ -14,7 +14,7 @@ export class WireFaults {
   #introduction: 'due' | 'sent' | 'done' = 'due';
   readonly #random: Random;
 
-  /** `page` differs for each page of a test. */
+  /** `page` is an id that is unique among the pages of a test. */
   constructor(
     private readonly page: string,
     private readonly uplink: Uplink,
@@ -82,12 +82,15 @@ export class WireFaults {
 }
 
 interface Arrival {
-  /** Null: the wire has closed. */
+  /** The received message, or null to signal that the wire has closed. */
   readonly text: string | null;
   state: 'lost' | 'late' | 'due';
 }
 
-/** Each end sends its page id as the first message, because a member cannot otherwise tell which page connected. */
+/**
+ * A wire that applies the fault rules to incoming messages. Each end sends its page id as the first message, because a
+ * member cannot otherwise tell which page connected.
+ */
 class FaultyWire implements Wire {
   onText: (text: string) => void = () => undefined;
   onPath: () => void = () => undefined;

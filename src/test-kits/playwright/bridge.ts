@@ -4,14 +4,17 @@ import type { AgentCalls, NodeControl, Registration, Report } from '../contract/
 
 /** The global function through which each page calls the test. */
 export const BINDING = '__tabraftReport';
-/** The page's `AgentCalls`. */
+/** The name of the global that holds the page's `AgentCalls`. */
 export const AGENT = '__tabraftAgent';
-/** True in the pages of `openKeeper`. */
+/** The name of a global that is true in pages opened by `openKeeper`. */
 export const KEEPER = '__tabraftKeeper';
 /** The test serves the instrumented worker here, on whatever origin asks for it. */
 export const WORKER_PATH = '/__tabraft__/worker.js';
 
-/** `document` differs for each load of each frame. A message with a `member` gets a `Registration`. */
+/**
+ * A message from a page to the test. `document` identifies one load of one frame. The test responds to a message that
+ * has `member` with a `Registration`.
+ */
 export type PageMessage = { readonly document: string } & (
   { readonly reports: readonly Report[] } | { readonly member: string } | { readonly page: string }
 );

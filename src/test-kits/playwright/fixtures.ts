@@ -3,9 +3,11 @@ import { attachEvidence } from './evidence.ts';
 import { Pages, type KitScripts } from './pages.ts';
 import type { TabraftFixtures } from './types.ts';
 
-/** A hanging page must not prevent a failed test from writing its evidence. */
+/**
+ * How long to wait for the pages' last reports, so that a hung page cannot keep a failed test from saving its evidence.
+ */
 const FLUSH_LIMIT_MS = 3000;
-/** The final reads and the checker do not count toward the test's own timeout. */
+/** The time limit for the final reads and the checker, which do not count toward the test's own timeout. */
 const TEARDOWN_MS = 120_000;
 const MAX_SEED = 1_000_000;
 

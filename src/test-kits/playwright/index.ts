@@ -1,9 +1,9 @@
-/** `tabraft/playwright`: docs/testing/your-app.md. */
+/** The entry point of `tabraft/playwright`. See docs/testing/your-app.md. */
 
 import { fileURLToPath } from 'node:url';
 import { createTest, type TabraftTest } from './fixtures.ts';
 
-/** scripts/package/build-kits.mjs puts these files beside the built module. */
+/** Resolves a browser script, which scripts/package/build-kits.mjs puts in a folder next to the built module. */
 const beside = (name: string): string => fileURLToPath(new URL(`playwright/${name}`, import.meta.url));
 
 /** Playwright's `test`, with the fixture `tabraft`. */

@@ -54,7 +54,10 @@ function isChange(report: Report): boolean {
   return report.type === 'call' && report.call.f !== 'read';
 }
 
-/** Other messages must not wait, because a data channel can be transferred only in the task that created it. */
+/**
+ * Whether a message to the worker carries calls. Other messages must not be delayed, because a data channel can be
+ * transferred only in the task that created it.
+ */
 function hasCalls(message: unknown): boolean {
   return message instanceof Uint8Array || (Object(message) as { type?: unknown }).type === 'lock';
 }

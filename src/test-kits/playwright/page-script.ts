@@ -19,8 +19,8 @@ const bridge = globalThis as unknown as Bridge;
 const documentId = crypto.getRandomValues(new Uint32Array(2)).join();
 const isDateReal = String(Date.now).includes('[native code]');
 /**
- * The real date, which is the same in all pages of a machine. A test may fake `Date` later, or may have done so already. A new
- * file always has the real date.
+ * Returns the real time, which all pages on a machine share, even if the test fakes `Date`. If `Date` is already faked,
+ * it uses the timestamp of a new `File`, which always comes from the real clock.
  */
 const now = isDateReal ? Date.now.bind(Date) : (): number => new File([], '').lastModified;
 const outbox = new ReportOutbox((reports) => bridge[BINDING]({ document: documentId, reports }));
@@ -35,7 +35,7 @@ function startWorker(): NodeWorker {
   const worker = new Worker(new URL(WORKER_PATH, location.origin), { type: 'module', name: 'tabraft' });
   const { test } = wrap<WorkerCalls>(worker) as unknown as WorkerCalls;
   const terminate = worker.terminate.bind(worker);
-  /** A worker that has ended never responds. */
+  /** Resolves when the worker is terminated, so that calls to it do not wait forever. */
   const ended = new Promise<void>((resolve) => {
     worker.terminate = () => {
       terminate();

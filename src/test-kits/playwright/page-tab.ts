@@ -3,7 +3,10 @@ import type { AgentCalls, Uplink } from '../contract/contract.ts';
 import type { TestSession, SessionTab } from '../conductor/session.ts';
 import { AGENT, type Bridge, type PageMessage } from './bridge.ts';
 
-/** Playwright's error when the document of a call is gone. The next document registers itself. */
+/**
+ * Matches Playwright's errors for a call to an unloaded document. They are harmless, because the next document
+ * registers itself.
+ */
 const GONE =
   /context was destroyed|has been closed|Target crashed|Page crashed|was detached|Cannot find context/i;
 
@@ -15,14 +18,14 @@ export class PageTab implements SessionTab {
       await this.page.reload();
     },
   };
-  /** By document. */
+  /** The uplink of each document, by document id. */
   readonly #uplinks = new Map<string, Uplink>();
   /** The frames that have started a node. */
   readonly #frames = new Set<Frame>();
   #hasCrashed = false;
 
   constructor(
-    /** It can change until the page has loaded the app. */
+    /** The tab's name, which can change until the page has loaded the app. */
     public name: string,
     private readonly page: Page,
     private readonly session: TestSession,

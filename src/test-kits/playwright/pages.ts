@@ -7,7 +7,7 @@ import { PageTab } from './page-tab.ts';
 import { loginOf, type StorageState } from './saved-login.ts';
 import type { PageOptions, Tabraft } from './types.ts';
 
-/** `Date.now` counts whole milliseconds, and Firefox adds up to one more of jitter. */
+/** The maximum clock skew between pages: `Date.now` rounds to milliseconds, and Firefox adds up to 1 ms of jitter. */
 const CLOCK_ERROR_MS = 2;
 
 const IS_LAB =
@@ -56,7 +56,7 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
       route.fulfill({
         path: this.scripts.worker,
         contentType: 'text/javascript',
-        // A page that is cross-origin isolated starts no worker without this.
+        // A cross-origin isolated page refuses to start a worker without this header.
         headers: { 'Cross-Origin-Embedder-Policy': 'require-corp' },
       }),
     );
@@ -109,7 +109,10 @@ export class Pages extends Conductor<Page, PageTab> implements Tabraft {
     }
   }
 
-  /** Throws if the test still waits for a cluster. Playwright's default timeout ends a test before that wait does. */
+  /**
+   * Throws a descriptive error if the test is still waiting for a page to open a cluster. Playwright's default test
+   * timeout expires before that wait can report its own error.
+   */
   explainTimeout(): void {
     const [page] = this.#awaited;
     if (page !== undefined)

@@ -4,7 +4,7 @@ import type { BrowserContextOptions } from '@playwright/test';
 /** Playwright's `storageState` option: a saved state, or the path of its file. */
 export type StorageState = NonNullable<BrowserContextOptions['storageState']>;
 type SavedState = Exclude<StorageState, string>;
-/** Playwright's types omit the databases and files. */
+/** An origin's saved state, including the IndexedDB and OPFS fields that Playwright's types omit. */
 type SavedOrigin = SavedState['origins'][number] & {
   readonly indexedDB?: readonly Named[];
   readonly opfs?: readonly { readonly path: string }[];

@@ -50,7 +50,7 @@ export class AppTime {
       now: () => page?.now() ?? time.now,
       deviceNow: () => page?.deviceNow() ?? EPOCH_MS + time.now,
       after: (delayMs, callback, repeats) => {
-        // Only the test's own waits are progress, because a page or an interval may go on forever.
+        // Only the test's own one-shot timers count as progress, because page timers and intervals may repeat forever.
         if (page === null && !repeats) running.onProgress(delayMs);
         else running.onActivity(delayMs);
         return page?.after(delayMs, callback) ?? this.#afterInTest(delayMs, callback);

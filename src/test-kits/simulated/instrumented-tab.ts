@@ -15,7 +15,7 @@ import type { AppTime } from './app-time.ts';
 import type { RunningTime } from './running-time.ts';
 import { showAction, type ShownCall } from './timeline.ts';
 
-/** Where `withActions` keeps a cluster's runtime and the object that it returns. */
+/** The symbol under which `withActions` stores its runtime and its return value on a cluster. */
 const ACTIONS = Symbol.for('tabraft/actions');
 
 type Run = (name: string, ...args: unknown[]) => Promise<unknown>;
@@ -34,7 +34,7 @@ function wrapActions(cluster: object, wrap: (run: Run) => Run): void {
 
 /** The date of the trace at virtual time zero. */
 const EPOCH_MS = Date.UTC(2030, 0);
-/** A pending action counts as activity this often. */
+/** How often a pending action is reported as activity, which keeps virtual time running. */
 const PENDING_MS = 10_000;
 
 export interface TabDeps {

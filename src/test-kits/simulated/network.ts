@@ -38,7 +38,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
   readonly #network: TabNetwork;
   readonly #appTime: AppTime;
   readonly #tabs: SimulatedTab[] = [];
-  /** Separate from the platform's generator, so that the test's draws change no delay. */
+  /** Separate from the platform's generator, so that a test's random numbers do not change the simulated delays. */
   readonly #random: Random;
   readonly #uplink: UplinkOptions | null;
   #isClosed = false;
@@ -59,7 +59,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     if (seed > MAX_SEED) throw new TypeError(`seed: expected at most ${MAX_SEED}, received ${seed}`);
     const latency = options.latencyMs === undefined ? {} : { networkMs: spanOf(options.latencyMs) };
     const network = new TabNetwork({ seed, ...latency, hasUnevenLinks: unevenLatency }, nextTask);
-    // Invalid options throw here, and not with the first browser.
+    // Validate the uplink options now, instead of when the first browser opens.
     uplinkLimitOf('uplink', uplink, network.time.random);
     const running = new RunningTime(network.time);
     const session = new TestSession({
@@ -121,7 +121,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
         tab.onReload = open;
         await open();
         tabs.push(tab);
-        // One after the other, so that the first tab is the member A and the leader.
+        // Open the tabs one at a time, so that the first becomes member A and the leader.
         await this.ready(tabs);
       }
     } finally {
@@ -202,7 +202,7 @@ function spanOf(given: number | DurationRange): DurationRange {
   return [countOf('latencyMs', min), countOf('latencyMs', max, Number(min))];
 }
 
-/** Adds what the library needs and jsdom lacks. It replaces nothing. */
+/** Polyfills the globals that the library needs and jsdom lacks. Existing globals are left unchanged. */
 function completeGlobals(): void {
   const globals = globalThis as Record<string, unknown>;
   globals['TextEncoder'] ??= TextEncoder;

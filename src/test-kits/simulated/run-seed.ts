@@ -4,7 +4,10 @@ import { SimulatedNetwork } from './network.ts';
 import { showRecorded, timelineOf, type ShownCall } from './timeline.ts';
 import type { ExploreOptions, Scenario } from './types.ts';
 
-/** The first fault comes at most this long after the cluster has formed, so that it meets calls at every stage. */
+/**
+ * The maximum delay from the cluster's formation to the first fault. The delay is random, so that faults hit calls at
+ * every stage.
+ */
 const MAX_START_MS = 100;
 const POLL_MS = 5;
 /** After the last fault, the tabs get this long to elect a leader for the final reads. */
@@ -47,7 +50,7 @@ async function play(network: SimulatedNetwork, nemesis: TabNemesis, scenario: Sc
     startNemesis(network, nemesis).catch(reject);
     void network.sleep(LIMIT_MS).then(() => reject(new Error(STUCK)));
   });
-  /** Later calls are the reads of `verify`. */
+  /** The time at which `verify` started. Calls after it are the kit's final reads, not the scenario's. */
   let verifiedAtMs = Infinity;
   const work = async (): Promise<number> => {
     await scenario(network);

@@ -1,14 +1,17 @@
 import { scheduler } from 'node:timers/promises';
 import type { VirtualTime } from '../../sim/platform/device/virtual-time.ts';
 
-/** Like `setImmediate`, which a test runner may have faked even in `node:timers`, and before the kit is loaded. */
+/**
+ * Schedules a real task. It avoids `setImmediate`, which a test runner may have faked before the kit loaded, even in
+ * `node:timers`.
+ */
 export function nextTask(callback: () => void): void {
   void scheduler.yield().then(callback);
 }
 
-/** Time continues for this long after a page's last activity. An election and the end of a lease fit into it. */
+/** How long virtual time keeps running after a page's last activity: long enough for an election and a lease expiry. */
 const AFTERMATH_MS = 30_000;
-/** Pages may retry forever. Time stops when the test has done nothing for this long, and no call has succeeded. */
+/** Virtual time stops after this long without a test action or a successful call, because pages may retry forever. */
 const STALLED_MS = 600_000;
 
 /**
@@ -42,7 +45,7 @@ export class RunningTime {
     this.onActivity(forMs);
   }
 
-  /** A page has done something, which may be a retry. */
+  /** Keeps virtual time running after a page's activity. This does not count as progress, because it may be a retry. */
   onActivity(forMs = 0): void {
     this.#idleAt = Math.max(this.#idleAt, this.time.now + forMs + AFTERMATH_MS);
     if (!this.#isRunning && !this.#isClosed) void this.#run();

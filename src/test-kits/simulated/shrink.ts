@@ -1,10 +1,10 @@
-/** The replays of one failure end after this many, or once they have taken this much virtual time. */
+/** The limits on shrinking one failure: the number of replays, and their total virtual time. */
 const MAX_REPLAYS = 24;
 const MAX_VIRTUAL_MS = 1_200_000;
 
-/** What shrinking needs to know of a run. */
+/** The parts of a run's result that shrinking uses. */
 interface Replayed {
-  /** The numbers of the faults that it has injected. */
+  /** The sequence numbers of the faults that the run injected. */
   readonly numbers: readonly number[];
   readonly endedAtMs: number;
 }

@@ -7,9 +7,9 @@ export interface Home {
   command(tool: string, args?: string): string;
   /** The command that starts the server. */
   readonly serverCommand: string;
-  /** A note appended to the help for `--json`, if that option alone does not suppress all other output. */
+  /** Help text for `--json` that explains how to suppress other output, such as npm's. May be empty. */
   readonly aboutJson: string;
-  /** Where a reader finds a page of docs/. */
+  /** Returns the location of a page in docs/, for use in messages. */
   doc(page: string): string;
 }
 
@@ -18,7 +18,7 @@ export interface Home {
  * package, and the entries in scripts/tools build them on demand.
  */
 export interface ToolAssets {
-  /** The configuration of a server that gets no `--config`. Null: the built-in one. */
+  /** The configuration file to use without `--config`, or null for the built-in settings. */
   readonly configFile: string | null;
   /** Returns the directory of the built page. */
   page(): Promise<string>;

@@ -8,7 +8,7 @@ import { commandLine, installedCommand } from '../../common/start-options.mjs';
 import { loadPlaywright } from '../../drive/playwright.ts';
 import type { Home, TimelineFiles, ToolAssets } from './home.ts';
 
-/** The package finds itself by its name, because the build decides which file this code is in. */
+/** The package's root. It is resolved by package name, because the build may put this code in any folder. */
 const ROOT = dirname(createRequire(import.meta.url).resolve('tabraft/package.json'));
 
 export const PAGE_DIR = join(ROOT, 'dist');
@@ -36,7 +36,7 @@ export const HOME: Home = {
   doc: (page) => `docs/${page} in the package`,
 };
 
-/** The installed package has everything built. It never downloads or installs anything. */
+/** The prebuilt assets of the installed package. Nothing is downloaded or installed on demand. */
 export const PACKAGE_ASSETS: ToolAssets = {
   configFile: null,
   page: () => Promise.resolve(PAGE_DIR),

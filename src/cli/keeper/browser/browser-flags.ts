@@ -11,7 +11,7 @@ const FEATURE_FLAGS = ['--enable-features=', '--disable-features='];
 
 /**
  * The flags that `tabraft keep` adds to Chromium's command line, after the `earlier` ones. Chromium uses only the last
- * `--enable-features` and `--disable-features`, so these two repeat the earlier features.
+ * `--enable-features` and `--disable-features`, so the returned flags also include the features listed in `earlier`.
  */
 export function keepersFlags(earlier: readonly string[]): string[] {
   const own = [...BROWSER_ARGS, NO_EVICTION];

@@ -13,9 +13,9 @@ const POLL_MS = 100;
 const LOCK_FILES = ['SingletonLock', 'SingletonSocket', 'SingletonCookie'];
 
 /**
- * Called before `tabraft keep` starts its browser, and after it closes it. The last one may still be closing, or hang.
- * This waits for it, kills it if necessary, and removes its stale lock. The caller holds the profile's lock, so no other
- * command starts one.
+ * Waits for the profile's previous browser to exit, kills it if it hangs, and removes its stale lock. Called before
+ * `tabraft keep` starts its browser, and after it closes it. The caller holds the profile's lock, so no other command
+ * can start a browser meanwhile.
  */
 export async function endFormerBrowser(pidFile: string, folder: string, clock: Clock): Promise<void> {
   const pid = Number(await textOf(pidFile));
@@ -25,7 +25,7 @@ export async function endFormerBrowser(pidFile: string, folder: string, clock: C
     await sleep(clock, POLL_MS);
   }
   if (await isLockHeld(folder)) throw new Error('Another Chromium process is using the profile.');
-  // Chromium never takes over a lock with another host's name, and each new container has a new name.
+  // Remove the lock here, because Chromium never takes over one from another host name, which each new container has.
   for (const name of LOCK_FILES) await rm(join(folder, name), { force: true });
 }
 
@@ -34,7 +34,10 @@ async function usesFolder(pid: number, folder: string): Promise<boolean> {
   return (await textOf(`/proc/${pid}/cmdline`)).includes(`--user-data-dir=${folder}`);
 }
 
-/** Whether a live Chromium holds the folder's lock. It listens on the lock's socket. An unexpected error counts as held. */
+/**
+ * Whether a live Chromium holds the folder's lock. The holder listens on the lock's socket, so this tries to connect.
+ * An unexpected error counts as held.
+ */
 async function isLockHeld(folder: string): Promise<boolean> {
   const path = await readlink(join(folder, 'SingletonSocket')).catch(() => null);
   if (path === null) return false;

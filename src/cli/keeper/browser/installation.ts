@@ -2,11 +2,11 @@ import { resolve } from 'node:path';
 import { findChromium, findHeadlessShell } from '../../common/system-browsers.mjs';
 import { loadPlaywright, type Playwright } from '../../drive/playwright.ts';
 
-// What the keeper needs on its machine, and what it says if something is missing. The manual has the same steps.
+// Finds the keeper's dependencies, and explains how to install missing ones. The manual lists the same steps.
 
 const SEE_MANUAL = 'See docs/keepers.md in the package.';
 
-/** An ordinary dependency survives `npm ci`, also with `--omit=dev`. */
+/** Recommends a regular dependency, because `npm ci --omit=dev` would remove a development dependency. */
 const INSTALL_PLAYWRIGHT = `The keeper needs it in your project:
   npm install playwright-core
 ${SEE_MANUAL}`;
@@ -18,7 +18,7 @@ ${SEE_MANUAL}`;
 
 export const NO_SANDBOX = `Chromium’s sandbox cannot start. Debian: install ${DEBIAN_PACKAGES}. Ubuntu: install Google Chrome, and set CHROMIUM_PATH to it. Docker: pass a seccomp profile that allows user namespaces. ${SEE_MANUAL}`;
 
-/** Orphans become children of process 1, and Node cannot wait for a child that it has not started. */
+/** A warning for a keeper that runs as process 1. It inherits orphaned processes, which Node cannot reap. */
 export const NO_INIT = `The keeper is process 1, so exited browser processes will remain as zombies. Run it under an init process such as tini. ${SEE_MANUAL}`;
 
 /**

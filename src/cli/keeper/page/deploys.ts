@@ -24,17 +24,19 @@ export interface LoadedPage {
   fetch(url: string, headers: Record<string, string>): Promise<ServedFile>;
 }
 
-/** A comment is matched so that the scripts in it are skipped. */
+/**
+ * Matches scripts and `modulepreload` links. It also matches HTML comments, so that commented-out scripts are skipped.
+ */
 const ELEMENTS =
   /<!--[^]*?-->|<script\b((?:"[^"]*"|'[^']*'|[^"'>])*)>[^]*?<\/script|<link\b[^>]*modulepreload[^>]*/gi;
 const ATTRIBUTES = /([^\s=]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|(\S*))/g;
-/** A script element of any other type is a data block, which the browser does not run. */
+/** Matches the script types that count as code. Any other type marks a data block, which the browser does not run. */
 const CODE_TYPE = /^(?:|module|importmap|(?:text|application)\/(?:x-)?(?:java|ecma)script)$/i;
 const NONCE = /\snonce=["']?([^\s"'>]+)/i;
 /** These statuses are not errors for a script, because a deploy may remove the previous version's scripts. */
 const REMOVED = [403, 404, 410];
 
-/** One digest for each piece of code in a file. The text of a page, its data and its nonce do not count. */
+/** Returns one digest per piece of code in a file. For HTML, it ignores text content, data blocks and the CSP nonce. */
 export function digestsOf(kind: CodeFile['kind'], text: string): string[] {
   const pieces = kind === 'script' ? [text] : codeIn(text.replaceAll(NONCE.exec(text)?.[1] ?? '', ''));
   return pieces.map((piece) => createHash('sha256').update(piece).digest('base64'));
@@ -62,9 +64,9 @@ export class DeployWatch {
   readonly #cache = new WeakMap<CodeFile, { readonly etag: string; readonly digests: readonly string[] }>();
 
   /**
-   * One periodic check. Returns the digests of the code that the page lacks. Code counts once two checks in a row have
-   * found it, because a token or a time in a script differs each time. Null: the next check will tell. Throws if a file
-   * cannot be fetched, unless another file has new code that counts.
+   * Returns the digests of the code that the server has and the page lacks. Two consecutive checks must find the same
+   * code, because a script may embed a token or timestamp that changes on every request. Returns null if that
+   * confirmation is pending. Throws if a file cannot be fetched, unless another file has confirmed new code.
    */
   async findNewCode(page: LoadedPage): Promise<readonly string[] | null> {
     const { code } = page;

@@ -32,8 +32,8 @@ export interface ActionsAgent {
   /** Counts and reports the requests of newer clients. Call it before the app calls `withActions`. */
   watchCallers(room: object, onNewer: () => void): void;
   /**
-   * Finds out whether the room has ever had actions, which this page must then have too. Each poll of an open room
-   * calls it, also if the app has not called `withActions`. If the room cannot be read, it returns the last result.
+   * Checks whether the room has ever had actions, in which case this page must provide them too. Called on each poll of
+   * an open room, even if the app has not called `withActions`. Returns the previous result if the room cannot be read.
    */
   find(room: object, diagnosis: Diagnosis): Promise<ActionsFindings>;
 }
@@ -80,8 +80,8 @@ export function installActionsAgent(
       ownVersion = actions?.version ?? Infinity;
       // `highestVersion` is the value of `versionKey`. Only a page with actions reports it.
       if (typeof actions?.highestVersion === 'number') known = 'some';
-      // `some` is final. `none` is checked at each poll, because a member may add actions. The first read needs a
-      // quorum.
+      // Skip the read if actions were already found, or if the room is not ready, because the first read needs a
+      // quorum. `none` is rechecked on each poll, because a member may add actions.
       if (known === 'some' || phase !== 'ready') return { roomActions: known, newerRequests };
       const seam = Reflect.get(room, Symbol.for(name)) as MemberSeam;
       // After the first read, this tab's replica is recent enough.

@@ -31,7 +31,7 @@ export type PageState =
   | OpenRoom;
 
 export interface KeeperAgent {
-  /** The app's library has called the hook, so it is new enough. `stopOlderLibrary` reads this. */
+  /** True once the app's library has called the hook, which shows `stopOlderLibrary` that it supports keepers. */
   isHookCalled: boolean;
   /**
    * Sets the state `failed`, and returns the error to throw at the app. The page must not join as an ordinary member

@@ -11,7 +11,7 @@ interface PausedResponse {
   readonly responseHeaders?: readonly { readonly name: string; readonly value: string }[];
 }
 
-/** The scripts of workers have the type `Other`. */
+/** The DevTools resource types that can contain code. Worker scripts have the type `Other`. */
 const CODE_TYPES = ['Document', 'Script', 'Other'] as const;
 const MAX_CODE_FILES = 500;
 
@@ -35,7 +35,7 @@ export class PageCode {
     this.#frameId = (await session.send('Page.getFrameTree')).frameTree.frame.id;
     session.on('Fetch.requestPaused', (response) => {
       const resume = () => session.send('Fetch.continueRequest', { requestId: response.requestId });
-      // These calls fail if the page has closed, or has cancelled the request.
+      // Ignore errors, which occur if the page has closed or has cancelled the request.
       this.#record(response)
         .finally(resume)
         .catch(() => undefined);
@@ -53,7 +53,7 @@ export class PageCode {
   async #record(response: PausedResponse): Promise<void> {
     const { requestId, request, frameId, resourceType, responseStatusCode: status = 0 } = response;
     const { url } = request;
-    // A missing script throws no error in the page, but may be why the app does not start.
+    // Report a missing script here. It throws no error in the page, but may be why the app does not start.
     if (resourceType === 'Script' && status >= 400)
       this.onError(`The script ${new URL(url).pathname} returned status ${status}.`);
     if (status !== 200 || !url.startsWith(`${this.origin}/`) || frameId !== this.#frameId) return;
@@ -61,7 +61,7 @@ export class PageCode {
     if (resourceType === 'Other' && !type.includes('javascript')) return;
     const kind = resourceType === 'Document' ? 'document' : 'script';
     if (kind === 'document') this.files = [];
-    // If the page navigates during the `await`, this file must not get into the new document's list.
+    // Capture the list now, so that a navigation during the `await` cannot put this file in the new document's list.
     const { files } = this;
     const { body, base64Encoded } = await this.session.send('Fetch.getResponseBody', { requestId });
     const text = new TextDecoder().decode(Buffer.from(body, base64Encoded ? 'base64' : 'utf8'));

@@ -25,10 +25,10 @@ const COLLECT_AFTER_BYTES = 8e6;
 const silenced = new WeakSet<Session>();
 
 /**
- * Frees what the browser and Playwright keep of a page for a debugger: logged and thrown objects, and each request with
- * its body. Playwright has no public way to stop recording requests. If its internals change, they are recorded again.
- * The polls of the page call this, so it also reaches workers that start later. `own` is the command's DevTools session
- * with the page.
+ * Frees the debugging data that the browser and Playwright retain for a page: logged and thrown objects, and requests
+ * with their bodies. Request recording can be disabled only through Playwright's internals, so it stays on if those
+ * change. Called while polling the page, so that it also covers workers that start later. `own` is the keeper's own
+ * DevTools session with the page.
  */
 export function freeDebugData(page: Page, own: CDPSession): void {
   own.send('Runtime.discardConsoleEntries').catch(() => undefined);
@@ -43,7 +43,7 @@ function playwrightSessionsOf(page: Page): Iterable<Session> {
     const sessions = (page as Internals)._connection?.toImpl?.(page)?.delegate?._networkManager?._sessions;
     return sessions?.keys() ?? [];
   } catch {
-    // `toImpl` throws a TypeError once the page has ended. The poll itself then reports why it has.
+    // `toImpl` throws a TypeError once the page has ended. The poll itself then reports the cause.
     return [];
   }
 }

@@ -2,9 +2,9 @@ import type { Page } from 'playwright';
 import { deriveKeys, lastSuccessor, type CatalogEntry } from '../../../library/keep.ts';
 
 // Lists and deletes the rooms in the browser of `tabraft keep`. The page's library does that, through the app's pending
-// call of `openCluster`. Release 0.5.0 cannot, so for such a page these functions use that release's storage directly. A
-// *catalog* is the database that lists an app's rooms. A *successor* is the room by which `startAnew` has replaced
-// another.
+// call of `openCluster`. The library of release 0.5.0 lacks these operations, so for its pages these functions access
+// the storage directly. A *catalog* is the database that lists an app's rooms. A *successor* is the room by which
+// `startAnew` has replaced another.
 
 interface Catalog {
   readonly app: string;
