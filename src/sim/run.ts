@@ -23,7 +23,7 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   if (algorithm === 'rest') return runIdle(options);
   if (algorithm === 'uplink') return runUplink(options);
   const world = createWorld({ ...options, algorithm });
-  // The result and its hash are those of the part that a link to the seed replays.
+  // Take the result and its hash before the idle check, because a lab link to the seed replays only this part.
   const result = await playWorld(world, seed);
   const violation = result.violation ?? (result.isLost ? null : await checkIdleWorld(world));
   return { ...result, violation: violation && { ...violation, detail: withNames(violation.detail) } };

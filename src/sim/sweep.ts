@@ -56,7 +56,7 @@ export interface SweepResult {
   readonly coverage: Readonly<Record<string, number>>;
   /** The first run that violated an invariant. It ends the sweep. */
   readonly failure: RunResult | null;
-  /** What the sweep did not cover. Such a sweep proves little, even without a failure. */
+  /** The expected events that the sweep never produced. If there are any, passing proves little. */
   readonly shortcomings: readonly string[];
 }
 
@@ -69,7 +69,7 @@ const MIN_OPERATIONS_PER_SEED = 50;
 const MIN_OPERATIONS_AFTER_EVENTS = 20;
 /** The `rest` workload makes few calls, because each one wakes the room. */
 const MIN_IDLE_OPERATIONS = 2;
-/** What must happen in every sweep, besides all kinds of faults. */
+/** The events that every sweep must produce, in addition to all kinds of faults. */
 const MUST_HAPPEN = [
   'late-delivery',
   'lost-write',
@@ -265,7 +265,7 @@ export interface MutantOptions {
   readonly maxSeeds: number;
   /** The name of a single mutant to run. */
   readonly only?: string;
-  /** Absent: each mutant's own. */
+  /** The profile to run. Defaults to each mutant's own. */
   readonly profile?: SweepProfile | undefined;
   readonly from: number;
   /** Called after every seed. False ends all sweeps, and the result leaves this mutant out. */

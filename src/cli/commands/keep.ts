@@ -23,7 +23,7 @@ import { TaskJournal } from '../keeper-commands/task-journal.ts';
 import { KEEP_HELP, parseKeepCommand, type KeepCommand } from './keep-options.ts';
 import { exitStatusOf } from './usage.ts';
 
-// The user's working directory. The command later changes to the profile's folder, so that the lock's socket can have a
+// The command changes its working directory to the profile's folder, so that the lock's socket can have a
 // relative path: socket paths are limited to about 100 bytes.
 
 const STOP_TIMEOUT_MS = 5000;

@@ -23,7 +23,7 @@ const TIMEOUT_MS = 15_000;
 /** With this timeout, many calls end as `unknown` while an executor still has them. */
 const SHORT_TIMEOUT_MS = 1200;
 
-/** What the tabs of one app share. */
+/** The state shared by all tabs of one app. */
 export interface Deploy {
   readonly ledger: Ledger;
   /** The version that a tab gets when it opens the cluster. */
@@ -41,7 +41,7 @@ interface Call {
   /** The ledger's positions at the start of the call, and at its end. */
   readonly from: number;
   to: number;
-  /** Null: the call has not ended. */
+  /** The call's result or error, or null while it is pending. */
   end: Answer | Pick<ClusterError, 'outcome'> | null;
 }
 
@@ -74,7 +74,8 @@ export class ActionClient {
     this.#actions = withActions(cluster, {
       version: this.version,
       timeoutMs: this.#timeoutMs,
-      // A frozen page must not fail an action: its timer would be deleted without firing.
+      // Use a long deadline. Otherwise freezing a page could time out a timer's action, and the timer would be deleted
+      // without firing.
       deadlineMs: 600_000,
       actions: {
         act: (tx: ActionScope<string>, deed: RuleCall, _ballast?: string) => this.#execute(tx, deed),
@@ -84,7 +85,7 @@ export class ActionClient {
     this.#watchNotes();
     void browseViews(app, this.#actions, () => (app.chance(0.5) ? SEATS : RULED));
     referee.finalChecks.push(() => this.#checkCalls());
-    // A receipt can expire only if its tab rarely calls, or awaits each call.
+    // Some clients call rarely or await each call, because only then can their receipts expire.
     const awaits = app.chance(0.6);
     app.keepCalling([1, app.chance(0.2) ? 25_000 : 3000], () => {
       if (awaits && this.#pendingActions > 0) return;
@@ -175,7 +176,7 @@ export class ActionClient {
       if (delayMs === null) tx.cancel(timer);
       else tx.schedule(timer, { action: 'act', args: [{ id, kind: 'ring', timer }], at: tx.now + delayMs });
     }
-    // A timer must be due by both clocks that an action can read.
+    // For a timer, use the earlier of the two clocks that an action can read, because it must be due by both.
     const now = deed.kind === 'ring' ? Math.min(tx.now, this.app.cluster.now()) : tx.now;
     const executor = { pages: this.#pages, version: this.version, now, arrivedAt: tx.arrivedAt };
     return this.#perform(tx, deed, executor, tx.isPrediction);
@@ -194,7 +195,7 @@ export class ActionClient {
       entries.map(({ key, value }) => [key, value]),
     );
     const numbered = deed.kind === 'save' ? entries.map((entry) => ({ ...entry })) : [];
-    // Other writes and faults come between the reads and the commit.
+    // Sometimes pause, so that other writes and faults happen between the reads and the commit.
     if (!isPrediction && app.chance(0.1)) await app.pause([1, 200]);
     for (const [key, value] of Object.entries(writes))
       if (value === null) tx.delete(key);
@@ -235,13 +236,19 @@ export class ActionClient {
     if (isAction) app.referee.note(`action ${describe(call.end)}`);
   }
 
-  /** Each cell takes a condition and a write. The receipt and the journal take a few more instructions. */
+  /**
+   * Whether the call may exceed the limit on instructions per commit. Each cell needs a condition and a write, and the
+   * receipt and journal key need a few more.
+   */
   #mayBeTooLarge(deed: RuleCall): boolean {
     const { commitInstructions = Infinity } = this.app.referee.limits;
     return deed.kind === 'fill' && 2 * deed.cells + 8 > commitInstructions;
   }
 
-  /** Gives each call its earliest possible position. If that order fails, every order does. */
+  /**
+   * Checks that the calls took effect in call order, by assigning each its earliest possible position in the ledger. If
+   * this greedy assignment fails, no other can succeed.
+   */
   #checkCalls(): void {
     const { referee } = this.app;
     const { ledger } = this.deploy;
@@ -265,7 +272,10 @@ export class ActionClient {
     }
   }
 
-  /** A rejected call leaves no trace in the keys. The model must reject it in the same way while it is pending. */
+  /**
+   * Returns the ledger positions during the call at which the model rejects it with the same result. A rejected call
+   * writes nothing, so the log does not show its position.
+   */
   #rejectingPositions({ deed, from, to }: Call, result: string): number[] {
     return Array.from({ length: to - from + 1 }, (_, at) => from + at).filter((position) => {
       const decision = this.deploy.ledger.decideAt(position, deed);
@@ -273,7 +283,7 @@ export class ActionClient {
     });
   }
 
-  /** Only this tab appends to its notes. So a note may leave the view only if its call ends with an error. */
+  /** Checks that a note disappears from the view only if its call fails. Only this tab writes to its list of notes. */
   #watchNotes(): void {
     const { app } = this;
     const { referee } = app;

@@ -22,8 +22,9 @@ interface Member {
 }
 
 /**
- * One of several timers never returns, and the users replace each page that it blocks. In half of the runs, another
- * page crashes meanwhile. This room has its own network, because no other workload can run in a blocked page.
+ * A scenario in which one timer's action never returns, and the users replace each page that it blocks. In half of the
+ * runs, another page crashes meanwhile. This room has its own network, because no other workload can run in a blocked
+ * page.
  */
 export class BlockedRoom {
   readonly #members = new Map<SimTab, Member>();
@@ -76,7 +77,8 @@ export class BlockedRoom {
 
   async #check(healthy: readonly string[]): Promise<void> {
     const check = (holds: boolean, detail: string): void => this.referee.check(holds, 'blocks', detail);
-    // A page that crashes may be the only one that knew of the first executor.
+    // Allow one more blocked page per crash, because the crashed page may have been the only one that knew about the
+    // first blocked executor.
     const isOver = this.#blocks <= 2 + this.#crashes;
     check(isOver, `the timer has blocked ${this.#blocks} pages`);
     check(this.#failed.has(LOOP), 'no tab has learned that the timer has failed');
@@ -93,7 +95,7 @@ export class BlockedRoom {
     }
   }
 
-  /** The node of a blocked page may keep running, or the whole device may hang. */
+  /** Simulates an infinite loop by freezing the page. Half of the time, the whole device hangs, including its node. */
   #block(tab: SimTab): Promise<never> {
     const { time } = this.network;
     this.#blocks += 1;

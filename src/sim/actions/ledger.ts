@@ -59,12 +59,12 @@ export class Ledger {
     return this.#states.length - 1;
   }
 
-  /** Returns the key that the run must write. */
+  /** Registers a run, and returns the journal key that the run must write to show that it was committed. */
   add(run: Run): string {
     return `${JOURNAL}${this.#runs.push(run) - 1}`;
   }
 
-  /** What the call would decide at a position. */
+  /** Returns the model's decision for the call, given the state at `position`. */
   decideAt(position: number, deed: RuleCall): RuleDecision {
     const reads = readsOf(deed);
     const all = [...(this.#states[position] ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
@@ -86,7 +86,8 @@ export class Ledger {
       .map(({ key }) => Number(key.slice(JOURNAL.length)))
       .sort((a, b) => a - b)
       .flatMap((number) => this.#runs[number] ?? []);
-    // A timer that fails leaves no run, so its place among the runs of its entry is not known.
+    // Skip the arrival check if a timer failed in this entry. A failed timer records no run, so its order among the
+    // other runs is unknown.
     const hasFailure = changes.some(({ key }) => key === FAILURES);
     for (const run of runs) {
       if (!hasFailure) this.#checkArrival(run);
@@ -102,8 +103,9 @@ export class Ledger {
   }
 
   /**
-   * Only the executor's record keeps a call from running again once its receipt is gone. A wrong record seldom does harm in a
-   * run, because receipts age within seconds there, and the next deletion corrects it.
+   * Checks that the executor's record covers all deleted receipts. Once a receipt is gone, only that record keeps its
+   * call from running again. The check is direct because a wrong record rarely has a visible effect in a simulation,
+   * where the next deletion corrects it within seconds.
    */
   #checkDeletedReceipts(changes: readonly StoredChange[]): void {
     for (const { key, value, revision } of changes.filter((each) => each.key.startsWith(RECEIPTS_PREFIX))) {

@@ -40,7 +40,7 @@ interface KeysRead {
 
 type Found = readonly (readonly [key: string, value: string])[];
 
-/** What a rule has decided. Null deletes a key. A rejection writes nothing. */
+/** The outcome of a rule. In `writes`, null deletes a key. A rejection writes nothing. */
 export interface RuleDecision {
   readonly result: string;
   readonly writes: Readonly<Record<string, string | null>>;
@@ -72,7 +72,7 @@ export function readsOf(deed: RuleCall): readonly string[] | KeysRead {
   }
 }
 
-/** Each result shows all that the rule has read, so any stale read changes it. */
+/** Applies a rule to the entries that it read. The result includes those entries, so any stale read changes it. */
 export function decide(deed: RuleCall, found: Found): RuleDecision {
   const result = JSON.stringify(found);
   const values = new Map(found);

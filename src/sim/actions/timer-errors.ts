@@ -4,7 +4,7 @@ import { REJECTED } from './rules.ts';
 
 /** Checks what an app's `onTimerError` gets. */
 export class TimerErrors {
-  /** The message of a rule's error is the id of the call that set the timer. */
+  /** The ids of the calls whose timers were reported as failed. A rule uses that id as its error message. */
   readonly #reported = new Set<string>();
   /** How many timers had already failed when the tab got its first state. It need not report those. */
   #earlier = Infinity;
@@ -37,7 +37,8 @@ export class TimerErrors {
         ? referee.hasStruck('storage-full')
         : code === 'conflict' && !referee.isCalmSince(0);
     referee.check(hasCause, 'fires', `a timer has failed: ${message}`);
-    // The ledger cannot tell this failure from that of a rule.
+    // Stop requiring reports of the failures so far, because the ledger cannot tell this one from an error thrown by a
+    // rule.
     this.#earlier = this.ledger.failedTimers.length;
   }
 }

@@ -6,7 +6,7 @@ import type { ScheduledFault, ScheduledFaultKind, TabTransition } from './fault-
 interface Aim {
   /** One of these faults is injected first, to trigger the transition. */
   readonly causes: readonly ScheduledFaultKind[];
-  /** Half of the aimed faults have this kind, which takes away what the transition depends on. */
+  /** The kind of fault most likely to disrupt the transition. Half of the aimed faults use it. */
   readonly sharpest: ScheduledFaultKind;
 }
 
@@ -35,7 +35,7 @@ const KINDS: readonly ScheduledFaultKind[] = [
   'overtaken',
 ];
 
-/** Each aimed fault comes with its cause. All begin before `untilMs`. */
+/** Draws aimed faults, each paired with a fault that triggers its transition. All start before `untilMs`. */
 export function drawAimedFaults(
   seed: number,
   transitions: readonly TabTransition[],
@@ -53,7 +53,7 @@ export function drawAimedFaults(
     .filter(() => nextFraction(random) < 0.5)
     .flatMap((aim) => {
       const { causes, sharpest } = AIMS[aim];
-      // A long fault outlasts the time limits that a seed has lowered.
+      // Make some faults long enough to exceed the time limits that the seed has lowered.
       const isLong = nextFraction(random) < 0.2;
       const atMs = nextInteger(random, 1000, isLong ? untilMs / 2 : untilMs);
       const kinds = nextFraction(random) < 0.5 ? [sharpest] : KINDS;

@@ -32,7 +32,7 @@ export const REGISTER_FAULT_KINDS = ['move-registers'] as const;
 export const LAST_FAULT_KIND = 'late-return';
 /** With a shipped profile, links also close and reopen, and a greeting from a tab's earlier release arrives late. */
 export const LINK_FAULT_KINDS = ['reconnect', 'stale-greeting'] as const;
-/** With the room's profile, the votes move for a while, often to a sole voter. */
+/** A fault of the `room` profile that temporarily changes the set of voters, often to a single voter. */
 export const MOVE_VOTES_KIND = 'move-votes';
 /** The kinds of faults in runs of whole tabs. */
 export const TAB_FAULT_KINDS = [
@@ -103,7 +103,7 @@ export type ScheduledFaultKind =
   | typeof LAST_FAULT_KIND
   | typeof SERIES_FAULT_KIND;
 
-/** The moments at which a fault may aim: in all runs of whole tabs, in those with actions, and in those with guests. */
+/** The transitions that an aimed fault can target. Runs with actions or guests extend this list. */
 export const TAB_TRANSITIONS = ['path-switch', 'time-request', 'start', 'departure'] as const;
 export const ACTION_TRANSITIONS = [
   ...TAB_TRANSITIONS,

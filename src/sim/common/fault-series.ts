@@ -9,7 +9,7 @@ interface Series {
 }
 
 const TAKEOVERS: Series = { kinds: ['leader-closes'], forMs: [300, 2000] };
-/** An outage outlasts an election timeout. */
+/** Each outage lasts longer than an election timeout. */
 const OUTAGES: Series = { kinds: ['all-offline', 'all-offline', 'server-down'], forMs: [2500, 6000] };
 const OTHERS: Series = {
   kinds: ['worker-crash', 'link-reset', 'storage-full', 'sleep', 'freeze', 'reopen'],
@@ -47,8 +47,8 @@ export function drawSeries(
 
   const absence = { ...draw(ABSENCES), atMs: startMs, forMs: atMs + forMs - startMs };
   if (!transitions.includes('action-call')) return [absence, ...faults];
-  // A tab is most vulnerable when its call has arrived but the response has not: about one network delay after the
-  // call.
+  // Aim the absence at about one network delay after an action call, when the call has arrived but its response has
+  // not.
   const aimed = { ...absence, aim: 'action-call', strength: 0.55 + 0.15 * absence.strength } as const;
   return [aimed, { ...draw(['burst']), atMs: startMs, forMs: 0 }, ...faults];
 }

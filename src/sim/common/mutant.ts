@@ -21,7 +21,7 @@ export interface Mutant {
   readonly breaks: string;
   /** The bug, and where it was found. */
   readonly bug: string;
-  /** The profile whose options or faults the bug needs. Absent: released seeds reveal it too. */
+  /** The profile whose options or faults are needed to expose the bug. Defaults to `released`. */
   readonly profile?: 'lab' | 'room';
   /** Random faults almost never produce the order of events that this bug needs, so sweeps of mutants skip it. */
   readonly needsExplorer?: true;
@@ -39,7 +39,7 @@ export interface Mutant {
   /** Changes the behavior of an OPFS log's two files. Only some runs use OPFS logs. */
   readonly files?: (files: LogFiles) => LogFiles;
   readonly machine?: (inner: InnerMachine) => SessionMachine;
-  /** Changes what a node knows of the chunks of its snapshots. Only some runs have chunks. */
+  /** Replaces a node's index of its stored snapshot chunks. Only some runs store snapshots in chunks. */
   readonly pieces?: () => StoredChunks;
   /** Rules of the registers. The simulator looks for such a bug in runs that use registers. */
   readonly registerRules?: Partial<RegisterRules>;

@@ -1,4 +1,7 @@
-/** Faults that a page causes for its node. Only the shipped profiles have them, so that released seeds replay. */
+/**
+ * Faults that a page causes for its node. The `released` profile omits them, so that the seeds of earlier releases
+ * replay unchanged.
+ */
 
 import { createRandom, drawOne, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import {
@@ -46,7 +49,10 @@ function drawMoves(random: Random, fromMs: number): ScheduledFault[] {
   return faults;
 }
 
-/** A membership change takes only a few milliseconds, so faults at random times would rarely hit one. */
+/**
+ * Draws faults close to the membership change at `atMs`. The change takes only a few milliseconds, so randomly timed
+ * faults would rarely hit it.
+ */
 function drawFaultsAround(random: Random, atMs: number): ScheduledFault[] {
   const faults: ScheduledFault[] = [];
   if (nextFraction(random) < 0.5)

@@ -22,7 +22,7 @@ import { drawSeries } from './fault-series.ts';
 import { drawPageFaults } from './page-faults.ts';
 
 /**
- * What the clients use. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
+ * The workloads. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
  * ephemeral keys, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs. `days`: whole
  * tabs, whose users come and go for several days. `guests`: whole tabs, which invite guests and revoke their invitations.
  * `waits`: whole tabs, whose calls are timed on slow networks and after absences. `copies`: whole tabs, whose browsers are
@@ -52,7 +52,7 @@ export function isOfTabs(algorithm: SimAlgorithm | null): algorithm is TabAlgori
   return algorithm === 'tabs' || algorithm === 'guests' || isScripted(algorithm);
 }
 
-/** These runs play a script of events, and have no schedule of faults. */
+/** Whether the workload follows a script of events instead of a fault schedule. */
 export function isScripted(algorithm: SimAlgorithm | null): algorithm is (typeof SCRIPTED)[number] {
   return SCRIPTED.some((each) => each === algorithm);
 }
@@ -71,7 +71,7 @@ export interface Mix {
    */
   readonly limits: { readonly maxMembers: number; readonly maxChildren: number } | null;
   readonly clients: number;
-  /** One more client makes several writes at a time at one node. */
+  /** Whether an extra client sends bursts of concurrent writes to one node. */
   readonly hasBursts: boolean;
   readonly keys: number;
   readonly thinkMs: number;
@@ -86,7 +86,7 @@ export interface Mix {
   readonly pendingRequests: number;
   /** The size limit of the state. In some runs it is so low that the cluster rejects writes. */
   readonly maxStateBytes: number;
-  /** The size of the chunks in which snapshots are taken and stored. Null: they are taken at once. */
+  /** The chunk size for capturing and storing snapshots, or null to capture each snapshot in one piece. */
   readonly chunkBytes: number | null;
   /** Messages cross the network as bytes, encoded by the production codec. */
   readonly codec: boolean;
@@ -133,7 +133,7 @@ export function drawFaults(
   profile: ProfileName = 'released',
 ): ScheduledFault[] {
   const random = createRandom(seed ^ 0x5eed);
-  // Each event of such a run depends on the ones before it, so there is no schedule to shrink.
+  // A scripted run has no fault schedule to shrink, because each of its events depends on the earlier ones.
   if (isScripted(algorithm)) return [];
   if (algorithm === 'tabs' || algorithm === 'guests')
     return drawFaultsOfTabs(seed, random, algorithm === 'guests').sort((a, b) => a.atMs - b.atMs);
@@ -146,7 +146,7 @@ export function drawFaults(
   return faults.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** The faults of a seed whose numbers, counted from 1, are in `keep`. Undefined: all. */
+/** Returns the seed's faults whose 1-based numbers are in `keep`, or all of them if `keep` is undefined. */
 export function keptFaults(
   seed: number,
   algorithm: SimAlgorithm,
@@ -184,7 +184,7 @@ export function hasUnevenLinks(seed: number): boolean {
   return seed % 9 >= 6;
 }
 
-/** A lease or a receipt expires only during a long fault that no other fault cuts short. */
+/** Draws two long faults, one after the other. Leases and receipts expire only during a long, uninterrupted fault. */
 function drawLastingFaults(seed: number, random: Random): ScheduledFault[] {
   return [0, 1].map((turn) => ({
     kind:
@@ -202,7 +202,7 @@ function drawLastingFaults(seed: number, random: Random): ScheduledFault[] {
 function drawTabFaults(seed: number, random: Random): ScheduledFault[] {
   if (hasLastingFaults(seed)) return drawLastingFaults(seed, random);
   const kinds = [...TAB_FAULT_KINDS, ...TIMING_FAULT_KINDS].filter(() => nextFraction(random) < 0.25);
-  // In these runs, a browser has several tabs.
+  // `close-for-good` needs a browser with several tabs, which these seeds have.
   if (seed % 6 === 1 || seed % 6 === 3) kinds.push('close-for-good', 'close-for-good');
   return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 1, 8) }, () => ({
     kind: drawOne(random, kinds) ?? 'reload',
@@ -217,7 +217,8 @@ function drawTabFaults(seed: number, random: Random): ScheduledFault[] {
 function drawPathFaults(seed: number): ScheduledFault[] {
   const random = createRandom(seed ^ 0x9a75);
   if (hasLastingFaults(seed) || isCalm(seed) || ![3, 4, 5, 6].includes(seed % 11)) return [];
-  // With all kinds in one run, few circuits would last until a direct link replaces them.
+  // Use only one kind besides `direct-broken`. With all kinds in one run, few circuits would last until a direct link
+  // replaces them.
   const own = PATH_FAULT_KINDS[Math.floor(seed / 11) % PATH_FAULT_KINDS.length] ?? 'direct-broken';
   return Array.from({ length: nextInteger(random, 2, 5) }, (_, at) => ({
     kind: at % 2 === 0 ? own : 'direct-broken',
@@ -228,7 +229,9 @@ function drawPathFaults(seed: number): ScheduledFault[] {
   }));
 }
 
-/** About half of the runs of whole tabs have actions. Their traffic would hide the bugs of a cluster that is often idle. */
+/**
+ * Whether a whole-tab run uses actions. Only about half do, because their traffic hides bugs that need an idle cluster.
+ */
 export function hasActions(seed: number): boolean {
   return seed % 13 >= 7;
 }
@@ -329,8 +332,8 @@ const FULL_STATE = { keys: 20, maxStateBytes: 300 };
 const AMPLE_STATE = { maxStateBytes: 1_000_000 };
 
 /**
- * One run in five has bursts. Its snapshots hold a history of several KB. In messages of a hundred bytes, which the
- * network reorders, their transfer would outlast the liveness phase.
+ * The settings for the one run in five that has bursts. Its snapshots hold several KB of history, so it needs larger
+ * messages: in reordered 100-byte parts, a transfer would outlast the liveness phase.
  */
 const BURSTS = { hasBursts: true, appendBytes: 2048 };
 
@@ -349,7 +352,7 @@ function versionsOf(seed: number, algorithm: SimAlgorithm): Pick<Mix, 'levels' |
   return { levels: [laterLevel - 1, laterLevel], laterLevel };
 }
 
-/** One run in 256 has as many members as a cluster can have. It takes as long as many others. */
+/** One run in 256 has the maximum number of members. Such runs are rare because they are slow to simulate. */
 const LARGE = { nodes: 3, learners: MAX_MEMBERS - 3 };
 
 export function isLarge(seed: number, algorithm: SimAlgorithm): boolean {
@@ -398,8 +401,8 @@ export function drawMix(
     // In some runs, the limit is so low that nodes reject requests.
     pendingRequests: nextFraction(random) < 0.3 ? 1 : 256,
     privateFiles: nextFraction(random) < 0.25,
-    // In most runs, the leader keeps learners for an hour, as in the product. A run is shorter. An early removal would
-    // hide that the cluster lost touch with a member, because the member returns as a new one.
+    // Most runs use the production value of an hour, so no learner is removed for absence. An early removal would hide
+    // that the cluster lost contact with a member, because the member rejoins as a new one.
     removeLearnerMs: nextFraction(random) < 0.2 ? nextInteger(random, 12_000, 36_000) : 3_600_000,
     ...(algorithm === 'raft' && seed % 12 === 7 ? FULL_STATE : AMPLE_STATE),
     hasBursts: false,

@@ -6,12 +6,15 @@ import { isOfTabs, type SimAlgorithm } from './schedule.ts';
 export const SWEEP_PROFILES = ['shipped', 'lab', 'room', 'released'] as const;
 export type SweepProfile = (typeof SWEEP_PROFILES)[number];
 
-/** Whole tabs always form a room, and only the lab has registers. */
+/**
+ * Chooses a seed's profile. Whole-tab runs always use `room`, and register runs never do, because only the lab has
+ * registers.
+ */
 export function profileOf(seed: number, algorithm: SimAlgorithm, wanted: SweepProfile): ProfileName {
   if (isOfTabs(algorithm)) return 'room';
   if (wanted === 'released') return wanted;
   if (algorithm === 'abd') return 'lab';
   if (wanted !== 'shipped') return wanted;
-  // Choosing by `seed % n` would correlate with the seed's other special cases.
+  // Use a random draw, because `seed % n` would correlate with the other features that depend on the seed's remainder.
   return nextFraction(createRandom(seed ^ 0x9f0f)) < 0.6 ? 'room' : 'lab';
 }

@@ -6,7 +6,7 @@ import type { Process } from './scheduler.ts';
 
 /** The limit for recordings. No simulation reaches it. */
 export const MAX_RECORDED_BYTES = 1_073_741_824;
-/** The start of simulated time. Programs that read traces expect dates. */
+/** The date at simulated time zero. Traces need real-looking timestamps, because their readers expect dates. */
 const EPOCH_MS = Date.UTC(2026, 0, 1);
 
 /** The time in milliseconds since the epoch, as a simulated process sees it. */
@@ -56,7 +56,7 @@ export class SimTraces {
     const files: { name: string; text: string }[] = [];
     for (const runs of this.#runs.values())
       for (const [at, { process, tracer, store, recording }] of runs.entries()) {
-        // A killed node has lost the events that it had not stored.
+        // Flush only live nodes, because a killed node loses its unstored events.
         if (process.isAlive) tracer.log.flush();
         const name = tracer.name ?? tracer.node;
         files.push({ name: `${name}-${at + 1}.recording.jsonl`, text: recording?.export(name) ?? '' });

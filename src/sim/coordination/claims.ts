@@ -6,13 +6,13 @@ import type { Process } from '../common/scheduler.ts';
 import { STOLEN, Tokens } from '../workload/tokens.ts';
 import type { InvariantName } from '../common/invariant-names.ts';
 
-/** A node believes that it holds a lock. */
+/** A record that a node believes that it holds a lock. */
 interface Claim {
   readonly name: string;
   readonly mode: LockMode;
   readonly token: number;
   readonly process: Process;
-  /** Records the end of the claim in the history. Null: it is recorded. */
+  /** Records the end of the claim in the history. Set to null once it has done so. */
   recorder: Recorder | null;
 }
 
@@ -29,7 +29,7 @@ interface ClaimsParts {
 export class LockClaims {
   readonly #claims = new Set<Claim>();
   readonly #tokens = new Tokens();
-  /** The request that got a lock with a token. */
+  /** The id of the request that was granted each combination of lock and token. */
   readonly #holders = new Map<string, number>();
 
   constructor(private readonly parts: ClaimsParts) {}
@@ -69,7 +69,7 @@ export class LockClaims {
     };
   }
 
-  /** A node has applied an entry that has changed this lock. */
+  /** Checks a lock's queue after a node has applied an entry that changed it. */
   checkQueue(name: string, queue: readonly LockRequest[]): void {
     const { violate } = this.parts;
     const holders = queue.filter(({ token }) => token !== null);
@@ -116,7 +116,9 @@ export class LockClaims {
   }
 }
 
-/** The lock may become free at any later time, so the operation gets no response. */
+/**
+ * Records that a claim has ended. The operation gets no response, because the lock may become free at any later time.
+ */
 function recordEnd(claim: Claim, how: 'release' | 'lose'): void {
   claim.recorder?.record('invoke', { f: how, key: claim.name, value: claim.token });
   claim.recorder = null;

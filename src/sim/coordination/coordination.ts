@@ -112,12 +112,12 @@ export class Coordination extends Referee {
       this.#paused.add(page);
       pause();
     };
-    // The clients need a cluster version with revisions and locks.
+    // Start the clients only once the cluster version supports revisions and locks.
     const start = (): unknown => (values.hasRevisions ? this.#start(name, page) : page.after(POLL_MS, start));
     page.after(0, start);
   }
 
-  /** A node has applied a whole entry. */
+  /** Called after a node has applied an entry. Checks the queues of the locks that the entry changed. */
   onApply({ values }: SimNode): void {
     const changed = this.#changed.get(values);
     for (const name of changed ?? []) this.#claims.checkQueue(name, values.locks.queueOf(name));
@@ -125,8 +125,8 @@ export class Coordination extends Referee {
   }
 
   /**
-   * Await this after each event. A page's chain of promises can have any length, so only a new task is certain to follow
-   * it. A node needs one microtask to send its responses to its page.
+   * Waits for pending promises after an event. If a page has run, this waits for a new task, because the page's promise
+   * chains can have any length. Otherwise one microtask is enough for a node to send its responses.
    */
   idle(): Promise<void> {
     if (!this.#hasPageRun) return Promise.resolve();
@@ -167,7 +167,7 @@ export class Coordination extends Referee {
         'who has lost a lock is told',
         `"${name}" is free, but a client still holds it with token ${token}`,
       );
-    // The clients of other nodes may wait forever.
+    // End the pages of unhealthy nodes, whose calls may never settle.
     for (const [process, page] of this.#pages)
       if (!healthy.some((node) => node.process === process)) page.kill();
     for (const check of this.finalChecks) check();
@@ -182,12 +182,13 @@ export class Coordination extends Referee {
     const cluster = recorded(page, () => this.#createRecorder(name));
     const app = new App(name, page, cluster, this);
     for (const prefix of ['', KEYS]) void app.repeat([1, 3000], () => new WatchClient(app, prefix).run());
-    // Bursts would leave more unknown outcomes than the checker can search.
+    // Make one call at a time, because bursts would leave more unknown outcomes than the checker can search.
     const keys = new KeyClient(app);
     if (!this.parts.isQuiet) void app.repeat([1, 2500], () => keys.call());
     const holder = new App(name, page, cluster, this);
     holder.stretch = (pauseMs) => this.#stretch(pauseMs);
-    // Some seeds allow only one request in flight. And this page gets no new node when its member is removed.
+    // Accept errors that normally do not end a lock request: some seeds allow only one request in flight, and this page
+    // gets no new node when its member is removed.
     holder.isFinal = ({ code }) =>
       code === 'overloaded' || code === 'not-a-member' || (code === 'not-running' && this.#paused.has(page));
     const locks = new LockClient(holder, this.#tokens, (lock) => writeGuarded(holder, lock));
@@ -210,7 +211,10 @@ export class Coordination extends Referee {
       this.parts.violate('tokens keep late writers out', `"${key}" was ${previous}, and then ${value}`);
   }
 
-  /** A node must give up its session before the log ends it. Only a frozen node cannot know the time. */
+  /**
+   * Checks that no node still relies on a session that the log has ended. Frozen nodes are exempt, because they cannot
+   * notice the expiry.
+   */
   #onEnd(sessions: readonly number[]): void {
     this.parts.count('session ended');
     for (const node of this.parts.nodes()) {

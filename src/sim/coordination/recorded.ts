@@ -22,7 +22,8 @@ export function recorded(page: NodePage, createRecorder: () => Recorder): Shared
   }
 
   function write<T extends RecordedAnswer>(transaction: Transaction<string>, call: Promise<T>): Promise<T> {
-    // An ephemeral key may be deleted at any later time, unless it has been overwritten.
+    // Record each ephemeral key's expiry as a conditional delete that never completes, so it may happen at any later
+    // time.
     for (const change of transaction.then ?? []) {
       if (change.put === undefined || change.ephemeral !== true) continue;
       const expiry = { if: [{ key: change.put, value: change.value }], then: [{ delete: change.put }] };

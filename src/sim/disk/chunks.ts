@@ -10,15 +10,15 @@ export class SimChunks {
   readonly #stored = new Map<number, Uint8Array>();
   /** The chunks that the stored snapshot refers to. */
   #named: readonly StoredChunk[] = [];
-  /** What the running process knows of the chunks. */
+  /** The running process's in-memory index of the chunks. */
   #known: StoredChunks;
 
-  /** A mutant may change what the process knows. */
+  /** `create` builds the in-memory chunk index. A mutant may replace it. */
   constructor(private readonly create: () => StoredChunks = () => new StoredChunks()) {
     this.#known = create();
   }
 
-  /** Another process opens the disk. `index` is that of the stored snapshot. */
+  /** Rebuilds the chunk index when a new process opens the disk. `index` is the stored snapshot's log index. */
   open(index: number): void {
     this.#known = this.create();
     this.#known.load(
@@ -40,7 +40,7 @@ export class SimChunks {
     return !this.#known.mayStage(index, offset);
   }
 
-  /** As `SpaceSources.discard`. */
+  /** Deletes the chunks of the chosen unfinished snapshots, like `SpaceSources.discard`. */
   discard(isChosen: (index: number) => boolean): void {
     for (const id of this.#known.discard(isChosen)) this.#stored.delete(id);
   }
@@ -49,18 +49,18 @@ export class SimChunks {
     return [...this.#stored.values()].reduce((sum, { length }) => sum + length, 0);
   }
 
-  /** The stored snapshot is in chunks. */
+  /** Whether the stored snapshot consists of chunks. */
   get areNamed(): boolean {
     return this.#named.length > 0;
   }
 
-  /** Up to `length` bytes from `offset` on of a snapshot that is stored or being staged. Null: there is none. */
+  /** Reads up to `length` bytes at `offset` from a stored or staged snapshot. Returns null if it is not found. */
   read(index: number, offset: number, length: number): Uint8Array | null {
     const ranges = this.#known.find(index, offset, length);
     return ranges && concatenate(ranges.map(({ chunk, from, to }) => this.#chunk(chunk).subarray(from, to)));
   }
 
-  /** The process dies while it stores a chunk, which may have become durable. */
+  /** Stores a chunk without indexing it, as when the process dies just after the chunk has become durable. */
   leave(chunk: Uint8Array): void {
     if (this.#known.withDigest(digestOf(chunk)) === null) this.#stored.set(this.#known.newId(), chunk);
   }

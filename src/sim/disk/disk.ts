@@ -20,11 +20,11 @@ export interface DiskOptions {
   readonly latencyMs: readonly [number, number];
   /** Also keeps everything in an OPFS log. Null: the disk writes each batch atomically. */
   readonly log: SimLogOptions | null;
-  /** Determines how long the chunks of snapshots take. */
+  /** The seed for the random delays of snapshot chunk I/O. */
   readonly seed: number;
   /** The time to write one chunk. The default is long enough that faults often interrupt a snapshot. */
   readonly chunkMs?: readonly [number, number];
-  /** A mutant may change what a process knows of the chunks on its disk. */
+  /** Creates the process's in-memory index of the stored chunks. Mutants use this to replace it. */
   readonly createChunks?: () => StoredChunks;
   /** Called when a batch or the store violates the storage contract. */
   onBreach(error: unknown): void;
@@ -113,7 +113,7 @@ export class SimDisk {
     return first !== undefined && entries[index - first.index]?.term === term;
   }
 
-  /** About how much space a database would use for this. */
+  /** An estimate of the space that this disk's content would use in a database. */
   get bytes(): number {
     const { snapshot, entries } = this.image;
     const whole = this.#chunks.areNamed ? 0 : (snapshot?.metadata.bytes ?? 0);
@@ -129,7 +129,7 @@ export class SimDisk {
     return this.#inFlight !== null;
   }
 
-  /** One batch that gives an empty disk the log that is durable on this one. */
+  /** Returns a batch that recreates this disk's durable log on an empty disk. */
   toBatch(): WriteBatch {
     const { hardState, snapshot, entries } = this.image;
     const later = entries.filter(({ index }) => index > (snapshot?.metadata.index ?? 0));
@@ -156,12 +156,12 @@ export class SimDisk {
     };
   }
 
-  /** Call it before a crash that must leave nothing of the write in flight. */
+  /** Discards the write in flight, so that none of it can survive the next crash. */
   loseWrite(): void {
     this.#inFlight = null;
   }
 
-  /** The process that had the disk open is dead. Decides what remains of its write. */
+  /** Simulates a crash of the process that has the disk open, and decides how much of its write in flight survives. */
   crash(): CrashOutcome {
     const batch = this.#inFlight;
     const chunk = this.#stagedNow;
@@ -219,7 +219,7 @@ export class SimDisk {
     }
   }
 
-  /** Chunks are written between the batches of the log. */
+  /** Writes a snapshot chunk, which may be interleaved with the log's batches. */
   async #stage(
     process: Process,
     [index, offset, chunk, isNeeded = false]: Parameters<StagingStorage['stage']>,
@@ -232,7 +232,7 @@ export class SimDisk {
       () => {
         this.#stagedNow = null;
         if (this.#chunks.isDiscarded(index, offset)) return null;
-        // A retry can succeed once, as if a reserve of space were freed.
+        // A needed chunk is written despite `failNext`, as if the space reserve had been freed for it.
         if (!this.failNext || isNeeded) {
           this.#log?.stage(index, offset, chunk);
           return this.#chunks.stage(index, offset, chunk);

@@ -17,7 +17,7 @@ export class Countdown {
 
 type Change = { readonly at: number; readonly bytes: Uint8Array } | { readonly size: number };
 
-/** A disk writes at least this much at once. A crash tears a write only between such parts. */
+/** The unit of atomic writes. A crash tears a write only at sector boundaries. */
 const SECTOR_BYTES = 16;
 
 /** A file in memory. Only its flushed data is certain to survive a crash. */

@@ -15,7 +15,7 @@ export type StagedChunk = readonly [number, number, Uint8Array];
 const IDENTITY = { clusterId: 'simulated', memberId: 'simulated' };
 /** A write that rewrites the log makes about this many calls. */
 const MAX_CALLS = 14;
-/** A byte of the head that its checksum covers. */
+/** The offset of the byte to corrupt. It lies in the part of the log's header that the checksum covers. */
 const DAMAGED_BYTE = 10;
 
 export interface SimLogOptions {
@@ -125,7 +125,7 @@ function wholeOf({ metadata, data }: HeldSnapshot, log: WriteAheadLog): HeldSnap
   return { metadata, data: data ?? log.read(metadata.index, 0, metadata.bytes) };
 }
 
-/** Whether the log holds what the image does. It may still have entries that it was allowed to remove. */
+/** Whether the log's content matches the image. The log may also have entries that it was allowed to remove. */
 function holds(
   log: WriteAheadLog,
   { hardState, snapshot, entries, lastIndex, replica, registers }: StoredImage,

@@ -10,8 +10,9 @@ interface Disk {
 }
 
 /**
- * Finds a member that lacks the entry, but could be elected if all nodes crashed now. Null: the entry is durable.
- * A majority of the leader's configuration does not prove that, because each node restarts with the one on its own disk.
+ * Returns a member that lacks the entry but could be elected if all nodes crashed now, or null if there is none, which
+ * means that the entry is durable. Counting a majority of the leader's configuration is not enough, because each node
+ * restarts with the configuration on its own disk.
  */
 export function electableWithout(
   index: number,
@@ -27,7 +28,10 @@ export function electableWithout(
   return null;
 }
 
-/** Null: the member would not campaign. A demoted voter does, until it knows that its demotion is committed. */
+/**
+ * Returns the configuration with which a restarted member would campaign, or null if it would not. A demoted voter
+ * campaigns until it knows that its demotion is committed.
+ */
 function campaignConfiguration(member: MemberId, { image }: Disk): Configuration | null {
   const stored = storedConfigurations(image);
   const last = stored.at(-1);
@@ -37,7 +41,7 @@ function campaignConfiguration(member: MemberId, { image }: Disk): Configuration
   return relevant.some(({ configuration }) => isVoter(configuration, member)) ? last.configuration : null;
 }
 
-/** §5.4.1. The core's own rule is not used, because a mutant may replace it. */
+/** The up-to-date check of §5.4.1. It is duplicated here because a mutant may replace the core's rule. */
 function isUpToDate(candidate: Disk, voter: Disk | undefined): boolean {
   if (voter === undefined) return false;
   const own = lastEntryOf(candidate);

@@ -42,7 +42,8 @@ function isHigh({ now, idle = 0 }: Level): boolean {
 }
 
 /**
- * A node's queues and windows. `present` lists the running nodes, because an append to any other node stays in flight.
+ * Returns the levels of a node's queues and windows. Only followers in `present`, the running nodes, are counted,
+ * because appends to the others stay in flight.
  */
 export function levelsOfReplica({ raft, session, locks }: Replica, present: ReadonlySet<string>): Level[] {
   const followers = [...(raft.leadership?.progress ?? [])].flatMap(([id, progress]) =>
@@ -53,7 +54,8 @@ export function levelsOfReplica({ raft, session, locks }: Replica, present: Read
     { what: 'pending commands', now: Math.max(0, session.lastSequence + 1 - session.lowestPending) },
     { what: 'bytes of pending commands', now: Math.abs(session.sentBytes) },
     { what: 'lock requests', now: Number(locks.isUsed) },
-    // A former leader's clients keep waiting until another entry takes their entry's index.
+    // Count only waiters at applied indexes. A former leader's clients rightly wait until another entry takes their
+    // index.
     {
       what: 'clients that wait for an applied entry',
       now: raft.waiters.where((_, at) => at <= raft.appliedIndex).length,
@@ -73,7 +75,7 @@ export function levelsOfReplica({ raft, session, locks }: Replica, present: Read
   ];
 }
 
-/** Names the owner of each level. */
+/** Adds the owner's name to each level's description. */
 export function levelsIn(owner: string, levels: readonly Level[]): Level[] {
   return levels.map((level) => ({ ...level, what: `${level.what} in ${owner}` }));
 }

@@ -15,7 +15,7 @@ import type { InvariantName } from '../common/invariant-names.ts';
 export interface Violation {
   readonly invariant: string;
   readonly detail: string;
-  /** The entry or the election that the violation concerns. Absent: the detail names neither. */
+  /** The log entry or election that the violation concerns, if any. */
   readonly about?: About;
 }
 
@@ -44,7 +44,7 @@ export class Invariants {
   violation: Violation | null = null;
   /** Invariants that may break without a bug, because a person has added faults to the run. */
   readonly excused = new Set<string>();
-  /** Only the terms of the committed entries before this index are remembered. */
+  /** For committed entries before this index, only the term is remembered. */
   firstKept = 0;
   /** The leader of each term of the run (§5.2). */
   readonly #leaders = new Map<number, MemberId>();
@@ -70,7 +70,9 @@ export class Invariants {
 
   constructor(
     private readonly nodeOf: (id: MemberId) => SimNode | undefined,
-    /** False: only the checks of 0.7.0 run, because a released link must end at the same violation. */
+    /**
+     * If false, only the checks of 0.7.0 run, so that a lab link from that release still stops at the same violation.
+     */
     private readonly hasAllChecks: boolean,
   ) {
     this.votes = new VoteInvariants(nodeOf, (...what) => this.violate(...what));
@@ -182,7 +184,7 @@ export class Invariants {
     seen.checkedIndex = Math.max(seen.checkedIndex, raft.commitIndex);
     this.#checkConfiguration(node);
     const isLeading = raft.role === 'leader' && seen.isLeader;
-    // A follower is the first to commit if it has an offer.
+    // Check followers too, because a commit offer lets a follower commit an entry before its leader.
     if (isFirst && (isLeading || raft.role === 'follower')) this.#checkDurable(node);
     if (!isLeading) return;
     const term = raft.log.termAt(raft.commitIndex);
@@ -230,7 +232,10 @@ export class Invariants {
       );
   }
 
-  /** A later leader need not have an uncommitted entry, so a read could wait for it in vain. */
+  /**
+   * Checks that no read waits for an uncommitted entry from an earlier term. A later leader may lack that entry, so the
+   * read could wait forever.
+   */
   #checkReads({ id, raft }: SimNode): void {
     for (const { readIndex, term } of raft.reads.confirmed) {
       if (term >= raft.term || readIndex <= this.commitIndex) continue;
@@ -243,7 +248,7 @@ export class Invariants {
     const { commitIndex } = raft;
     const term = raft.log.termAt(commitIndex);
     if (term === null) return;
-    // A follower commits through an offer, which may predate the follower's latest configuration.
+    // For a follower, use the configuration at the commit index, because its commit offer may predate its latest one.
     const { configuration } =
       raft.role === 'leader' ? configurationInForce(raft) : configurationUpTo(raft, commitIndex);
     const holds = (member: MemberId): boolean => this.nodeOf(member)?.disk.holds(commitIndex, term) === true;
@@ -293,7 +298,10 @@ export class Invariants {
     }
   }
 
-  /** A follower commits by an offer before the leader knows. Clients rarely read within that moment, so assume a read. */
+  /**
+   * Checks that a read at this leader would not be stale. A commit offer lets a follower commit before the leader
+   * knows, and real client reads rarely fall in that short window.
+   */
   #checkReadIndex({ id, raft }: SimNode): void {
     const index = this.commitIndex;
     const readIndex = raft.rules.readIndex(raft.commitIndex, raft.leadership?.offeredIndex ?? 0);
@@ -364,7 +372,7 @@ export class Invariants {
     for (const index of terms?.keys() ?? []) if (index >= from) terms?.delete(index);
   }
 
-  /** The node's log restarts after a snapshot. */
+  /** Called when a node discards its log and continues from the snapshot at `index`. */
   onReset(node: SimNode, index: number): void {
     const seen = this.#seen.get(node.id);
     if (seen === undefined) return;

@@ -23,7 +23,7 @@ export class MachineInvariants {
       for (const at of known.keys()) if (at < index) known.delete(at);
   }
 
-  /** A definite failure. The command has not taken effect and never will. */
+  /** Records a command that was reported as failed, and checks that it has not been applied. It must never be. */
   onFailed(command: Uint8Array): void {
     this.#failed.add(command.join());
     for (const [index, applied] of this.#responses)

@@ -19,7 +19,7 @@ export class SizeInvariants {
     // For forwarded commands, a leader lets the state exceed its limit by an eighth.
     if (machine.bytes > 1.125 * this.maxStateBytes + IN_FLIGHT_BYTES)
       this.violate('the state has a limit', `${id} has ${machine.bytes} bytes after entry ${index}`);
-    // This machine reads the snapshots of both releases.
+    // Use the later release's state machine, which can read the snapshots of both releases.
     const copy = laterMachineFrom(parts.laterLevel)(new KeyValueMachine());
     try {
       copy.restore(snapshot);

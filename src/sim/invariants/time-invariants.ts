@@ -2,7 +2,7 @@ import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { SimNode } from '../nodes/node.ts';
 import type { InvariantName } from '../common/invariant-names.ts';
 
-/** A core measures time in ticks. The newest tick may be late if the tab was briefly frozen. */
+/** The check's tolerance in ticks. The core measures time in ticks, which arrive late if the tab was briefly frozen. */
 const LATE_TICKS = 2;
 
 /** Checks that log time never runs faster than a clock. Otherwise sessions would end too early (dissertation §6.3). */
@@ -27,7 +27,7 @@ export class TimeInvariants {
     while (before >= log.firstIndex && log.at(before).payload.kind !== 'command') before -= 1;
     const termBefore = log.termAt(before) ?? 0;
     const knownMs = this.#behindMs.get(`${before}/${termBefore}`) ?? Number.NEGATIVE_INFINITY;
-    // The first tick after an election may come immediately.
+    // Allow one extra tick after a term change, because a new leader's first tick may come immediately.
     const mostMs = knownMs - (term === termBefore ? 0 : options.tickMs);
     const behindMs = now - payload.timeMs;
     this.#behindMs.set(key, Math.max(mostMs, behindMs));

@@ -4,8 +4,8 @@ import { configurationInForce } from '../../core/raft/state.ts';
 import type { SimNode } from '../nodes/node.ts';
 
 /**
- * Why a leader must not upgrade the cluster to this version now. Null: it may. Every member must support the version,
- * unless it has been silent for so long that a voter would be replaced.
+ * Returns why a leader must not upgrade the cluster to this version now, or null if it may. Every member must support
+ * the version, unless it has been silent for so long that a voter would be replaced.
  */
 export function whyTooEarly(
   leader: SimNode,

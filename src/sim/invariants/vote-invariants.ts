@@ -24,7 +24,7 @@ export class VoteInvariants {
   /** Figure 2: a server stores its term and its vote before it sends anything that depends on them. */
   #checkVoteStored(message: RaftMessage): void {
     const { type, from, term } = message;
-    // A pre-vote names a term that no node has reached yet.
+    // Skip pre-votes, which carry a future term that need not be stored.
     if (type === 'preVoteRequest' || type === 'preVoteResponse') return;
     const stored = this.nodeOf(from)?.disk.image.hardState ?? { term: 0, votedFor: null };
     const vote =

@@ -34,7 +34,7 @@ export function algorithmOfMutant(mutant: Mutant): SimAlgorithm {
   return registerRules === undefined && storedRegisters === undefined ? 'raft' : 'abd';
 }
 
-/** Released seeds never change, so a mutant that they catch stays caught. */
+/** Defaults to the `released` profile, whose seeds never change and so keep catching the same mutants. */
 export function profileOfMutant(mutant: Mutant): ProfileName {
   return mutant.profile ?? 'released';
 }

@@ -48,7 +48,7 @@ function splitVote(storage: Storage): Storage {
       if (hardState === null) return storage.write(batch);
       await storage.write({ ...batch, hardState: { ...hardState, votedFor: null } });
       const nothing = { snapshot: null, compactTo: null, truncateFrom: null, entries: [] };
-      // The next batch waits for this write, like for any other. Nothing else does.
+      // Write the vote in the background. Only the next batch waits for it.
       void storage.write({ ...nothing, hardState }).catch(() => undefined);
     },
   };
@@ -94,7 +94,7 @@ function readAsObserver(raft: Raft): void {
   });
 }
 
-/** Once the new log has its head, the old one is not emptied. */
+/** Skips emptying the old log file once the new file's header is written. */
 function keepReplacedLog(files: LogFiles): LogFiles {
   let hasNewHead = false;
   const kept = (file: LogFile): LogFile => ({
@@ -169,7 +169,7 @@ class ForgetfulOfVersion extends SessionMachine {
   }
 }
 
-/** Encodes each chunk from the state of that moment. */
+/** Encodes each snapshot chunk from the current state, instead of the state when the snapshot began. */
 class ChangesInFlight extends SessionMachine {
   override *capture(chunkBytes: number): ReturnType<SessionMachine['capture']> {
     for (let at = 0; ; at += 1) {
@@ -231,7 +231,7 @@ function stageLater(storage: Storage): Storage {
   };
 }
 
-/** Some bugs need an option that the lower seeds do not set. */
+/** Enables commit offers to all voters, which some bugs need but low-numbered seeds leave off. */
 function offerToAll({ options }: Raft): void {
   Object.assign(options, { offersToAll: true });
 }
@@ -311,7 +311,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     rules: (raft) => ({
       hasVoteToGive: (votedFor, candidate) =>
         raft().role === 'leader' || RULES.hasVoteToGive(votedFor, candidate),
-      // A rival of the same term lacks the leader's no-op, so §5.4.1 alone would hide the bug.
+      // Also bypass §5.4.1, which would hide the bug: a rival in the same term always lacks the leader's no-op entry.
       isUpToDate: (candidate, own) => raft().role === 'leader' || RULES.isUpToDate(candidate, own),
     }),
   },

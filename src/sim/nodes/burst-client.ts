@@ -32,7 +32,7 @@ const MAX_SPREAD_MS = 150;
 export class BurstClient {
   operations = 0;
   acknowledged = 0;
-  /** Each write stores its position in this list. */
+  /** All writes so far. The value that each one stores is its index in this list. */
   readonly #writes: Write[] = [];
   readonly #lastApplied = new Map<Process, number>();
   #checkedIndex = 0;
@@ -86,7 +86,7 @@ export class BurstClient {
     const { random } = this.parts;
     const spreadMs = nextInteger(random, 0, 1) * MAX_SPREAD_MS;
     for (let left = nextInteger(random, 2, MAX_WRITES); left > 0;) {
-      // The writes of one task with one timeout form a batch.
+      // Issue several writes in one task with the same timeout, so that they form a batch.
       const count = nextInteger(random, 0, 1) === 0 ? 1 : nextInteger(random, 1, left);
       const timeoutMs = nextInteger(random, 1, nextInteger(random, 0, 2) === 0 ? 50 : 4000);
       left -= count;
@@ -100,7 +100,7 @@ export class BurstClient {
     const { random } = this.parts;
     const write: Write = { process, outcome: null, isApplied: false };
     const number = this.#writes.push(write) - 1;
-    // A full state rejects only the writes that make the value longer.
+    // Vary the value's length, because a full state rejects only writes that make a value longer.
     const val = String(number).padEnd(nextInteger(random, 1, 12));
     this.operations += 1;
     session.command(encodeTransaction([{ op: 'SET', key: KEY, val }]), timeoutMs, ({ outcome }) => {

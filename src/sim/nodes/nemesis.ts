@@ -21,7 +21,7 @@ export interface NemesisDeps {
   readonly network: SimNetwork;
   /** All members, including crashed ones, but not those whose disk was wiped. */
   members(): readonly SimNode[];
-  /** Null: the core places the votes. */
+  /** Places the votes as a room does, or is null if the Raft core places them itself. */
   readonly votes: RoomVotes | null;
   /** Tells all nodes their links, and repeats the greetings. */
   relink(): void;
@@ -41,7 +41,7 @@ type Cut = (from: MemberId, to: MemberId) => boolean;
 
 /** How long the leader is cut off. It steps down within this time. */
 const QUESTION_MS = 2500;
-/** Most moves leave a sole voter, because its hand-over skips joint consensus. */
+/** The voter counts to draw from. A single voter is the most common, because its handover skips joint consensus. */
 const MOVED_VOTERS = [1, 1, 1, 1, 2, 3, 5];
 
 /** Runs a schedule of faults. It also ends each fault, or all of them in `healAll`. */
@@ -81,7 +81,7 @@ export class Nemesis {
     this.deps.network.releaseHeld();
   }
 
-  /** The cut lasts until `endLastingFaults`. */
+  /** Cuts the selected links until `endLastingFaults` is called. */
   cut(cut: Cut): void {
     this.#cuts.add(cut);
   }
@@ -167,7 +167,7 @@ export class Nemesis {
     return this.#during(fault, () => this.#cuts.delete(cut));
   }
 
-  /** A leader accepts writes while it is cut off. It campaigns with them when it returns. */
+  /** Isolates the leader and sends it writes. When it reconnects, it campaigns with those uncommitted entries. */
   #isolateBusyLeader(fault: ScheduledFault, members: readonly SimNode[]): boolean {
     const leader = leaderAmong(members);
     if (leader === undefined) return false;
@@ -364,7 +364,7 @@ export class Nemesis {
     });
   }
 
-  /** The failed write stops the node. Its page is reloaded a little later. */
+  /** Makes the node's next write fail, which stops the node. It restarts when the fault ends. */
   #breakDisk(fault: ScheduledFault, node: SimNode): boolean {
     if (!node.isUp) return false;
     node.disk.failNext = true;

@@ -5,7 +5,7 @@ import type { Stamp } from '../../instruments/trace/log/tracer.ts';
 import { decodeMessage, encodeMessage } from '../../core/message-codec.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 
-/** A message in flight. `stamp` belongs to the trace. Null: there is no trace. */
+/** A message in flight. `stamp` is its trace metadata, or null if tracing is off. */
 export interface Parcel {
   readonly message: Message;
   readonly stamp: Stamp | null;
@@ -141,7 +141,7 @@ export class SimNetwork {
       arrivesAt: scheduler.now + delayMs,
     };
     flights.set(flight.id, flight);
-    // A person may have delayed or dropped it meanwhile.
+    // Check again on arrival, because a lab user may have delayed or dropped the message meanwhile.
     const arrive = (): void => {
       if (scheduler.now < flight.arrivesAt) scheduler.at(flight.arrivesAt, arrive);
       else if (flights.delete(flight.id)) this.deliver({ message: received, stamp });

@@ -31,19 +31,22 @@ export interface SimNodeParts {
   readonly scheduler: Scheduler;
   readonly random: Random;
   readonly options: RaftOptions;
-  /** The node has the chunk order and the lease schedule with which released seeds and links replay. */
+  /**
+   * If true, the node uses the chunk order and lease schedule of earlier releases, so that their seeds and links
+   * replay.
+   */
   readonly replaysReleased: boolean;
   readonly disk: SimDisk;
-  /** As in `Mix`. */
+  /** The cluster version from which the state has a field that older nodes do not know. */
   readonly laterLevel: number;
   readonly mutant: Mutant | null;
-  /** Null: this cluster has no registers. */
+  /** The register options, or null if the cluster has no registers. */
   readonly registers: RegisterOptions | null;
   /** Chooses the members that hold the registers. */
   readonly replicasFor: (voters: readonly MemberId[]) => readonly MemberId[];
   nameOf(id: MemberId): string | null;
   send(parcel: Parcel): void;
-  /** Null: nothing is recorded. */
+  /** The trace collector, or null if tracing is off. */
   readonly traces: SimTraces | null;
   /** The tracer for a new run. Null: there is no trace. */
   tracerOf(process: Process): Tracer | null;
@@ -56,7 +59,7 @@ const PROPOSE_MS = 2000;
 /** The state of all nodes is compared after each entry whose index is a multiple of this. */
 const COMPARED_EVERY = 4;
 
-/** The driver carries these effects out in async functions. */
+/** Whether the driver performs this effect in an async function, which starts a promise chain. */
 const startsChain = ({ type }: Effect): boolean =>
   type === 'snapshot' || type === 'stagePart' || type === 'loadState' || type === 'sendPart';
 
@@ -80,7 +83,7 @@ export interface SimObserver {
   onTruncated(node: SimNode, from: number): void;
   onReset(node: SimNode, index: number): void;
   onStop(node: SimNode, reason: string): void;
-  /** The node is complete, and has not run yet. */
+  /** Called once the node is assembled, before it starts running. */
   onAssembled(node: SimNode, parts: AssembledParts): void;
 }
 
@@ -95,7 +98,7 @@ export class SimNode {
   #run: Run;
   /** How often this member has restarted. */
   incarnation = 0;
-  /** The node ignores its restarts. */
+  /** If true, `restart` does nothing. */
   staysDown = false;
   /** The highest cluster version that this member supports. A change applies from its next start on. */
   level: number;
@@ -165,7 +168,7 @@ export class SimNode {
     instruments.proxy.setRules([...all.nemesis, ...all.person]);
   }
 
-  /** The node is running. It may be frozen. */
+  /** Whether the node is running. A frozen node counts as running. */
   get isUp(): boolean {
     return this.process.isAlive && this.driver.stoppedReason === null;
   }
@@ -229,7 +232,7 @@ export class SimNode {
         this.#observeLog(raft);
         const instruments = this.#instrument(raft, process);
         instrumented.by = instruments;
-        // The mutant comes last, so that the observers also see what it does wrong.
+        // Apply the mutant last, so that the observers also see its faulty behavior.
         mutant?.prepare?.(raft);
         return {
           storage: (storage) => instruments.storage(storage),
@@ -279,7 +282,7 @@ export class SimNode {
     });
   }
 
-  /** Null: this cluster has no registers. */
+  /** Creates the node's register component, or returns null if the cluster has no registers. */
   #registers(): RegisterPart | null {
     const { registers: options, disk, mutant, replicasFor } = this.parts;
     if (options === null) return null;

@@ -29,7 +29,9 @@ export class RoomVotes {
     this.#reviewLater();
   }
 
-  /** Returns the function that restores the usual placement, unless another move has started by then. */
+  /**
+   * Starts a vote move. Returns a function that restores the usual placement, unless another move has started by then.
+   */
   move(move: VoteMove): () => void {
     this.#move = move;
     this.#review();

@@ -10,7 +10,7 @@ const REVIEW_MS = 1000;
 export interface VoterLinksDeps {
   readonly scheduler: Scheduler;
   nodes(): readonly SimNode[];
-  /** The links have changed. */
+  /** Called when the links change. */
   onChange(): void;
 }
 

@@ -26,17 +26,17 @@ export class TabNetwork {
   readonly time: VirtualTime;
   readonly links: SimLinks;
   readonly taps = new Taps();
-  /** A change applies to the clusters that are opened afterwards. */
+  /** The network's options. A change affects only clusters that are opened afterwards. */
   readonly options: { -readonly [K in keyof SimNetworkOptions]: SimNetworkOptions[K] };
 
-  /** `nextTask`: as for `VirtualTime`. */
+  /** `nextTask` schedules a callback in a new task of the real event loop. */
   constructor(options: Partial<SimNetworkOptions> = {}, nextTask?: (callback: () => void) => unknown) {
     this.options = { ...DEFAULTS, ...options };
     this.time = new VirtualTime(this.options.seed, nextTask);
     this.links = new SimLinks(this.time, this.options.networkMs, this.options.hasUnevenLinks);
   }
 
-  /** Without `browser`, the tab is on a new device. */
+  /** Opens a tab in `browser`, which defaults to a new browser on its own device. */
   openTab(browser = new SimBrowser(this.time, this.options.diskMs)): SimTab {
     return new SimTab(this, browser);
   }

@@ -51,7 +51,7 @@ export interface SimTabOptions {
   readonly config: NodeConfig;
   /** The delay of each message between page and worker. */
   readonly portMs: DurationRange;
-  /** These replace the limits of a browser. */
+  /** Overrides for the platform limits that a real browser uses. */
   readonly limits?: Partial<PlatformLimits>;
   /** Called for each node that starts. */
   readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string, browser: SimBrowser) => void;
@@ -59,7 +59,7 @@ export interface SimTabOptions {
   readonly ignoresDepartures?: boolean;
 }
 
-/** What all tabs of a run share. */
+/** The state shared by all tabs of a run. */
 interface TabWorld {
   readonly time: VirtualTime;
   readonly links: SimLinks;
@@ -67,12 +67,12 @@ interface TabWorld {
   readonly options: SimTabOptions;
 }
 
-/** The ports of a tab are numbered as they are created. */
+/** Selects the messages to stall. A tab's ports are numbered in creation order. */
 type IsStalled = (port: number, message: unknown) => boolean;
 
 interface SimWorker {
   readonly thread: Thread;
-  /** Null: the node is starting. */
+  /** The worker's replica, or null while its node is starting. */
   replica: Replica | null;
   /** Ends the worker with an uncaught error, which the page receives. */
   crash(): void;
@@ -86,12 +86,12 @@ const ITEMS_IN_A_TASK = 32;
 
 /** A browser tab. Its page and its workers run the production code of the library. */
 export class SimTab {
-  /** Each reload brings a new page. */
+  /** The current page. Each reload replaces it. */
   page: Thread;
   portMs: DurationRange;
-  /** What the library has written to the console. */
+  /** The messages that the library has written to the console. */
   readonly notices: string[] = [];
-  /** A deploy has removed the worker's file, and the browser starts no copy of it. Lasts until the page ends. */
+  /** True if no new worker can start, as when a deploy has removed its script. Reset when the page ends. */
   isWorkerGone = false;
   protected readonly time: VirtualTime;
   #worker: SimWorker | null = null;
@@ -116,7 +116,7 @@ export class SimTab {
     return this.#worker;
   }
 
-  /** The workers that run, also those of stand-ins. */
+  /** All running workers, including stand-ins. */
   get workers(): SimWorker[] {
     return [...this.#workers];
   }
@@ -221,7 +221,7 @@ export class SimTab {
     this.crash();
   }
 
-  /** The page gets `pagehide`. */
+  /** Dispatches `pagehide` to the page. */
   sayGoodbye(): void {
     const { page } = this;
     this.dispatch('departing');
@@ -269,7 +269,7 @@ export class SimTab {
     return this.time.draw(this.portMs);
   }
 
-  /** Keeps the messages of some ports between page and worker for a while. */
+  /** Delays the selected messages between the page and its workers until `forMs` has passed. */
   stallPorts(forMs: number, isStalled: IsStalled): void {
     this.#stall = { untilMs: this.time.now + forMs, isStalled };
   }
@@ -382,7 +382,7 @@ export class SimTab {
     });
     const endpoint = Object.assign(port1, { terminate });
     page.onEnd(() => endpoint.terminate());
-    // The promises of a page that has ended go on here, unlike in a browser.
+    // Unlike in a browser, an ended page's promise callbacks still run, so terminate any worker that they start.
     if (!page.isAlive) terminate();
     return {
       worker: weakly(new WeakRef(endpoint)),
@@ -413,7 +413,10 @@ export class SimTab {
   }
 }
 
-/** comlink holds an endpoint until its proxy is collected. A port leads back to that proxy, so no run would ever be freed. */
+/**
+ * Wraps a port in a weak reference to avoid a memory leak. comlink holds an endpoint until its proxy is garbage
+ * collected, and the port refers back to that proxy, so a finished run would never be freed.
+ */
 function weakly(port: WeakRef<NodeWorker['worker']>): NodeWorker['worker'] {
   return {
     postMessage: (...given) => port.deref()?.postMessage(...given),

@@ -9,12 +9,12 @@ import type {
 import type { TabTransition } from '../common/fault-kinds.ts';
 import type { Thread } from './device/thread.ts';
 
-/** Gets each text that the page `member` sends to one guest. */
+/** Receives each string that the page `member` sends to one guest. */
 export type WireTap = (text: string, member: Thread) => void;
 
-/** Where a run watches or disturbs the messages of pages, above their encryption. */
+/** Hooks through which a run observes or disturbs the pages' unencrypted messages. */
 export class Taps {
-  /** The extra delay of each copy of a goodbye. An empty list loses it. */
+  /** Returns one extra delay per copy of a goodbye to deliver. An empty list drops the goodbye. */
   goodbyeDelays: () => readonly number[] = () => [0];
   /** Called for each path of the mesh that opens. `former`: the kind of the last path to that page. */
   onPath: (path: PathKind, former: PathKind | undefined) => void = () => undefined;

@@ -14,7 +14,7 @@ import type { Act } from './script.ts';
 /** The extra delay of a message that a person has delayed. */
 export const DELAY_MS = 1000;
 
-/** Null: the act has no result. */
+/** Receives the result of a user's act, or null if the act has none. */
 export type Done = (response: OperationResponse | null) => void;
 
 const rejection = (code: 'invalid' | 'not-running', reason: string): Failure => ({

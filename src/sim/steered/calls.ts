@@ -12,7 +12,7 @@ export interface SteeredCall {
   readonly algorithm: 'raft' | 'abd';
   readonly kind: 'write' | 'read' | 'local-read';
   readonly key: string;
-  /** What a write stores, or what a read has returned. */
+  /** The value that was written or read. */
   value: string | null;
   readonly askedMs: number;
   answer: { readonly outcome: Outcome; readonly ms: number } | null;
@@ -25,9 +25,9 @@ const CRASHED: OperationResponse = {
 };
 const EVENT_TYPES = { ok: 'ok', failed: 'fail', unknown: 'info' } as const;
 
-/** The calls of a run, and their answers. A replay gives the same ones. */
+/** Records the user's calls and their responses. A replay reproduces them. */
 export class Calls {
-  /** Oldest first. */
+  /** All calls, oldest first. */
   readonly all: SteeredCall[] = [];
   /** The log entry of each acknowledged write. */
   readonly entries = new Map<SteeredCall, { readonly index: number; readonly term: number }>();
@@ -59,7 +59,7 @@ export class Calls {
     return finish;
   }
 
-  /** A crashed node never answers. */
+  /** Ends the pending calls at crashed nodes as `unknown`, because those nodes will never respond. */
   endCrashed(): void {
     for (const [finish, process] of this.#open) if (process?.isAlive === false) finish(CRASHED);
   }

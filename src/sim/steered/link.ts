@@ -4,11 +4,13 @@ import { crc32 } from '../../core/raft/checksum.ts';
 import { fromBase64Url, toBase64Url } from '../../shared/base/base64url.ts';
 import { isBefore, MAX_ACTS, MAX_RUN_MS, ScriptSchema, type Script } from './script.ts';
 
-/** A link is `#s=`, a version letter, and in base64url a CRC-32 and the deflated JSON of a script. */
+/**
+ * A link consists of `#s=`, a version letter and a base64url payload: a CRC-32 followed by a script's deflated JSON.
+ */
 const PREFIX = '#s=';
 const VERSION = 'a';
 const MAX_JSON_BYTES = 1_000_000;
-/** Deflate shrinks by a factor of 1,032 at most. So this limit bounds the time that a link can take to read. */
+/** Bounds the time to decode a link, because inflating expands data by a factor of at most 1,032. */
 const MAX_LINK_LENGTH = 32_000;
 
 /** A compression dictionary of strings that are common in scripts. Changing it requires a new version letter. */
@@ -32,7 +34,9 @@ export function linkOf(script: Script): string {
   return PREFIX + VERSION + toBase64Url(bytes);
 }
 
-/** Chat programs may add punctuation at the end of a link, or encode its characters. */
+/**
+ * Decodes the script in a link. It tolerates the trailing punctuation and percent-encoding that chat programs may add.
+ */
 export function scriptIn(fragment: string): Script | LinkProblem {
   if (fragment.length > MAX_LINK_LENGTH) return 'too-long';
   const plain = fragment.replace(/%(2D|3D|5F)/gi, (code) => decodeURIComponent(code));
@@ -45,7 +49,7 @@ export function scriptIn(fragment: string): Script | LinkProblem {
   return parsed(packed);
 }
 
-/** The checksum is correct, so an unreadable script comes from another release. */
+/** Parses a script whose checksum has been verified, so that an unreadable one must come from another release. */
 function parsed(packed: Uint8Array): Script | LinkProblem {
   let json: unknown;
   try {

@@ -13,7 +13,7 @@ export const NODES = { least: 3, most: 9 };
 const count = (least: number, most: number) =>
   v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
 const Count = count(0, Number.MAX_SAFE_INTEGER);
-/** Half of a surrogate pair would be stored as another character. */
+/** Reject lone surrogates, which would be stored as a different character. */
 const Text = v.pipe(v.string(), v.maxBytes(MAX_TEXT_BYTES), v.regex(/^\P{Surrogate}*$/u));
 const Value = v.nullable(Text);
 const TimeoutMs = count(0, 2 ** 31);
@@ -34,7 +34,7 @@ const SetupSchema = v.variant('kind', [
    */
   v.strictObject({
     kind: v.literal('plain'),
-    /** The story or the challenge. */
+    /** The name of the story or challenge. */
     name: Text,
     seed: Count,
     nodes: count(1, NODES.most),
@@ -49,10 +49,10 @@ const SetupSchema = v.variant('kind', [
     seed: Count,
     nodes: v.nullable(v.picklist([3, 5])),
     algorithm: v.picklist(['raft', 'abd', 'coordination']),
-    /** Absent: `released`. */
+    /** Defaults to `released`. */
     profile: v.optional(v.picklist(['lab', 'room'])),
     mutant: v.nullable(Text),
-    /** The numbers of the faults that happen. Absent: all. */
+    /** The numbers of the faults to inject. Defaults to all. */
     keep: v.optional(v.array(Count)),
   }),
 ]);
@@ -93,7 +93,7 @@ export const ScriptSchema = v.strictObject({
   setup: SetupSchema,
   steps: v.array(v.strictTuple([PositionSchema, ActSchema])),
   at: PositionSchema,
-  /** The trace hash at that position. It tells whether this release runs the same way. */
+  /** The trace hash at position `at`, used to detect whether this release replays the run identically. */
   hash: Text,
 });
 

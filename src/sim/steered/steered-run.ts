@@ -17,12 +17,15 @@ import { Calls } from './calls.ts';
 import { MAX_RUN_MS, MAX_TEXT_BYTES, type Act, type Position, type Setup } from './script.ts';
 import { WatchedTracer, type TraceWatcher } from './watched-tracer.ts';
 
-/** An entry with the largest value is larger than this, so it travels alone. The lesson of Figure 8 needs that. */
+/**
+ * The size limit of an append. An entry with the longest allowed value exceeds it and is therefore sent alone, which
+ * the Figure 8 lesson relies on.
+ */
 export const APPEND_BYTES = MAX_TEXT_BYTES - 8;
 
 /** The latency is a tenth of an election timeout, so that a person can see the messages. */
 const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
-  // Links to free play, stories and challenges must replay.
+  // Use the `released` profile, so that existing links to free play, stories and challenges replay unchanged.
   profile: 'released',
   learners: 0,
   spares: 0,
@@ -47,7 +50,10 @@ const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
 };
 const BUSY_CLIENTS = 4;
 
-/** The faults of a seed strike in the network, behind the proxy. A link's counters include both. */
+/**
+ * Maps network faults to the proxy's counter names. A seed's faults bypass the proxy, but a link's counters include
+ * them.
+ */
 const COUNTED_AS = {
   cut: 'dropped',
   loss: 'dropped',
@@ -78,7 +84,7 @@ function mixOf(setup: Exclude<Setup, { kind: 'seed' }>): Mix {
     diskMs: [diskMs, diskMs],
     appendBytes,
     replaceVoterMs: 2 * MAX_RUN_MS,
-    // A sole voter would raise the version, which takes an entry.
+    // Stay at the first cluster version. Otherwise a sole voter would upgrade it, which adds a log entry.
     levels: [FIRST_CLUSTER_VERSION],
   };
 }
@@ -93,7 +99,10 @@ const OF_THE_SEED = [
   'every call settles',
 ];
 
-/** What can end an advance. `election`: a node begins to ask for pre-votes or votes, or wins, or gives up. */
+/**
+ * An event at which `advance` can stop. `election` means that a node starts asking for pre-votes or votes, wins, or
+ * gives up.
+ */
 export type Milestone = 'message' | 'election' | 'commit';
 
 export interface Goal {
@@ -162,7 +171,10 @@ export class SteeredRun implements Steering, TraceWatcher {
     return this.world.invariants.violation ?? this.#violation;
   }
 
-  /** Where the run has first violated an invariant. A story or a challenge expects that, so its run has no such moment. */
+  /**
+   * The position of the run's first invariant violation, or null. Always null for stories and challenges, which expect
+   * violations.
+   */
   get violatedAt(): Position | null {
     if (this.setup.kind === 'plain') return null;
     return this.#violatedAt ?? (this.violation === null ? null : this.position);
@@ -178,7 +190,7 @@ export class SteeredRun implements Steering, TraceWatcher {
     return this.#isOver || (this.setup.kind === 'seed' && this.violation !== null);
   }
 
-  /** Resolves with whether the goal's milestone was reached. Call it only after the last call has ended. */
+  /** Runs until the goal, and resolves with whether its milestone was reached. Calls must not overlap. */
   async advance(goal: Goal): Promise<boolean> {
     this.#hasReached = false;
     if (this.isOver) return false;
@@ -282,7 +294,10 @@ export class SteeredRun implements Steering, TraceWatcher {
     this.onStep();
   }
 
-  /** Only checks read these records, so the run stays the same. Nothing judges the history of the busy clients. */
+  /**
+   * Discards old records to bound memory. This does not affect the run, because only the checks read them, and the
+   * background clients' history is not checked.
+   */
   #forgetOld(): void {
     const { invariants, history } = this.world;
     if (history.length > 0) history.length = 0;

@@ -8,7 +8,7 @@ const TRACED_MS = 10_000;
 const SLICE_MS = { traced: 500, muted: 5000 };
 
 export interface TimelineHooks {
-  /** A new world has replaced the old one. */
+  /** Called when a new run replaces the old one, as after a rewind. */
   onRun?(run: SteeredRun): void;
   /** Called between two slices of an advance, and after an act. The hook may yield to the event loop. */
   onSlice?(): Promise<void> | undefined;
@@ -106,7 +106,7 @@ export class SteeredTimeline {
     return trial.advance(goal);
   }
 
-  /** Adds the acts and the end that a run had after the present. */
+  /** Restores a saved run's future: its acts after the current position, and its end position. */
   extend({ steps, at }: Pick<Script, 'steps' | 'at'>): void {
     this.#steps = [...this.#steps.slice(0, this.#done), ...steps.slice(this.#done)];
     if (isBefore(this.#end, at)) this.#end = at;

@@ -8,7 +8,7 @@ const NO_STAMP: Stamp = { seq: 0, time: 0, clock: { nodes: [], counts: [] } };
 
 export interface TraceWatcher {
   now(): number;
-  /** A rewind needs no events of the distant past, and is faster without them. */
+  /** Whether to discard events. A rewind discards those long before its target, which makes it faster. */
   isMuted(): boolean;
   count(what: ProxyAct | 'sent' | 'delivered', from: MemberId, to: MemberId): void;
 }

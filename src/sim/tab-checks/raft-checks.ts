@@ -27,7 +27,7 @@ export class RaftChecks {
     log.append = (entry) => {
       const difference = this.#logs.add(entry, log.lastTerm);
       if (difference !== null) this.violate('logMatching', `${memberName(raft)} ${difference}`);
-      // A leader appends an entry as soon as it is elected.
+      // This sees every leader, because each one appends an entry as soon as it is elected.
       if (raft.leadership !== null) this.#checkLeader(raft);
       append(entry);
     };
@@ -53,7 +53,10 @@ export class RaftChecks {
     }
   }
 
-  /** A leader applies an entry of its own term in the turn in which it has counted the replicas. */
+  /**
+   * Checks that an entry is durable on a majority when its leader applies it. For an entry of the leader's own term,
+   * that is the same turn in which it counted the replicas.
+   */
   #checkMajority(leader: Raft, index: number): void {
     const { term } = leader;
     const holds = (voter: MemberId): boolean => this.#disks.get(voter)?.holds(index, term) === true;
@@ -61,7 +64,7 @@ export class RaftChecks {
       this.violate('majority', `entry ${index} of term ${term} is not durable on a majority`);
   }
 
-  /** This node is the first to apply its commit index. With an offer, that can be a follower. */
+  /** Checks a new commit index at the first node that applies it. With a commit offer, that node can be a follower. */
   #onCommit(raft: Raft): void {
     const index = raft.commitIndex;
     const term = raft.log.termAt(index);

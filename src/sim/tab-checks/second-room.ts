@@ -8,7 +8,7 @@ import { TabNetwork } from '../platform/network.ts';
 /** No run has this seed, so the room's ids differ from all ids of a run. */
 const SEED = 0;
 
-/** What a browser stores of a closed room. */
+/** The data that a browser stores for a closed room. */
 interface StoredRoom extends Pick<SimProfile, 'disks' | 'rollbacks' | 'localStorage'> {
   readonly clusterId: string;
   readonly selfId: string;

@@ -10,9 +10,9 @@ import { SecondRoom } from './second-room.ts';
 export class TabReferee extends Referee {
   /** A disk was restored or copied. Its node may have forgotten votes and entries, so Raft's invariants no longer hold. */
   hasRestoredDisk = false;
-  /** By cluster id. */
+  /** The Raft checks of each cluster, by cluster id. */
   readonly #raftChecks = new Map<string, RaftChecks>();
-  /** Null: the run has not started. */
+  /** The closed room that the workload must leave untouched, or null before the run starts. */
   #secondRoom: SecondRoom | null = null;
 
   constructor(
@@ -34,7 +34,9 @@ export class TabReferee extends Referee {
     this.#secondRoom?.addTo(browser);
   }
 
-  /** The workload's own users and faults must leave these invitations, secrets and storage keys alone. */
+  /**
+   * Whether this invitation, secret or storage key belongs to the second room, which users and faults must not touch.
+   */
   isOfSecondRoom(text: string): boolean {
     return this.#secondRoom?.owns(text) === true;
   }

@@ -22,22 +22,22 @@ const CODES = [
 const GRACE_MS = 3000;
 const DEFAULT_TIMEOUT_MS = 5000;
 
-/** For each code: whether that error has a cause, in a call that began at this time. */
+/** For each error code, a function that tells whether the error is justified for a call that began at `calledAt`. */
 export type ErrorCauses = Partial<Record<ErrorCode, (calledAt: number, error: ClusterError) => boolean>>;
 
 /** One opening of the cluster, with what its clients share. It checks that their calls settle as documented. */
 export class App<C = Shared> {
   isClosed = false;
   readonly allowedCodes = [...CODES];
-  /** An error with one of these codes needs its own cause. Any fault excuses the others. */
+  /** The error codes that are accepted only with a specific cause. Other codes are accepted after any fault. */
   causes: ErrorCauses = {};
   /** Whether this error may end a waiting lock request or a watch. */
   isFinal: (error: ClusterError) => boolean = () => false;
   /** Changes the length of each pause of `repeat`. */
   stretch = (pauseMs: number): number => pauseMs;
-  /** The timeout of a call that specifies none. It scales with the round trip. */
+  /** The default for a call's `timeoutMs` option. It scales with the round trip. */
   defaultTimeoutMs = (): number => DEFAULT_TIMEOUT_MS;
-  /** The timeout of a call that has no timeout option. It scales with the election timeout. */
+  /** The timeout of methods that accept no `timeoutMs` option. It scales with the election timeout. */
   ownTimeoutMs = (): number => DEFAULT_TIMEOUT_MS;
   /** The locks that this app holds, and that no tab may steal. */
   heldLocks = 0;
@@ -110,7 +110,7 @@ export class App<C = Shared> {
     const calledAt = referee.time.now;
     referee.note('call', label);
     const onOverdue = (): void => {
-      // A blocked page cannot end its calls.
+      // Extend the deadline after a `page-blocked` fault, because a blocked page cannot settle its calls.
       if (referee.hasStruck('page-blocked', referee.time.now)) cancel = this.page.after(GRACE_MS, onOverdue);
       else referee.check(false, 'settles', `${label} is overdue`);
     };

@@ -10,14 +10,14 @@ const COUNTER = 'counter';
 const PEOPLE = 'people';
 const TIMEOUT_MS = 20_000;
 
-/** What all tabs have counted. */
+/** The number of counter increments across all tabs. */
 export interface Tally {
   /** `certain` counts the increments that have succeeded. `possible` also counts those that may have. */
   certain: number;
   possible: number;
 }
 
-/** A purse that does not exist holds 0, so all of them always sum to 0. */
+/** Sums the balances. The total must always be 0, because each purse starts at 0 and transfers only move money. */
 const sumOf = (entries: readonly Pick<Entry<string>, 'key' | 'value'>[]): number =>
   entries.filter(({ key }) => key.startsWith(PURSES)).reduce((sum, { value }) => sum + Number(value), 0);
 
@@ -81,7 +81,7 @@ export class BankClient {
     checkViewStart(app, view, (key) => key === COUNTER);
     const calledAt = referee.time.now;
     tally.possible += 1;
-    // A short deadline passes during the read, the commit, or the wait after a conflict.
+    // Sometimes use a short timeout, so that it expires during the read, the commit, or the backoff after a conflict.
     const timeoutMs = app.chance(0.25) ? referee.time.draw([1, 400]) : TIMEOUT_MS;
     const update = cluster.update(COUNTER, (count = '0') => String(Number(count) + 1), { timeoutMs });
     const result = await app.call('update', update, timeoutMs);
@@ -92,7 +92,7 @@ export class BankClient {
       return;
     }
     tally.certain += 1;
-    // A node that ends or is cut off right after the commit cannot show it.
+    // The view must show the tab's own write, unless the node may have closed or been cut off just after the commit.
     const isShown = shown >= Number(result.value) || !app.isOpen || !referee.isCalmSince(calledAt);
     referee.check(isShown, 'ownWrites', `${app.name} has written ${result.value}, but sees ${shown}`);
     referee.finalChecks.push(() => {
@@ -111,7 +111,10 @@ export class BankClient {
     );
   }
 
-  /** Reading a blob takes real time, so no client waits for it. */
+  /**
+   * Exports a backup and checks it. Reading the blob takes real time, so it is not awaited, which keeps the run
+   * deterministic.
+   */
   async #export(): Promise<void> {
     const { app } = this;
     const file = await app.call('export', app.cluster.export(), TIMEOUT_MS);

@@ -1,10 +1,10 @@
 import type { Cluster, Channel } from '../../library/index.ts';
 import type { App } from './app.ts';
 
-/** Several such values fill the window of a path. */
+/** The length of a long value. Several of these fill a path's flow control window. */
 const LONG_CHARS = 3000;
 
-/** Sends values on a channel. They take the paths between pages, which nothing in the log depends on. */
+/** Sends values on a channel. This exercises the messaging between pages, which the replicated log does not use. */
 export class ChannelClient {
   readonly #channel: Channel<string>;
   readonly #heard = new Set<string>();
@@ -26,7 +26,7 @@ export class ChannelClient {
     });
   }
 
-  /** The faults have healed, so each of the others must get a value in time. */
+  /** Sends a value after the faults have healed, and checks that every other tab receives it within `withinMs`. */
   async probe(all: readonly ChannelClient[], withinMs: number): Promise<void> {
     const { app } = this;
     const id = app.uniqueName();

@@ -9,7 +9,7 @@ const READING_MS = 1000;
 /** The manual allows a tab to be behind for a second after a sleep. It may notice the sleep only at its next reading. */
 const WAKING_MS = 1100;
 
-/** Reads the cluster's time while the app is open. A message may correct it, so it is also read around each one. */
+/** Checks cluster time while the app is open, including before and after each message, which may correct the clock. */
 export async function readClock(app: App<Pick<Cluster, 'now'>>, trueTime: TrueTime): Promise<void> {
   const { cluster, referee, page, name } = app;
   const last = { now: 0, sleptMs: referee.time.now - page.now(), wokeAt: page.now() };
@@ -26,7 +26,7 @@ export async function readClock(app: App<Pick<Cluster, 'now'>>, trueTime: TrueTi
   const { topics } = partsOf(cluster);
   const receive = topics.receive.bind(topics);
   topics.receive = (...given) => {
-    // A guest's messages name no sender.
+    // Take the last argument, because a guest's `receive` has no sender parameter.
     const { topic, body } = given.at(-1) as TopicMessage;
     const [askedAt, , time] = topic === CLOCK_TOPIC ? (body as number[]) : [];
     const isResponse = askedAt !== undefined && time !== undefined;
@@ -44,12 +44,12 @@ export async function readClock(app: App<Pick<Cluster, 'now'>>, trueTime: TrueTi
 
 /** The time of the leader's page, which the others follow. */
 export function timeOfLeader(apps: readonly App<Cluster>[]): number {
-  // A stand-in may lead. Its page is not known here, so any page serves.
+  // If a stand-in leads, its page is unknown here, so fall back to the first page.
   const leader = apps.find(({ cluster }) => cluster.status.role === 'leader') ?? apps[0];
   return leader === undefined ? 0 : partsOf(leader.cluster).sharedClock.estimate();
 }
 
-/** A tab agrees with the leader, or it has been ahead and runs at half speed. */
+/** Checks that a tab's clock either agrees with the leader's, or is ahead and running at half speed to converge. */
 export async function checkClock(
   app: App<Pick<Cluster, 'now'>>,
   apps: readonly App<Cluster>[],

@@ -12,8 +12,8 @@ export type DrawnLimits = Partial<
 type Draw = readonly [share: number, min: number, max: number];
 
 /**
- * A limit that hides other code paths is lowered in few seeds. A batch of one action, for example, cannot be
- * misordered.
+ * How often each limit is lowered, and to what range. A limit is lowered rarely if that hides other code paths: a batch
+ * of one action, for example, cannot be misordered.
  */
 const DRAWS: Readonly<Record<keyof DrawnLimits, Draw>> = {
   pendingCalls: [0.25, 3, 12],
@@ -41,7 +41,9 @@ const DRAWS: Readonly<Record<keyof DrawnLimits, Draw>> = {
   pendingRequests: [0.15, 8, 24],
 };
 
-/** A series of faults outlasts these, so a tab that misses it cannot catch up change by change. */
+/**
+ * The limits that a fault series must exceed, so that a tab that misses the series cannot catch up change by change.
+ */
 const OUTLASTED: readonly (keyof DrawnLimits)[] = ['historyChanges', 'receiptAgeMs'];
 
 /**

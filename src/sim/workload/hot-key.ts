@@ -3,11 +3,11 @@ import type { App } from './app.ts';
 
 const HOT = 'hot';
 const WRITE_EVERY_MS = 20;
-/** Thirty round trips of the slowest direct link. */
+/** The update's timeout: thirty round trips on the slowest direct link. */
 const TIMEOUT_MS = 4000;
 /**
- * An uneven link's maximum delay can be twice as long, and every message takes that long instead of half as long on
- * average.
+ * Uneven links need four times the timeout. Their maximum delay can be twice as long, and every message may take that
+ * maximum, instead of half of it on average.
  */
 const UNEVEN_TIMEOUT_MS = 4 * TIMEOUT_MS;
 
@@ -29,7 +29,7 @@ export async function updateHotKey(
   let attempts = 0;
   const change = async (): Promise<string> => {
     attempts += 1;
-    // Even on a fast network, a write comes between the read and the commit.
+    // Wait, so that a competing write comes between the read and the commit even on a fast network.
     await updater.page.sleep(2 * WRITE_EVERY_MS);
     return updater.name;
   };

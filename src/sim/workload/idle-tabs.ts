@@ -9,7 +9,7 @@ const LIMIT_MS = 90_000;
 /** No library interval is a multiple of this, so the polls sample every phase of each interval. */
 const POLL_MS = 53;
 
-/** What an idle tab holds. It depends on the features that a kind of run uses, and not on the number of tabs. */
+/** The resources that an idle tab may hold. They depend on the workload's features, but not on the number of tabs. */
 export interface IdleTab {
   /** Each socket adds one timer and two listeners. */
   readonly pageTimers: number;
@@ -21,13 +21,13 @@ export interface IdleTab {
 export interface HealedTab {
   readonly name: string;
   readonly tab: SimTab;
-  /** Null: the tab is a guest's. */
+  /** The tab's cluster, or null for a guest. */
   readonly cluster: Cluster | null;
 }
 
 /**
- * Each member must write, and each tab must become idle. Without `idle`, only counters and queues are checked. The check
- * waits in virtual time, and does not move it.
+ * Checks that each member can write and each tab becomes idle. Without `idle`, only counters and queues are checked.
+ * The caller must advance virtual time while this waits.
  */
 export async function checkIdleTabs(
   referee: Referee,
@@ -54,7 +54,7 @@ export async function checkIdleTabs(
   referee.check(left.length === 0, 'comesBack', left.join('; '));
 }
 
-/** Some network faults never end by themselves. */
+/** Ends the network faults that never end by themselves. */
 function endLastingFaults({ links }: TabNetwork, tabs: readonly HealedTab[]): void {
   links.paths.unblockDirect();
   for (const { tab } of tabs) {

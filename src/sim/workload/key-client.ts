@@ -5,11 +5,11 @@ import { describeKeys, type Version } from './oracle.ts';
 export const KEYS = 'key/';
 const KEY_COUNT = 4;
 
-/** Where in the log a call may have taken effect. */
+/** The log positions at which a call may have taken effect. */
 interface Effect {
   readonly what: string;
   readonly isWrite: boolean;
-  /** In rising order. Null: the call has not succeeded. */
+  /** The possible revisions in ascending order, or null if the call has not succeeded. */
   revisions: number[] | null;
 }
 
@@ -120,7 +120,10 @@ export class KeyClient {
     return effect;
   }
 
-  /** Gives each call its earliest possible revision. If that order fails, every order does. */
+  /**
+   * Checks that the calls took effect in call order, by assigning each its earliest possible revision. If this greedy
+   * assignment fails, no other can succeed.
+   */
   #checkOrder(): void {
     let reached = 0;
     for (const { what, isWrite, revisions } of this.#effects) {
@@ -133,7 +136,7 @@ export class KeyClient {
   }
 }
 
-/** Keeps an ephemeral key, so the tab's lease stays alive. A forgotten lock request would live as long. */
+/** Holds an ephemeral key to keep the tab's lease alive, so that lease expiry cannot hide a leaked lock request. */
 export async function stayPresent(app: App): Promise<void> {
   const { cluster, referee } = app;
   const key = `here/${app.name}`;

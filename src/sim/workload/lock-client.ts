@@ -94,7 +94,7 @@ export class LockClient {
     this.#pending.delete(label);
   }
 
-  /** The request has ended without its callback. */
+  /** Checks the error of a lock request that was rejected before its callback ran. */
   #checkRejection(label: string, { signal, ifAvailable = false }: LockOptions, error: unknown): void {
     const { app } = this;
     if (error === signal?.reason || (app.isClosed && error instanceof DOMException)) return;

@@ -13,7 +13,10 @@ export interface Version {
 
 type NumberedValue = Pick<Item, 'value' | 'created' | 'modified' | 'version'>;
 
-/** What the committed log has done. It applies each entry to a machine of its own, when the first node applies it. */
+/**
+ * Records the effects of the committed log, by applying each entry to its own state machine when the first node applies
+ * it.
+ */
 export class Oracle {
   readonly changes: StoredChange[] = [];
   latest: Version = { revision: 0, values: new Map(), requests: new Map() };
@@ -93,7 +96,7 @@ export class Oracle {
     this.onChange(change);
   }
 
-  /** The keys that exist count as created by this entry. */
+  /** Enables revisions. Existing keys count as created at `revision`. */
   #startRevisions(revision: number): void {
     this.revisionsFrom = revision;
     for (const [key, { value }] of this.items)

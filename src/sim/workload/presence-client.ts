@@ -6,7 +6,7 @@ import type { Invariant } from './referee.ts';
 
 /** Sets, clears, closes and reopens a presence of a member or a guest, without awaiting anything. */
 export class PresenceClient {
-  /** Null: it is closed. */
+  /** The open presence, or null while it is closed. */
   #presence: Presence<string> | null = null;
   #value: string | null = null;
   readonly #formerValues = new Set<string>();
@@ -14,7 +14,7 @@ export class PresenceClient {
   constructor(
     private readonly app: App<Cluster | Guest>,
     private readonly name: string,
-    /** Each value is unique in the run. */
+    /** Returns a value that is unique within the run. */
     private readonly nextValue: () => string,
     private readonly onError: (error: unknown) => void,
   ) {

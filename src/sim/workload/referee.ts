@@ -14,7 +14,7 @@ import { memberName } from '../common/member-name.ts';
 
 export type Invariant = keyof typeof INVARIANTS;
 
-/** An election and the expiry of a lease fit into this time. */
+/** How long a fault may have effects after it ends: long enough for an election and a lease expiry. */
 export const AFTERMATH_MS = 20_000;
 
 /** Collects what happens in one run, and keeps the first violation. */
@@ -23,7 +23,7 @@ export class Referee {
   readonly oracle = new Oracle();
   readonly hash = new TraceHash();
   readonly coverage = new Map<string, number>();
-  /** False: clients start nothing new. */
+  /** Clients start new calls only while this is true. */
   isBusy = true;
   /** Checks that run once the cluster is idle at the end. */
   readonly finalChecks: (() => void)[] = [];
@@ -54,7 +54,7 @@ export class Referee {
     if (!holds) this.violation ??= { invariant: INVARIANTS[invariant], detail };
   }
 
-  /** Each entry must be one that the log has had. */
+  /** Checks that each entry's value, revisions and version match a state that the committed log produced. */
   checkEntries(who: string, entries: readonly Entry<string>[]): void {
     for (const entry of entries)
       if (!this.oracle.hasHad(entry)) this.check(false, 'numbers', `${who} sees ${JSON.stringify(entry)}`);
@@ -89,7 +89,7 @@ export class Referee {
     }, mutant);
   }
 
-  /** The result of the run. `own` has the counts that each kind of run takes from its own parts. */
+  /** Builds the run's result. `own` supplies the fields that each workload computes itself. */
   resultOf(own: Pick<RunResult, 'seed' | 'elections' | 'committed' | 'faults'>): RunResult {
     const { violation, coverage, time, hash } = this;
     return {
@@ -124,7 +124,7 @@ export class Referee {
     this.#calmAt = Math.max(this.#calmAt, this.time.now + forMs + AFTERMATH_MS);
   }
 
-  /** A node that stops often waits up to 30 seconds before its restart. The fault lasts that long. */
+  /** Treats a fault as ongoing until the node has restarted. After repeated stops, that can take up to 30 seconds. */
   setRestarting(user: string, isRestarting: boolean): void {
     if (isRestarting) {
       this.check(!this.isCalmSince(this.time.now), 'works', `the node of ${user} has stopped`);
@@ -132,7 +132,7 @@ export class Referee {
     } else if (this.#restarting.delete(user)) this.onFault(0);
   }
 
-  /** No fault can have had an effect since this time. */
+  /** Whether the run has been free of faults and their aftereffects since `timeMs`. */
   isCalmSince(timeMs: number): boolean {
     return timeMs >= this.#calmAt && this.#restarting.size === 0;
   }

@@ -35,7 +35,7 @@ export class ReportClient {
     referee.note('reports checked');
   }
 
-  /** The last event of each type must still be true. */
+  /** Pairs the last logged event of each type with the current diagnosis, which it must still match. */
   #logAgainst({ phase, leader, role, node, members, links }: Diagnosis): [string, unknown, unknown][] {
     const events = this.#events;
     const election = events.findLast((event) => event.type === 'election');

@@ -1,6 +1,9 @@
 import type { Lock } from '../../library/index.ts';
 
-/** Only this lock is ever stolen. Its holder may hear of that after the thief, so it is not checked for a second holder. */
+/**
+ * The only lock that is ever stolen. It is exempt from the single-holder check, because the new holder may get it
+ * before the old one learns of the steal.
+ */
 export const STOLEN = 'stolen';
 
 type Grant = Pick<Lock, 'name' | 'mode' | 'token'>;

@@ -3,7 +3,10 @@ import type { Referee } from './referee.ts';
 /** Allows for sleeps and date changes that are too short to detect, in several tabs. */
 const UNNOTICED_MS = 600;
 
-/** Cluster time starts at the creator's date. Unless a date is changed, only slow responses can make it drift. */
+/**
+ * Checks cluster time against virtual time. Cluster time starts at the creator's date, and unless a date is changed,
+ * only slow responses can make it drift.
+ */
 export class TrueTime {
   /** The creator's date at virtual time zero. */
   epochMs = 0;
@@ -11,12 +14,14 @@ export class TrueTime {
 
   constructor(private readonly referee: Referee) {}
 
-  /** A tab was awake for this long between its request for the time and the response. */
+  /** Records the round trip of a clock request, excluding any time that the tab slept. */
   onResponse(tookMs: number): void {
     this.#longestResponseMs = Math.max(this.#longestResponseMs, tookMs);
   }
 
-  /** `mayBeBehind`: the tab has just woken up. */
+  /**
+   * Checks a tab's reading of cluster time. Set `mayBeBehind` if the tab is allowed to lag, as just after waking up.
+   */
   check(who: string, now: number, mayBeBehind: boolean): void {
     const { referee } = this;
     if (now === 0 || referee.hasStruck('date-set')) return;

@@ -6,7 +6,7 @@ const describe = (changes: readonly KeyChange<string>[]): string =>
   changes.map(({ revision, key, previous, value }) => `${revision}:${key}:${previous}>${value}`).join(' ');
 
 interface WatchConditions {
-  /** Some writes are larger than the cluster's history. */
+  /** True if some writes in this run are too large for the cluster's change history. */
   readonly hasBulk?: boolean;
   /** Whether a guest has resumed the watch over another connection. */
   readonly hasResumed?: () => boolean;
@@ -84,7 +84,7 @@ export class WatchClient {
     const { oracle } = referee;
     // The history starts with the first change that has a revision.
     const first = Math.max(oracle.changes[0]?.revision ?? oracle.latest.revision, oracle.revisionsFrom);
-    // The tab's node may not have the latest revision yet.
+    // Often start at the latest revision, which the tab's node may not have yet.
     let reached = referee.time.draw([
       this.app.chance(0.5) ? first : oracle.latest.revision,
       oracle.latest.revision,
@@ -115,7 +115,7 @@ export class WatchClient {
     }
   }
 
-  /** The watch has skipped from the revision `delivered` to `revision`. */
+  /** Checks that the watch had a valid reason to skip from the revision `delivered` to `revision`. */
   #onMissed(delivered: number, revision: number, isFromThePast = false): void {
     const { referee, name } = this.app;
     referee.note('watch missed', name);

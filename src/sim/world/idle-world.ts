@@ -10,7 +10,7 @@ const POLL_MS = 50;
 /** One timer for ticks, and one for lease renewal. */
 const IDLE_TIMERS = 2;
 
-/** Ends the last fault of a run of nodes. Then each node must write, and become idle. */
+/** Ends the remaining faults of a node-level run, and checks that each node can write and becomes idle. */
 export async function checkIdleWorld(world: World): Promise<Violation | null> {
   const { scheduler, invariants } = world;
   const deadline = scheduler.now + LIMIT_MS;
@@ -32,7 +32,7 @@ export async function checkIdleWorld(world: World): Promise<Violation | null> {
   };
 
   world.nemesis.endLastingFaults();
-  // A real node ends with its page.
+  // Restart the nodes whose pages have ended, because a real node would have ended with its page.
   for (const node of world.members()) if (world.coordination?.hasEndedPageOf(node) === true) node.restart();
   const left = await checkIdle({ work, pause, levels: () => levelsOf(served()) });
   if (left.length > 0) invariants.violate(COMES_BACK, left.join('; '));

@@ -33,7 +33,8 @@ export function createWorld(
 ): World {
   const { seed, nodes, mutant, profile } = options;
   const mix = drawMix(seed, nodes, options.algorithm, profile);
-  // A mutant's state machine cannot act as the later release. Such a run would fail without the mutant's bug, too.
+  // A mutant's state machine cannot act as the simulated later release, so use only real cluster versions. Otherwise
+  // the run would fail even without the mutant's bug.
   const isTooNew = mutant?.machine !== undefined && mix.laterLevel !== undefined;
   return new World({
     seed,
@@ -174,7 +175,7 @@ async function checkReads(world: World, nodes: readonly SimNode[]): Promise<void
   const ask = (node: SimNode): void =>
     node.driver.request({ kind: 'read' }, 5000, (result) => {
       if (result.outcome === 'ok') answered.add(node);
-      // The node's pending requests end soon.
+      // Retry, because the node's pending requests will soon finish.
       else if (result.code === 'overloaded') scheduler.at(scheduler.now + POLL_MS, () => ask(node));
     });
   for (const node of nodes) ask(node);
@@ -206,8 +207,8 @@ async function checkRegisters(world: World, nodes: readonly SimNode[]): Promise<
 async function checkCoordination(world: World, healthy: () => readonly SimNode[]): Promise<void> {
   const { coordination, scheduler, invariants } = world;
   if (coordination === null || invariants.violation !== null) return;
-  // The faulty node may have been replaced since the cluster converged. Its replacement first needs the state.
-  // On a slow network, lock requests may also still wait for their turn.
+  // Wait until the nodes are idle. A recent replacement of the faulty node may still be fetching the state, and on a
+  // slow network lock requests may still be queued.
   const isBusy = ({ values, replica }: SimNode): boolean => !values.hasRevisions || replica.locks.isUsed;
   const deadline = scheduler.now + RECOVERY_MS;
   while (healthy().some(isBusy) && scheduler.now < deadline) await world.runUntil(scheduler.now + POLL_MS);
@@ -220,7 +221,7 @@ async function checkCoordination(world: World, healthy: () => readonly SimNode[]
 async function checkStability(world: World, nodes: readonly SimNode[]): Promise<void> {
   const { scheduler, invariants } = world;
   const everyone = world.members();
-  // A node that has just joined may still learn the leader's term.
+  // Treat a node at term 0 as being in the leader's term, because it has just joined and has yet to learn that term.
   const leaderTerm = nodes.find(({ raft }) => raft.role === 'leader')?.raft.term ?? 0;
   const termsBefore = everyone.map(({ raft }) => (raft.term === 0 ? leaderTerm : raft.term));
   const leaderBefore = nodes.find(({ raft }) => raft.role === 'leader')?.id;

@@ -45,14 +45,14 @@ export interface WorldOptions {
   readonly traces: SimTraces | null;
   /** Receives a description of each event. Null: nothing is described, which is faster. */
   readonly narrate: ((line: string) => void) | null;
-  /** Absent: the world runs by itself. */
+  /** Controls the run's pace. If omitted, the world runs without pausing. */
   readonly steering?: Steering;
   /** The run continues after a violated invariant, so that users can see the consequences. */
   readonly outlivesViolations?: true;
 }
 
 const TICK_MS = 50;
-/** Longer than any run. */
+/** A number of ticks that exceeds any run, used to disable a timer. */
 const NEVER_TICKS = 100_000;
 /** How long until a removed member returns as a new one, like a reloaded tab. */
 const REJOIN_MS = 2000;
@@ -79,18 +79,18 @@ export class World {
   readonly #sizes: SizeInvariants;
   readonly #observers: ObserverInvariants;
   readonly #random: Random;
-  /** Draws which release a node runs, and when it is reloaded. Other runs do not use it. */
+  /** Draws which release a node runs, and when it is reloaded. Also draws the delays of greetings. */
   readonly #releases: Random;
-  /** Null: the clients use no locks, ephemeral keys or watches. */
+  /** The `coordination` workload, or null if the clients use no locks, ephemeral keys or watches. */
   readonly coordination: Coordination | null;
   readonly #bursts: BurstClient | null;
   readonly #nodes = new Map<MemberId, SimNode>();
   /** All members of the run, including those with wiped disks. */
   readonly #everyone = new Map<MemberId, SimNode>();
   readonly #rejoining = new Set<MemberId>();
-  /** Null: all nodes are linked to each other. */
+  /** The partial topology of a large cluster, or null if all nodes are linked to each other. */
   readonly #voterLinks: VoterLinks | null;
-  /** Replaces the voters as holders of the registers. The product always uses the voters. */
+  /** If set, the members that hold the registers instead of the voters. Production code always uses the voters. */
   #replicas: readonly MemberId[] | null = null;
   #openEpoch = 0;
   #hasSettledPromises = false;
@@ -143,7 +143,7 @@ export class World {
     return this.options.mix.isPlain === true;
   }
 
-  /** The members that still have their disks, by age. */
+  /** The members that still have their disks, oldest first. */
   members(): SimNode[] {
     return [...this.#nodes.values()];
   }
@@ -276,7 +276,8 @@ export class World {
 
   #relink(): void {
     const { profile, limits, hasBursts, isForPeople = false, hasAppRules = false } = this.options.mix;
-    // A cluster without greetings stays at the first version, which has no offers.
+    // A greeting announces a node's supported cluster version. Without greetings, the cluster stays at the first
+    // version, which has no commit offers.
     const greets =
       profile !== 'released' ||
       this.#mixesReleases ||
@@ -441,7 +442,10 @@ export class World {
     return replicas.filter((id) => !gone.has(id) && isReady(id)).length;
   }
 
-  /** Where a leader wants the registers. Like the voters, the result contains only members. */
+  /**
+   * Chooses the members that should hold the registers: `#replicas` if all of them are still members, or else the
+   * voters.
+   */
   #replicasFor(voters: readonly MemberId[]): readonly MemberId[] {
     const { members } = this.configuration();
     const areThere = this.#replicas?.every((replica) => members.some(({ id }) => id === replica)) === true;
@@ -602,8 +606,8 @@ export class World {
   }
 
   /**
-   * Runs all pending promise handlers. A leftover chain would continue wherever the run is held, so the run would
-   * depend on its pace.
+   * Runs all pending promise handlers. Any left over would run whenever the simulation next pauses, which would make
+   * the result depend on its pace.
    */
   async #drainPromises(): Promise<void> {
     while (this.#hasSettledPromises) {
@@ -651,7 +655,7 @@ export function nameOf(id: MemberId): string {
 
 export const MEMBER_ID = /member-0000-\d{4}/g;
 
-/** Replaces the ids of members in a text with their names. */
+/** Replaces the ids of members in a string with their names. */
 export function withNames(text: string): string {
   return text.replace(MEMBER_ID, (id) => nameOf(id as MemberId));
 }
@@ -680,7 +684,7 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
     ...PROFILES[mix.profile],
     ...(mix.hasAppRules && { offersToAll: true, yieldsToRival: true }),
     memberNames: [],
-    // In a browser, only large states use chunks and packed entries.
+    // Use tiny sizes to exercise chunks and packed entries, which in a browser occur only with large states.
     ...(mix.chunkBytes !== null && { chunkBytes: mix.chunkBytes, runEntries: 4 }),
     ...mix.limits,
   };

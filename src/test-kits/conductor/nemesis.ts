@@ -18,7 +18,7 @@ const ON_REQUEST = ['freeze', 'reload', 'block-direct'];
 const OF_NODES: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
 const MOMENTARY = ['restart', 'campaign', 'reload'];
 const NEED_THREE = ['majorities-ring', 'bridge'];
-/** The fault kinds that apply only to voters, and never to guests. */
+/** The fault kinds that never involve guests. */
 const OF_VOTERS = ['majorities-ring', 'swizzle'];
 /** How often a waiting nemesis checks whether it must stop. */
 const POLL_MS = 100;

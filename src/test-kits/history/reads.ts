@@ -7,7 +7,7 @@ import { transactionOf } from './operations.ts';
 
 type Version = Pick<ItemView, 'key' | 'value' | 'revision'>;
 
-/** Checks that each read returned only keys that its request allows. Returns the first violation, or null. */
+/** Checks each read's result against the requested keys, limit and order. Returns the first violation, or null. */
 export function problemOfResults(calls: readonly RecordedCall[]): string | null {
   for (const { tab, call, ending } of calls) {
     if (call.f !== 'read' || ending?.answer.outcome !== 'read') continue;

@@ -2,7 +2,7 @@ import type { BrowserContext, Page } from '@playwright/test';
 import type { Faults, Repeated } from '../contract/types.ts';
 
 export interface PageOptions {
-  /** Names the tab in messages and histories. Absent: `tab 1`, `tab 2` and so on. */
+  /** Names the tab in messages and histories. Defaults to `tab 1`, `tab 2` and so on. */
   readonly name?: string;
 }
 

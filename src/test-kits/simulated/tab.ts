@@ -6,7 +6,7 @@ import type { TestSession, SessionTab } from '../conductor/session.ts';
 import type { InstrumentedTab } from './instrumented-tab.ts';
 import type { TestBrowser, TestTab } from './types.ts';
 
-/** Where `tabraft/react` keeps the clusters that a page has open. */
+/** The symbol under which `tabraft/react` stores a page's open clusters. */
 const OPENINGS = Symbol.for('tabraft/openings');
 
 /** The tab that the app's own imports of `tabraft` use. */
@@ -24,9 +24,9 @@ export class SimulatedTab implements TestTab {
   /** Runs in each new page after a reload. */
   onReload = (): Promise<unknown> => Promise.resolve();
   #isOpen = true;
-  /** The nemesis has ended the page, and has not loaded the next one. */
+  /** True from when the nemesis ends the page until it loads the next one. */
   #isAway = false;
-  /** Each starts an app in the current page. */
+  /** The functions that start this tab's apps. They run again on each page load. */
   readonly #apps: (() => void)[] = [];
   /** Whether the current page has got as far as starting its apps. */
   #isLoaded = true;
@@ -75,7 +75,7 @@ export class SimulatedTab implements TestTab {
       const start = (): void => {
         const result = this.#sim.runApp(() => app(this));
         const settle = (): void => {
-          // Nobody awaits a later run, so its error counts as uncaught.
+          // The caller awaits only the first result, so report an error from a later run as uncaught.
           if (isSettled) result.catch((error: unknown) => this.#sim.page.time.fail(error));
           else result.then(resolve, reject);
           isSettled = true;
@@ -113,7 +113,7 @@ export class SimulatedTab implements TestTab {
     await this.#session.publish();
   }
 
-  /** Ends the tab together with its network. */
+  /** Closes the tab when its network closes. */
   discard(): void {
     this.#isOpen = false;
     this.#sim.close();
@@ -136,7 +136,7 @@ export class SimulatedTab implements TestTab {
     this.#isAway = false;
     this.#openings = new Map();
     if (current === this) this.makeCurrent();
-    // The test may end this page too while it opens its cluster.
+    // Stop waiting if the test ends the new page while it is still opening its cluster.
     await Promise.race([this.onReload(), new Promise<void>((resolve) => page.onEnd(resolve))]);
     if (!page.isAlive) return;
     this.#isLoaded = true;

@@ -17,33 +17,38 @@ import type { Faults, Milliseconds, NemesisFault, Repeated } from '../contract/t
 export interface UplinkOptions {
   /** Megabits per second. With a range, the seed chooses a rate for each device. */
   readonly mbps: number | readonly [min: number, max: number];
-  /** How long a packet can wait in the modem's queue. Absent: 500. */
+  /** How long a packet can wait in the modem's queue. Defaults to 500. */
   readonly queueMs?: number;
 }
 
 export interface NetworkOptions {
-  /** Decides all delays, ids and random faults. Absent: 1. */
+  /** Decides all delays, ids and random faults. Defaults to 1. */
   readonly seed?: number;
-  /** The one-way delay between two tabs. Absent: 2 to 20. */
+  /** The one-way delay between two tabs. Defaults to a range of 2 to 20 ms. */
   readonly latencyMs?: Milliseconds;
-  /** Each pair of browsers keeps a delay of its own within `latencyMs`, which the seed chooses. Absent: false. */
+  /**
+   * If true, each pair of browsers has its own steady delay, which the seed chooses from `latencyMs`. Defaults to
+   * false.
+   */
   readonly unevenLatency?: boolean;
-  /** The uplink of each browser. Absent: bandwidth is unlimited. */
+  /** The uplink of each browser. By default, bandwidth is unlimited. */
   readonly uplink?: UplinkOptions;
   /** The global `setTimeout`, `setInterval`, `Date` and `performance.now` follow virtual time until the network closes. */
   readonly virtualTimers?: boolean;
 }
 
 export interface ExploreOptions extends NetworkOptions {
-  /** How many seeds to run, from 1 on. Absent: 50. `seed`, or the variable `TABRAFT_SEED`, runs only one. */
+  /**
+   * How many seeds to run, starting at 1. Defaults to 50. Set `seed` or the `TABRAFT_SEED` variable to run only one.
+   */
   readonly seeds?: number;
-  /** The one-way delay between two tabs. Absent: it varies by seed, from 1 to 120. */
+  /** The one-way delay between two tabs. By default, it varies by seed from 1 to 120 ms. */
   readonly latencyMs?: Milliseconds;
   /** With `seed`, injects only the faults with these numbers. A failure's message lists them. */
   readonly keep?: readonly number[] | undefined;
-  /** Whether replays find out which faults a failure needs. Absent: true. */
+  /** Whether to replay a failing seed with fewer faults, to find those that cause the failure. Defaults to true. */
   readonly shrink?: boolean;
-  /** Absent: all kinds except `block-direct` and `freeze`. */
+  /** The kinds of fault to inject. Defaults to all except `block-direct` and `freeze`. */
   readonly faults?: readonly Exclude<NemesisFault, 'reload'>[];
 }
 
@@ -57,7 +62,7 @@ export interface Explored {
 }
 
 export interface TabOptions {
-  /** Names the tab in messages and histories. Absent: `tab 1`, `tab 2` and so on. */
+  /** Names the tab in messages and histories. Defaults to `tab 1`, `tab 2` and so on. */
   readonly name?: string;
 }
 
@@ -79,7 +84,10 @@ export interface TestBrowser {
   backUp(): BrowserBackup;
   /** Replaces the browser's storage. A backup of another browser makes this one its copy. Throws while a tab is open. */
   restore(backup: BrowserBackup): void;
-  /** The device sleeps until `wake`. Its pages, workers and monotonic clocks stop without notice, and its date goes on. */
+  /**
+   * Puts the device to sleep until `wake`. Its pages, workers and monotonic clocks stop without notice, but its wall
+   * clock keeps running.
+   */
   sleep(): Promise<void>;
   wake(): Promise<void>;
 }
@@ -88,7 +96,7 @@ export interface TestBrowser {
 export interface TestTab {
   readonly name: string;
   readonly browser: TestBrowser;
-  /** What the library would have written to this tab's console. */
+  /** The warnings that the library would have written to this tab's console. */
   readonly warnings: readonly string[];
   readonly openCluster: typeof openCluster;
   readonly openGuest: typeof openGuest;
@@ -113,7 +121,7 @@ export interface TestTab {
   resume(): Promise<void>;
 }
 
-/** A tab of `openTabs`. Its `reload` opens the cluster again, and replaces `cluster`. */
+/** A tab returned by `openTabs`. Its `reload` method reopens the cluster and updates `cluster`. */
 export interface ClusterTab<V = string, S extends Schemas = NoSchemas> extends TestTab {
   readonly cluster: Cluster<V, S>;
 }
@@ -144,7 +152,7 @@ export interface TestNetwork extends Faults<TestTab> {
   sleep(delayMs: number): Promise<void>;
   /** Resolves with the first truthy result. Rejects after `timeoutMs` of virtual time, 60,000 unless set. */
   until<T>(find: () => T, options?: { readonly timeoutMs?: number }): Promise<NonNullable<Awaited<T>>>;
-  /** A fraction from 0 to 1 that the seed decides, in place of `Math.random`. */
+  /** A seeded replacement for `Math.random`. */
   random(): number;
   /** Ends all tabs, stops the time, and restores the global timers. A network that is idle stops by itself. */
   close(): void;

@@ -19,7 +19,7 @@ export function uplinkLimitOf(
     throw new TypeError(
       `${name}: expected mbps to be a number above 0, or a range [min, max], received ${String(mbps)}`,
     );
-  // On a logarithmic scale, 1 to 2 Mbit/s is as likely as 10 to 20.
+  // Draw the rate on a logarithmic scale, so that 1 to 2 Mbit/s is as likely as 10 to 20.
   return { mbps: min * (max / min) ** nextFraction(random), queueMs: countOf('queueMs', queueMs) };
 }
 

@@ -11,7 +11,10 @@ export interface AppClock extends Pick<DeviceClock, 'now' | 'deviceNow'> {
 
 type SetTimer = (callback: unknown, delay?: unknown, ...args: unknown[]) => unknown;
 
-/** Null while real time is in use. Any remaining references to the replacements then behave like the originals. */
+/**
+ * Returns the virtual clock of the running code. While this is null, any remaining references to the replaced globals
+ * use real time.
+ */
 let clockOf: (() => AppClock) | null = null;
 /** The function that cancels each pending timer, by id. */
 const timers = new Map<number, () => void>();
@@ -19,7 +22,7 @@ let lastId = FIRST_ID;
 
 /**
  * Replaces the global timers, `Date` and `performance`, and returns the function that restores them. It changes none of
- * the original objects. Test runners and React have taken those when they were loaded, so their time stays real.
+ * the original objects. Test runners and React captured the originals when they loaded, so their time stays real.
  */
 export function replaceGlobals(given: () => AppClock): () => void {
   if (clockOf !== null)
@@ -46,7 +49,10 @@ export function replaceGlobals(given: () => AppClock): () => void {
   };
 }
 
-/** A proxy keeps the original's properties, such as the one for `util.promisify`. */
+/**
+ * Wraps `setTimeout` or `setInterval` to use virtual time. A proxy preserves the original's properties, such as the one
+ * for `util.promisify`.
+ */
 function setter(original: object, repeats: boolean): object {
   return new Proxy(original as SetTimer, {
     apply(real, _, [callback, delay, ...args]: unknown[]) {
@@ -57,7 +63,10 @@ function setter(original: object, repeats: boolean): object {
   });
 }
 
-/** The result works as a browser's id, and as Node's `Timeout`. A delay of at least 1 ms lets virtual time pass. */
+/**
+ * Starts a virtual timer. The result works both as a browser's timer id and as Node's `Timeout`. The delay must be at
+ * least 1 ms, so that virtual time advances.
+ */
 function startTimer(clock: AppClock, delayMs: number, callback: () => void, repeats: boolean): object {
   const id = (lastId += 1);
   const fire = (): void => {

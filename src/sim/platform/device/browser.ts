@@ -35,11 +35,11 @@ export class SimBrowser implements Device {
   readonly uplink: Uplink;
   readonly locks = new WebLocks();
   readonly localStorage = new Map<string, string>();
-  /** Keyed by cluster id. */
+  /** The browser's own id in each cluster, keyed by cluster id. */
   readonly selfIds = new Map<string, string>();
   /** The open `BroadcastChannel`s, by their names. */
   readonly broadcasts = new Map<string, Set<SimBroadcast>>();
-  /** The browsers to which this one gets no connection, not even a circuit, although the signaling server lists them. */
+  /** The browsers that this one cannot connect to, even through the relay, although the signaling server lists them. */
   readonly blocked = new Set<SimBrowser>();
   /** Each message between this browser and another one takes this much longer. */
   extraDelayMs = 0;
@@ -109,7 +109,7 @@ export class SimBrowser implements Device {
     return pages.filter((each) => each === page).length;
   }
 
-  /** Call it within the page's last task. */
+  /** Dispatches `pagehide` to a page. Call it within that page's last task. */
   hide(hidden: Thread): void {
     for (const { page, event, listener } of this.#listeners)
       if (page === hidden && event === 'pagehide') listener();
@@ -148,7 +148,9 @@ export class SimBrowser implements Device {
     };
   }
 
-  /** The profile may come from another browser. This browser must have no open tabs. */
+  /**
+   * Replaces the stored data with a profile, which may come from another browser. This browser must have no open tabs.
+   */
   restore({ disks, rollbacks, localStorage, selfIds, catalogs }: SimProfile): void {
     this.clearSiteData();
     this.storage.restore(disks);

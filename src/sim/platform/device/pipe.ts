@@ -2,13 +2,13 @@ import type { Uplink } from './uplink.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 export interface PipeRoute {
-  /** When data that leaves now arrives. */
+  /** Returns the arrival time of data that is sent now. */
   arrivalAt(): number;
-  /** Runs a task where the data arrives. */
+  /** Runs a task at the receiving end. */
   run(task: () => void): void;
-  /** Absent: always. */
+  /** Whether the route currently carries data. If omitted, it always does. */
   isUp?(): boolean;
-  /** The line of the sending device. Absent or null: the data does not cross one. */
+  /** The sending device's uplink. If omitted or null, no bandwidth limit applies. */
   uplink?(): Uplink | null;
 }
 
@@ -58,6 +58,6 @@ export class Pipe {
     this.time.scheduler.at(this.#arrivesAt, this.#arrive);
   }
 
-  /** A receiver that sleeps may run its tasks in another order, so each task takes the oldest data. */
+  /** Delivers the oldest message, not a specific one, because a sleeping receiver may run its tasks out of order. */
   readonly #arrive = (): void => this.route.run(() => this.#tasks.shift()?.());
 }

@@ -36,7 +36,7 @@ class SimPort extends Transferred {
     for (; this.#unread > 0; this.#unread -= 1) this.#deliverIn(0);
   }
 
-  /** comlink adds one listener to a port. */
+  /** Supports a single listener, which is all that comlink needs. */
   addEventListener(_type: 'message', listener: Listener): void {
     this.onmessage = listener;
   }

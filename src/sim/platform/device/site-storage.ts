@@ -83,7 +83,9 @@ export class SiteStorage {
     return new Map(chosen.map(([name, disk]) => [name, disk.toBatch()]));
   }
 
-  /** Takes no random number, so a seed gives the same run with and without that room. */
+  /**
+   * Stores the second room's replicas. It draws no random numbers, so a seed runs the same with and without that room.
+   */
   addSecondRoom(clusterId: string, disks: ReadonlyMap<string, WriteBatch>): void {
     this.secondRoom = clusterId;
     this.restore(disks, 0);

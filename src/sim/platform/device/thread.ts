@@ -42,7 +42,7 @@ export class Thread extends Process implements DeviceClock {
     if (this.time.watchesCounters) this.#counters.push(read);
   }
 
-  /** For each name, the summed distance of its counters from zero. A negative counter is a leak too. */
+  /** Sums the absolute values of the counters, by name. A negative counter also indicates a leak. */
   readCounters(): Map<string, number> {
     const sums = new Map<string, number>();
     for (const [name, value] of this.#counters.flatMap((read) => Object.entries(read() ?? {})))
@@ -51,13 +51,14 @@ export class Thread extends Process implements DeviceClock {
   }
 
   protected override wait(delayMs: number, task: () => void): void {
-    // Browsers would fire such a timer immediately.
+    // Reject a delay that overflows a 32-bit integer, because browsers would fire the timer immediately.
     if (!(delayMs < 2 ** 31)) throw new RangeError(`A timer cannot wait for ${delayMs} ms.`);
     const dueAt = this.now() + Math.ceil(delayMs);
     const wait = (): void =>
       this.time.after(dueAt - this.now(), () => {
         this.run(() => {
-          // A rounding error is too small to move the time, so waiting for it would never end.
+          // Treat a remainder within the rounding error as due. It is too small to advance the clock, so waiting would
+          // never end.
           if (dueAt - this.now() > ROUNDING_MS) wait();
           else task();
         });

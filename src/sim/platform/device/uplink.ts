@@ -10,7 +10,7 @@ export interface UplinkLimit {
 /** Typical sizes for a data channel, whose headers are those of IP, UDP, DTLS and SCTP. */
 const PACKET_BYTES = 1160;
 const HEADER_BYTES = 93;
-/** A connection moves this much into the modem's queue before the next one gets its turn. */
+/** The bytes that one connection may move into the modem's queue before the next connection gets its turn. */
 const TURN_BYTES = 4 * PACKET_BYTES;
 
 interface Buffered {
@@ -23,7 +23,7 @@ interface Buffered {
  * that queue is full, data waits in the send buffer of its connection. Nothing is lost, because all connections are reliable.
  */
 export class Uplink {
-  /** Null: the line is infinitely fast. */
+  /** The bandwidth limit, or null for none. */
   limit: UplinkLimit | null = null;
   /** Everything that the line has carried while it had a limit, including headers. */
   sentBytes = 0;

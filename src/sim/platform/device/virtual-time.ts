@@ -56,7 +56,7 @@ export class VirtualTime {
     return work;
   }
 
-  /** A page or a worker has not caught this error. The running `advance` rejects with it. */
+  /** Reports an uncaught error from a page or worker. The running `advance` call rejects with it. */
   fail(error: unknown): void {
     this.#uncaught.push(error);
   }

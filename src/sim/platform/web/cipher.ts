@@ -49,7 +49,7 @@ export function createCipher(page: Thread): WebCrypto {
       const privateKey = { bytes: fillRandomly(new Uint8Array(KEY_BYTES)) };
       return Promise.resolve({ privateKey, publicKey: counterpartOf(privateKey) });
     },
-    // A handshake spans several tasks, so other events come between its steps.
+    // Resolve in a later task, so that other events can interleave with the steps of a handshake.
     deriveBits: (how: Derivation, key: Key, bits: number) =>
       page.sleep(0).then(() => derive(how, key, bits / 8).buffer),
     deriveKey: (how: Derivation, key: Key) =>
@@ -82,7 +82,7 @@ function tagOf({ iv, additionalData = new Uint8Array() }: Sealing, key: Key, pla
   return hashOf(TAG_BYTES, key.bytes, iv, additionalData, plain);
 }
 
-/** Two lanes of 32 bits, each in the manner of FNV-1a. A shorter hash is the start of a longer one. */
+/** A non-cryptographic hash with two 32-bit lanes, similar to FNV-1a. A shorter output is a prefix of a longer one. */
 function hashOf(length: number, ...parts: readonly ArrayBufferView[]): Bytes {
   let first = 0x811c9dc5;
   let second = 0x9e3779b9;

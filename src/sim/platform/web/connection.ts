@@ -5,13 +5,13 @@ import { SimDataChannel } from './data-channel.ts';
 import type { Paths } from './paths.ts';
 
 const GATHERING_MS: DurationRange = [1, 5];
-/** ICE, DTLS and SCTP cross the path this often before the channels open. */
+/** The number of one-way trips that the ICE, DTLS and SCTP handshakes take before the channels open. */
 const OPENING_WAYS = 6;
 /** After this long without a packet, ICE reports the connection as disconnected, and then as failed. */
 const DISCONNECTED_MS = 5000;
 const FAILED_MS = 20_000;
 
-/** An `RTCPeerConnection` with negotiated data channels, as far as the library uses it. Its description is its id. */
+/** An `RTCPeerConnection` with negotiated data channels, as far as the library uses it. Its SDP is simply its id. */
 export class SimConnection {
   readonly id: string;
   other: SimConnection | null = null;
@@ -75,7 +75,7 @@ export class SimConnection {
     return Promise.resolve(new Map<string, object>());
   }
 
-  /** The other end learns of it after the last message of every channel, if the path works. */
+  /** Closes the connection. If the path works, the other end is notified after the last message on every channel. */
   close(): void {
     if (this.isClosed) return;
     this.isClosed = true;

@@ -56,7 +56,7 @@ export class SimDataChannel extends Transferred {
     }, sent.length);
   }
 
-  /** The other end learns of it after the last message, if the path works. */
+  /** Closes the channel. If the path works, the other end is notified after the last message. */
   close(): void {
     if (this.readyState === 'closed') return;
     this.readyState = 'closed';

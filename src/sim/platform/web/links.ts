@@ -29,7 +29,9 @@ export class SimLinks {
     this.#review();
   }
 
-  /** Each fake has the members that the library uses, and is cast to the browser's type here. */
+  /**
+   * Returns fake web APIs for a page. Each implements only what the library uses, and is cast to the browser's type.
+   */
   webOf(page: Thread, browser: SimBrowser): MeshWeb {
     const connect = (): SimConnection => new SimConnection(page, browser, this.paths, this.connections);
     return {

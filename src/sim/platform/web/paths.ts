@@ -6,11 +6,11 @@ const LOCAL_MS: DurationRange = [2, 20];
 
 interface Block {
   readonly one: SimBrowser;
-  /** Undefined: all other browsers. */
+  /** The other end of the blocked path, or undefined for all other browsers. */
   readonly other: SimBrowser | undefined;
 }
 
-/** What the network between the browsers lets through, and how long that takes. */
+/** Decides which messages the network delivers between browsers, and with what delay. */
 export class Paths {
   /** No page reaches the signaling server. Its circuits end, and direct links stay. */
   isServerDown = false;
@@ -95,7 +95,7 @@ export class Paths {
     return delays;
   }
 
-  /** A link is one of the fastest, one of the slowest, or in between. */
+  /** Draws a link's delay range: a narrow band at the bottom, middle or top of `delayMs`. */
   #drawDelays(): DurationRange {
     const [min, max] = this.delayMs;
     const jitterMs = Math.floor((max - min) / 10);

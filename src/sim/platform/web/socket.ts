@@ -6,7 +6,7 @@ import type { Paths } from './paths.ts';
 import { Pipe } from '../device/pipe.ts';
 
 const State = { connecting: 0, open: 1, closed: 3 } as const;
-/** TCP, TLS and the upgrade take a round trip each. */
+/** The number of one-way trips to open a socket: one round trip each for TCP, TLS and the HTTP upgrade. */
 const OPENING_WAYS = 6;
 /** The server drops a socket whose device has not answered its pings for this long. */
 const SILENCE_MS = 45_000;
@@ -25,7 +25,7 @@ export class SimSocket {
   onopen: (() => void) | null = null;
   onmessage: ((event: { readonly data: string | ArrayBuffer }) => void) | null = null;
   onclose: (() => void) | null = null;
-  /** The server no longer reads or writes. */
+  /** True once the server's end has closed. */
   hasEnded = false;
   readonly #up: Pipe;
   readonly #down: Pipe;
@@ -73,7 +73,7 @@ export class SimSocket {
     this.#deliver(writeCircuitFrame(from, payload).buffer);
   }
 
-  /** The server or a proxy closes the socket. What the page has sent meanwhile is lost. */
+  /** Closes the socket from the server's side, as a proxy may also do. Data in flight from the page is lost. */
   end(): void {
     if (this.hasEnded) return;
     this.hasEnded = true;

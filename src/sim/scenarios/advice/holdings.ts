@@ -25,7 +25,7 @@ export class Holdings {
     this.#owed.clear();
   }
 
-  /** Each key that a browser had at an earlier check must be in a room that a user can open, or in one of its rollbacks. */
+  /** Checks that every key seen in an earlier check is still in a room that a user can open, or in a rollback. */
   async check(): Promise<void> {
     const { people, referee } = this.room;
     const found = new Set<string>();
@@ -65,7 +65,7 @@ export class Holdings {
       .map(({ backup }) => backup);
     for (const backup of backups) found.push(...(await this.#keysOfBackup(backup)));
     if (backups.length > 0) referee.note('rollback saved');
-    // A full list drops its oldest rollback.
+    // A full rollback list drops its oldest item, so stop expecting the keys of a dropped rollback.
     for (const former of backups.length >= MAX_ROLLBACKS ? (this.#rollbacks.get(browser) ?? []) : [])
       if (!backups.includes(former))
         for (const key of await this.#keysOfBackup(former)) this.#owed.delete(key);

@@ -10,7 +10,7 @@ import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;
 
-/** A tab without a quorum knows only a successor that its cluster has not outlived. */
+/** Makes a tab without a quorum ignore the other side of a fork, and consider only its cluster's recorded successor. */
 function forgetOtherSide(): () => void {
   const real = Object.getOwnPropertyDescriptor(AppHandle.prototype, 'destination') ?? {};
   Object.defineProperty(AppHandle.prototype, 'destination', {

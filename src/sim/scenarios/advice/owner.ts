@@ -1,7 +1,7 @@
 import { APP, type DayPerson, type DayRoom, type Visit } from '../days/room.ts';
 import { statusOf, type OpenPage, type Site } from './site.ts';
 
-/** A keeper that runs with another link may be about to contact its room's tabs. The owner waits this long for that. */
+/** How long the owner gives a keeper that runs with a different link to contact the room's tabs. */
 const MAX_WAIT_MS = 45_000;
 
 /** The owner of the site and of the room. A user shows them a message, and they do what it says. */
@@ -23,7 +23,7 @@ export class Owner {
     if (ready.length > 0) await site.reopen(room.pick(ready));
   }
 
-  /** What the owner would do about this page's message. Null: they have done all that they can. */
+  /** Returns the owner's response to this page's status message, or null if there is nothing more that they can do. */
   stepFor(page: OpenPage): (() => Promise<void>) | null {
     const message = statusOf(page).message ?? '';
     if (message.includes('must deploy')) return () => this.deploy();

@@ -87,7 +87,10 @@ class AdviceStory {
     await checkIdleTabs(room.referee, room.network, room.visits);
   }
 
-  /** A forked replica of a closed tab is reported once it is discovered, which may not happen until the next day. */
+  /**
+   * Reopens the tabs after a night and checks again, because a closed tab's forked replica may not be discovered until
+   * then.
+   */
   async #checkNextDay(): Promise<void> {
     const { room, troubles } = this;
     const { present } = room;

@@ -45,7 +45,7 @@ export class Site {
   #guestLink = '';
   /** The version that each service worker has stored. */
   readonly #cached = new Map<SimBrowser, number | null>();
-  /** Since when each tab has had a quorum in its present cluster. */
+  /** For each tab with a quorum: its current cluster, and the time at which it gained the quorum. */
   readonly #quorums = new Map<Visit, { readonly invitation: string; readonly since: number }>();
   readonly #openedAt = new WeakMap<Visit, number>();
 
@@ -57,7 +57,7 @@ export class Site {
     return [...this.room.visits, ...this.guests];
   }
 
-  /** The clusters of which an open tab has had a quorum since this time. */
+  /** Returns the invitations of the clusters in which an open tab has had a quorum continuously since `timeMs`. */
   answeringSince(timeMs: number): string[] {
     return this.room.visits.flatMap((visit) => {
       const quorum = this.#quorums.get(visit);
@@ -69,7 +69,7 @@ export class Site {
     return (this.#openedAt.get(visit) ?? 0) <= timeMs;
   }
 
-  /** `reloaded` is a tab that has just ended its page. */
+  /** Opens the app for a person, in a new tab or in `reloaded`, a tab whose page has just ended. */
   async open(person: DayPerson, reloaded?: SimTab, link = this.links.get(person)): Promise<Visit> {
     const { room } = this;
     const version = this.#versionFor(person.browser, reloaded !== undefined || person.visits.length > 0);
@@ -104,7 +104,7 @@ export class Site {
 
   async inviteGuests(host: Cluster, count: number): Promise<void> {
     const { network } = this.room;
-    // A new link has no measured round trip yet on which to base a default timeout.
+    // Set the timeout explicitly, because a new connection has no measured round trip on which to base the default.
     const timeoutMs = 5000 + 4 * this.room.timeoutMs;
     this.#guestLink = await host.invite({ read: [''], actions: ['sign'], timeoutMs });
     for (let number = 1; number <= count; number += 1) {
@@ -142,7 +142,10 @@ export class Site {
     this.guests.push({ name, tab, guest });
   }
 
-  /** A new service worker waits until all tabs of the site have closed. */
+  /**
+   * Returns the app version that a new page gets. A service worker serves its cached version until all tabs have
+   * closed.
+   */
   #versionFor(browser: SimBrowser, hasOpenTab: boolean): number | null {
     if (!browser.hasServiceWorker || !hasOpenTab) this.#cached.set(browser, this.version);
     return this.#cached.get(browser) ?? this.version;

@@ -7,7 +7,7 @@ export const STORAGE_FAULTS = [
   'hints lost',
 ] as const;
 
-/** Each key of each Web Storage is lost with the same chance. */
+/** Deletes random keys from every `localStorage` and `sessionStorage`, where the library stores its hints. */
 export function loseHints(room: DayRoom): void {
   const share = room.pick([0.1, 0.3, 1]);
   room.referee.note('hints lost', String(share));

@@ -18,7 +18,7 @@ export const ADVISED_TROUBLES = [
 ] as const;
 type AdvisedTrouble = (typeof ADVISED_TROUBLES)[number];
 
-/** The longest absence outlasts the week for which a browser's hints count. */
+/** The possible lengths of an absence. The longest exceeds one week, after which a browser's stored hints expire. */
 const NIGHTS_MS = [14, 14, 9 * 24].map((hours) => hours * 3_600_000);
 /** A tab that lacks its majority gets advice within this time. */
 const ADVICE_MS = 16_000;
@@ -81,7 +81,7 @@ export class Troubles {
     room.referee.note('morning');
   }
 
-  /** Some of the tabs that can write do so. */
+  /** Usually makes a write in each tab that is ready. */
   async work(): Promise<void> {
     const { room } = this;
     await room.until(() => room.visits.every(isReady), 1000 + 2 * room.timeoutMs);
@@ -132,7 +132,10 @@ export class Troubles {
     await this.#obey();
   }
 
-  /** The new tab finds the browser's replica in use, and so starts without one. */
+  /**
+   * Opens a new tab and then closes the person's old ones. The new tab starts without a replica, because the browser's
+   * replica is still in use.
+   */
   async #changeTab(person: DayPerson): Promise<void> {
     const { room, site } = this;
     const former = [...person.visits];
@@ -150,7 +153,7 @@ export class Troubles {
     }
   }
 
-  /** The advice is to check the network, but this user does not read it. */
+  /** Calls `startAnew()` while offline, like a user who ignores the advice to check the network. */
   async #startAnewOffline(staysUnused: boolean): Promise<void> {
     const { room, site } = this;
     if (room.visits.length === 0) return;

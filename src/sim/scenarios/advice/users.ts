@@ -5,7 +5,7 @@ import type { Owner } from './owner.ts';
 import { describePage, statusOf, type OpenPage, type Site } from './site.ts';
 import { loseHints, SaveFault } from './storage-faults.ts';
 
-/** What the button of a banner does. */
+/** The call that an app's banner button makes for each kind of advice. */
 const CALLS: Partial<Record<Advice, (cluster: Cluster) => Promise<void>>> = {
   'start-anew': (cluster) => cluster.startAnew(),
   'join-other-side': (cluster) => cluster.joinOtherSide(),
@@ -13,7 +13,7 @@ const CALLS: Partial<Record<Advice, (cluster: Cluster) => Promise<void>>> = {
   'dismiss-fork': (cluster) => cluster.dismissFork(),
 };
 const CALL_MS = 400_000;
-/** A restored room looks for its original this often. It then needs a connection. */
+/** The interval at which a restored room probes for its original. Connecting takes additional time. */
 const PROBE_MS = 5000;
 /** How long a user takes from reading the banner to the click. */
 const HESITATIONS_MS = [0, 0, 0, 1000, 4000];
@@ -29,7 +29,7 @@ export interface AdvisedStep {
 interface BeforeClick {
   readonly invitation: string;
   readonly at: number;
-  /** An open tab of that room has its invitations, so a restored room can find it. */
+  /** True if an open tab of the room is listening for guests, which is how a restored room finds it. */
   readonly hasListener: boolean;
   /** The other rooms that lack writes of the tab's browser, and have none of their own. */
   readonly behind: readonly string[];
@@ -37,9 +37,12 @@ interface BeforeClick {
 
 /** The users, who know only their status, and do what its advice says. */
 export class Users {
-  /** A browser that has lost its hints has forgotten a refused join, and may be advised to try it once more. */
+  /**
+   * The number of extra steps that users are allowed. A browser that loses its stored hints forgets a refused join,
+   * and may be advised to try it again.
+   */
   repeatedSteps = 0;
-  /** The clusters that tabs have had. */
+  /** The invitations of all clusters that any tab has been in. */
   readonly #known = new Set<string>();
 
   constructor(
@@ -48,7 +51,7 @@ export class Users {
     private readonly owner: Owner,
   ) {}
 
-  /** What the users of the open tabs could do now. */
+  /** The steps that the users of the open tabs are currently advised to take. */
   get steps(): AdvisedStep[] {
     return this.site.pages.flatMap((page) => {
       const { advice, message } = statusOf(page);
@@ -63,7 +66,7 @@ export class Users {
     });
   }
 
-  /** One user acts. False: within `limitMs`, no tab has had advice other than to wait. */
+  /** Has one user follow their advice. Returns false if no tab has any advice except to wait within `limitMs`. */
   async obeyOnce(limitMs: number): Promise<boolean> {
     const { room } = this;
     await room.until(() => this.steps.length > 0, limitMs);
@@ -87,7 +90,8 @@ export class Users {
   #stepFor(page: OpenPage, advice: Advice): (() => Promise<void>) | null {
     const call = CALLS[advice];
     if (call !== undefined) {
-      // A keeper is unattended. Its owner can move it, but any member must be able to dismiss its fork report.
+      // Nobody clicks in an unattended keeper, so leave `dismiss-fork` to an ordinary member, which must be able to
+      // clear the keeper's report too. Its owner performs the other calls.
       const isLeftAlone =
         advice === 'dismiss-fork' && this.#isKeeper(page) && !this.room.visits.every(this.#isKeeper);
       return 'cluster' in page && !isLeftAlone ? () => this.#click(page, advice, call) : null;
@@ -104,7 +108,7 @@ export class Users {
     const { name, cluster } = visit;
     for (const each of room.visits) this.#known.add(each.cluster.invitation);
     if (advice === 'drop-writes') await this.#checkDrop(visit);
-    // The status may change before the click.
+    // Hesitate, so that the status may change before the click.
     await room.sleep(room.pick(HESITATIONS_MS));
     const restarting = await this.#maybeRestartKeeper(visit, advice === 'dismiss-fork' ? 0.7 : 0.2);
     const before = { invitation: cluster.invitation, message: cluster.status.message, at: room.now };
@@ -132,7 +136,7 @@ export class Users {
     ]);
     fault.heal();
     const hasCrashed = !room.visits.includes(visit);
-    // The user has agreed to lose the writes, and no rollback fits.
+    // Excuse the loss: the user agreed to drop the writes, and the disk had no room for a rollback.
     if (fault.wasDiskFull && advice === 'drop-writes') this.site.holdings.forgive();
     room.referee.check(
       !isCut || hasCrashed || cutMs < CALL_MS,
@@ -161,7 +165,10 @@ export class Users {
     await restarting?.();
   }
 
-  /** If a third room has opened during a call, the same advice may now lead there. */
+  /**
+   * Whether another room became available during the call. If so, repeated advice is valid, because it may refer to
+   * that room.
+   */
   #hasNewThirdRoom({ invitation, at }: Pick<BeforeClick, 'invitation' | 'at'>): boolean {
     const { room, site } = this;
     const earlier = site.answeringSince(at - 2000 - 10 * room.roundTripMs);
@@ -184,7 +191,10 @@ export class Users {
     return behind;
   }
 
-  /** After a browser was copied, the other side can have the same link. The scenario `copies` checks such forks. */
+  /**
+   * Checks that `drop-writes` is advised only if some other room is not merely behind this one. Skipped after a browser
+   * was copied, because both sides can then have the same link. The `copies` scenario checks such forks.
+   */
   async #checkDrop(visit: Visit): Promise<void> {
     const { name, cluster } = visit;
     const others = [...this.#known].filter((other) => other !== cluster.invitation);
@@ -197,7 +207,10 @@ export class Users {
     );
   }
 
-  /** Returns the function that starts the keeper again. */
+  /**
+   * Stops the other keepers with probability `share`. Returns a function that restarts them, or null if none was
+   * stopped.
+   */
   async #maybeRestartKeeper({ person }: Visit, share: number): Promise<(() => Promise<void>) | null> {
     const { room, site } = this;
     const keepers = room.keepers.filter((keeper) => keeper !== person && keeper.visits.length > 0);

@@ -8,13 +8,13 @@ import type { DayPerson, DayRoom, Visit } from '../days/room.ts';
 export class Histories {
   /** The keys that each browser has shown, and must keep. */
   readonly held = new Map<DayPerson, readonly string[]>();
-  /** The keys before each key, as the first tab has shown them. */
+  /** For each key, the keys that preceded it in the first tab that showed it. */
   readonly #before = new Map<string, string>();
   readonly #views = new Map<Visit, LiveView<string>>();
 
   constructor(private readonly room: DayRoom) {}
 
-  /** The view stays open, whichever member the tab runs later. */
+  /** Checks the tab's history through a view, which stays open even if the tab later runs a different member. */
   follow(visit: Visit): void {
     const view = visit.cluster.live({ prefix: '' });
     this.#views.set(visit, view);
@@ -39,7 +39,9 @@ export class Histories {
       .map(({ key }) => key);
   }
 
-  /** The tabs must stay open until their disks have what they show now. */
+  /**
+   * Adds the keys that each browser shows to `held`. The caller must keep the tabs open until those keys are on disk.
+   */
   noteHeld(): void {
     for (const person of this.room.present) {
       const shown = person.visits.flatMap((visit) => this.keysOf(visit));

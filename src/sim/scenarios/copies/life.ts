@@ -5,11 +5,14 @@ import { EPHEMERAL, type Histories } from './histories.ts';
 /** A view shows its tab's write within this time. */
 const VIEW_MS = 10;
 
-/** What people do before and after a disk is restored or copied. */
+/** The users' ordinary activity before and after a disk is restored or copied. */
 export class Life {
   /** A write has ended without an answer, so a log may hold one that no tab has shown. */
   hasUnknownWrite = false;
-  /** In a snapshot, a deleted ephemeral key counts as a write. So runs with frequent snapshots have none. */
+  /**
+   * Whether tabs write ephemeral keys. Runs with frequent snapshots do not, because in a snapshot the deletion of an
+   * ephemeral key counts as a write.
+   */
   hasEphemeralKeys = true;
 
   constructor(

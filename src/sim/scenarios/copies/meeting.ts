@@ -9,7 +9,7 @@ const SPARE_COPY_MS = 30_000;
 const isQuiet = (visit: Visit): boolean => isReady(visit) && visit.cluster.status.message === null;
 const isTold = ({ cluster: { status } }: Visit): boolean => status.isForked && status.message !== null;
 
-/** All browsers are open and connected. Compares what they then do with the manual. */
+/** Checks that the browsers behave as the manual says once they are all open and connected. */
 export class CopiesMeeting {
   constructor(
     private readonly room: DayRoom,
@@ -23,7 +23,7 @@ export class CopiesMeeting {
     return 30_000 + 20 * this.room.timeoutMs;
   }
 
-  /** Resolves with false if the cluster cannot continue and reports that. */
+  /** Checks the outcome of the meeting. Resolves with false if the cluster reports that it cannot continue. */
   async judge(): Promise<boolean> {
     const { room, histories, life } = this;
     const { referee, visits } = room;

@@ -28,7 +28,7 @@ export const MUST_HAPPEN_TO_COPIES = [
 interface Backup {
   readonly profile: SimProfile;
   readonly held: readonly string[];
-  /** The role of its first tab. */
+  /** The role of the browser's first tab when the backup was taken. */
   readonly role: string;
 }
 
@@ -91,7 +91,7 @@ class CopyStory {
     await life.open(room.people);
     const meeting = new CopiesMeeting(room, this.#histories, life, wiped);
     if (!(await meeting.judge()) || room.chance(0.6)) return;
-    // Closed replicas must not reintroduce the problem.
+    // Reopen all tabs, to check that replicas which were closed do not reintroduce the problem.
     await life.work(room.people, 0);
     life.close(room.people);
     await life.open(room.people);
@@ -114,7 +114,7 @@ class CopyStory {
     await this.#life.work(room.present, room.pick([0, 1, 3, 20]));
   }
 
-  /** Returns the person whose browser has the backup now. */
+  /** Restores the backup into its owner's browser or a new one. Returns the person whose browser received it. */
   #strike(owner: DayPerson, { profile, held, role }: Backup): DayPerson {
     const { room } = this;
     const fault = room.pick(FAULTS);

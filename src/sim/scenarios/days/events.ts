@@ -23,7 +23,7 @@ const MAX_TABS = 4;
 /** A window with this many tabs leaves more replicas than can run at once. */
 const MANY_TABS = 8;
 
-/** What people and their devices do during a day. Each event ends with a verdict. */
+/** Simulates the actions of people and their devices during a day. The judge checks the room after each event. */
 export class Events {
   readonly counts = new Map<string, number>();
   /** The names of the members whose browsers have called `leave`. */
@@ -67,19 +67,20 @@ export class Events {
   async #openTab(person: DayPerson): Promise<void> {
     const { room } = this;
     const { closedTabs } = person;
-    // The oldest tab's replica may not know where the browser's vote has moved since.
+    // Sometimes restore the oldest or newest closed tab. The oldest one's replica may not know that the browser's vote
+    // has moved.
     const restored = room.chance(0.5) ? closedTabs.splice(room.pick([0, -1]), 1)[0] : undefined;
     await room.sleep(room.draw([0, 300]));
     await this.judge.shown.check(await room.open(person, restored ?? room.network.openTab(person.browser)));
   }
 
   /**
-   * Reopens the tabs that one tab's outage names. The cluster must then write, unless a browser brings a configuration
-   * that no open tab could know.
+   * Reopens the tabs that one tab's `status.outage` lists as missing. The cluster must then accept writes, unless a
+   * returning browser has a newer configuration that no open tab could know.
    */
   async followOutage(): Promise<void> {
     const { room, judge } = this;
-    // No tab can know that a member has left permanently while the tab was closed.
+    // Ignore members that have called `leave`. A tab that was closed at the time still lists them as missing.
     const canReturn = ({ cluster }: Visit): string[] =>
       cluster.status.outage?.missing.filter((member) => !this.#leavers.has(member)) ?? [];
     const asking = room.visits.filter(
@@ -130,7 +131,7 @@ export class Events {
     const promise = judge.table.canWrite(staying) ? 'table' : isHandedOver ? 'handOver' : null;
     const leavesTogether = judge.isWriting && ways.every((way) => way === 'leave');
     if (leavesTogether && staying.length === 0 && people.length > 1) this.count('everybody leaves');
-    // A sole browser cannot hand over to absent ones.
+    // `leave` need not resolve if only one browser is present, because it cannot hand its vote to an absent one.
     const mustResolve = leavesTogether && people.length + staying.length > 1;
     if (judge.isWriting) judge.table.onDeparture(people.filter((_, at) => ways[at]?.endsWith('leave')));
     const spreadMs = room.pick([0, 100, 3 * room.roundTripMs]);
@@ -150,7 +151,7 @@ export class Events {
     const others = room.present.filter((person) => person !== last);
     this.judge.table.onDeparture([]);
     for (const person of others) await this.go(person, room.chance(0.8) ? 'lid' : 'killed');
-    // The remaining person's write could still reach the leader when the leader wakes up.
+    // Wait for the outage before writing, because an earlier write could still reach the leader when it wakes up.
     await room.until(() => room.visits.every(isStuck), 5 * room.timeoutMs);
     await this.judge.await(null);
   }
@@ -180,7 +181,7 @@ export class Events {
 
   // ── Disturbances ──────────────────────────────────────────────────────────────────────────────
 
-  /** One tab is away for a moment. */
+  /** Briefly interrupts one tab with a freeze, a reload or a worker crash. */
   async disturb(): Promise<void> {
     const { room, judge } = this;
     const kind = room.pick(['freeze', 'reload', 'worker crash'] as const);

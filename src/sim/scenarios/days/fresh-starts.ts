@@ -46,7 +46,7 @@ export class FreshStarts {
   async play(): Promise<void> {
     const { room } = this;
     this.#hasPlayed = true;
-    // A cluster without new writes may still join its successor.
+    // Sometimes delay the first writes, because a cluster without new writes can still join its successor.
     const firstWrites = room.pick([0, 2, 2, STEPS]);
     for (let step = 0; step < STEPS; step += 1) {
       const usual = USUAL_COURSE[step];
@@ -61,7 +61,7 @@ export class FreshStarts {
   async #take(step: (typeof ANY_STEP)[number]): Promise<void> {
     const { room, events } = this;
     const callers = room.visits.filter((visit) => isStuck(visit) || visit.cluster.status.isForked);
-    // The tabs that can write to the old cluster have the most to lose.
+    // Prefer tabs that can still write to the old cluster, because they have the most data to lose.
     const old = callers.filter((visit) => isReady(visit) && visit.cluster.invitation === room.invitation);
     const chosen = room.some(old.length > 0 && room.chance(0.8) ? old : callers, room.pick([1, 1, 2]));
     if (step === 'start' && chosen.length > 0) await Promise.all(chosen.map((visit) => this.#start(visit)));
@@ -76,7 +76,7 @@ export class FreshStarts {
     const { invitation } = cluster;
     const own = await room.settle(cluster.entries({}, { consistency: 'local' }), START_MS);
     const isCut = options === undefined && room.chance(0.15);
-    // Most steps of `startAnew()` happen within a few round trips.
+    // Favor early interruptions, because most steps of `startAnew()` happen within a few round trips.
     const cutMs = room.draw([0, room.pick([100, 800 + 10 * room.roundTripMs, 6000])]);
     if (options?.successor === 'force') this.#forfeit(visit);
     const interruption = options === undefined && !isCut ? this.#interrupt(visit, cutMs) : null;
@@ -121,7 +121,7 @@ export class FreshStarts {
         return;
       case 'worker crash':
         visit.tab.worker?.crash();
-        // A call is lost with the worker until the page has noticed the crash.
+        // Wait until the page notices the crash, because a call made before then is lost with the worker.
         await room.until(() => visit.cluster.status.phase === 'starting', 1000);
         return;
       case 'sleep':
@@ -219,7 +219,10 @@ export class FreshStarts {
         await room.open(person, openTab(), invitation);
   }
 
-  /** Two clusters that both write are a fork if one is the successor of the other, or both have one predecessor. */
+  /**
+   * Checks that tabs report forks. Two writable clusters are a fork if one succeeds the other or they share a
+   * predecessor.
+   */
   async #checkForks(): Promise<void> {
     const { room } = this;
     await room.sleep(3000 + 4 * room.timeoutMs);
@@ -239,7 +242,10 @@ export class FreshStarts {
   }
 }
 
-/** The keys in a node's whole log. Without a majority, it may not know that the last ones are committed. */
+/**
+ * Returns the keys in a node's whole log, because without a majority it may not know that its last entries are
+ * committed.
+ */
 function storedKeys(replica: Replica): string[] {
   const state = takeBootstrapState(replica);
   const { machine, values } = createState();

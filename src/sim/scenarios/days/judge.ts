@@ -23,7 +23,7 @@ export class Judge {
     this.#keepers = new KeeperChecks(room);
   }
 
-  /** A cluster that can write does so within this time. */
+  /** The time within which a cluster that has a quorum must accept a write. */
   get limitMs(): number {
     return 20_000 + 12 * this.room.timeoutMs;
   }
@@ -82,7 +82,9 @@ export function isReady({ cluster }: Visit): boolean {
   return cluster.status.phase === 'ready';
 }
 
-/** The tab does not expect to write soon. */
+/**
+ * Whether the tab is waiting for absent tabs: it is joining without a leader, or its outage needs members to return.
+ */
 export function isStuck({ cluster: { status } }: Visit): boolean {
   return status.phase === 'joining' ? status.leader === null : (status.outage?.needed ?? 0) > 0;
 }

@@ -7,7 +7,7 @@ export class KeeperChecks {
 
   constructor(private readonly room: DayRoom) {}
 
-  /** The cluster is idle, so each tab must know which of the open tabs are keepers. */
+  /** Checks that each tab knows which open tabs are keepers. Call it once the cluster is idle. */
   checkFlags(): void {
     const { visits, keepers, referee } = this.room;
     for (const { name, cluster } of visits) {

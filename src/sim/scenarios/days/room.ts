@@ -18,7 +18,7 @@ const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];
 const SIZES = [1, 2, 2, 3, 3, 3, 4, 4, 5, 6];
 const ROUND_TRIPS_MS = [4, 20, 20, 60, 60, 200, 500, 1000];
 const POLL_MS = 50;
-/** `election` may be the cause of an outage for this many of the shortest election timeouts. */
+/** How long a status may give `election` as an outage's cause, in multiples of the shortest election timeout. */
 const ELECTION_TIMEOUTS = 7;
 export const APP = 'days';
 
@@ -45,7 +45,7 @@ export class DayRoom extends SeededRoom {
   readonly network: TabNetwork;
   readonly referee: TabReferee;
   readonly people: DayPerson[] = [];
-  /** Their tabs have the option `keeper`. */
+  /** The people whose tabs open the cluster with the `keeper` option. */
   keepers: readonly DayPerson[] = [];
   readonly policy: { readonly quorum: Quorum; readonly voters: 3 | 5 };
   readonly roundTripMs: number;
@@ -58,7 +58,7 @@ export class DayRoom extends SeededRoom {
   /** The person behind each member of the first cluster, by the member's name. */
   readonly owners = new Map<string, DayPerson>();
   #nodes: { readonly replica: Replica; readonly worker: Thread }[] = [];
-  /** Each cluster that a tab has had. */
+  /** The invitations of all clusters that any tab has been in. */
   readonly #invitations = new Set<string>();
   #count = 0;
 
@@ -99,10 +99,10 @@ export class DayRoom extends SeededRoom {
   }
 
   #limits(trustsDisks: boolean): (keyof DrawnLimits)[] {
-    // A replica whose history has forgotten its last write may report a spurious fork. A session that lasts only a few
-    // round trips expires during each call.
+    // With restored disks, do not shorten the history: a replica that has forgotten its last write may report a
+    // spurious fork. On very slow networks, do not shorten sessions either, or they would expire during each call.
     if (!trustsDisks) return this.roundTripMs > 1000 ? [] : ['sessionTtlMs'];
-    // On a slow network, a member that joins would count as absent.
+    // On a slow network, keep the default time limits, or a joining member would count as absent.
     return this.roundTripMs > 200
       ? ['historyChanges']
       : ['historyChanges', 'sessionTtlMs', 'removeLearnerMs'];
@@ -202,7 +202,7 @@ export class DayRoom extends SeededRoom {
     return result.value.revision;
   }
 
-  /** The last check of a run. A tab that says why it cannot write is left out. */
+  /** Runs the final idle check. It skips tabs that are not ready, whose status explains why they cannot write. */
   checkIdle(hasEphemeralKeys = false): Promise<void> {
     const ready = this.visits.filter(({ cluster }) => cluster.status.phase === 'ready');
     return checkIdleTabs(this.referee, this.network, ready, {

@@ -59,10 +59,10 @@ async function createRoom(room: DayRoom, judge: Judge): Promise<void> {
 /** The room loses its majority on its first day. Few runs would get to `startAnew()` otherwise. */
 async function playOutage(room: DayRoom, judge: Judge, events: Events): Promise<void> {
   const freshStarts = new FreshStarts(room, judge, events);
-  // In a small room, the old cluster soon has its majority again, and so forks.
+  // Keep the room small, so that the old cluster soon regains its majority and forks.
   room.people.splice(room.pick([2, 2, 2, 3, 4]));
   await createRoom(room, judge);
-  // A copy of this state takes several chunks.
+  // Sometimes make the state large enough that copying it takes several chunks.
   const then = [1, 2, 3, 4].map((number) => ({ put: `bulk/${number}`, value: 'x'.repeat(60_000) }));
   if (room.chance(0.15)) await room.pick(room.visits).cluster.transact({ then });
   await events.arrive(room.chance(0.3) ? room.people : room.absent);

@@ -11,14 +11,14 @@ export class ShownData {
 
   constructor(private readonly room: DayRoom) {}
 
-  /** The cluster has been idle for a second. */
+  /** Records the keys that each tab shows. Call it once the cluster has been idle for a second. */
   async record(): Promise<void> {
     const record = async ({ tab, cluster }: Visit): Promise<unknown> =>
       this.#keys.set(tab, keysOf(await cluster.entries({}, LOCAL)));
     await Promise.all(this.room.visits.map(record));
   }
 
-  /** The user has discarded this tab's replica. */
+  /** Drops the expectations for a tab whose user has discarded its replica. */
   forget(tab: SimTab): void {
     this.#keys.delete(tab);
   }

@@ -3,13 +3,16 @@ import type { DayPerson, DayRoom } from './room.ts';
 
 /** The table "Which tabs must be open" of docs/guarantees.md, with its rule for keepers. It knows only what the tabs' statuses show. */
 export class Table {
-  /** Any `needed` of these browsers can write. */
+  /** The current guarantee: the room can write if any `needed` of the browsers in `among` are present. */
   #promise: { readonly among: readonly DayPerson[]; readonly needed: number } = { among: [], needed: 1 };
-  /** The browsers that had the votes when those last settled. Of two browsers, only the one with the majority counts. */
+  /**
+   * The voting browsers when vote placement last finished. If two browsers vote, only the one with the majority is
+   * listed.
+   */
   #voting: readonly DayPerson[] = [];
   /** A browser has called `leave` since the votes last settled. */
   #hasLeaver = false;
-  /** Keepers had the votes when those last settled. */
+  /** True if keepers held the votes when vote placement last finished. */
   #hadKeepers = false;
 
   constructor(private readonly room: DayRoom) {}
@@ -61,7 +64,7 @@ export class Table {
     return hasMoved ? `the first browser has lost its majority: ${shown}` : null;
   }
 
-  /** The votes have settled. */
+  /** Updates the guarantee once vote placement has finished. */
   onSettled(): void {
     this.#voting = votingOf(this.#ownersOfVotes());
     this.#hasLeaver = false;

@@ -17,7 +17,7 @@ export const NEIGHBOURS = ['pub', 'pub.', 'pub0', 'team', 'team0', 'lobby/deep/1
 /** Each action writes the key of its caller under this prefix. */
 export const OWN = 'own/';
 
-/** Nobody may read `vault/`, or run `purge`. */
+/** The widest permissions that a guest can have. They never include reading `vault/` or running `purge`. */
 export const ALL_RIGHTS: Rights = {
   read: ['pub/', 'team/'],
   actions: ['vote', 'award'],

@@ -24,7 +24,7 @@ const WIDE_RANGES: readonly Range[] = [
   { from: 'a', to: 'team0' },
 ];
 
-/** A few such results fill the quota of many seeds. */
+/** The length of a long action result. In many seeds, a few of these fill an invitation's quota. */
 const LONG_RESULT_CHARS = 500;
 
 /** The calls of one opening of a guest, and their checks. */
@@ -80,7 +80,7 @@ export class GuestClient {
     });
     app.keepCalling([1, 1500], () => void this.read());
     if (stay.pass.expiresAt !== null) void this.#actAt(stay.pass.expiresAt);
-    // The receipt of a quiet guest is deleted between its calls.
+    // Some guests call rarely, so that their receipts are deleted between calls.
     app.keepCalling([1, app.chance(0.3) ? 25_000 : 1500], () => {
       for (let left = referee.time.draw([1, 3]); left > 0; left -= 1) void this.act();
     });
@@ -113,7 +113,7 @@ export class GuestClient {
       const { prefix = '', from = '', to } = wanted;
       return key.startsWith(prefix) && key >= from && (to === undefined || key < to);
     };
-    // The member serves the reads of one task together, and a local one must not weaken the others.
+    // Sometimes add a local read. The member serves one task's reads together, and must keep the others linearizable.
     if (mayRead(rights, COUNT) && app.chance(0.3))
       void this.#call('read locally', app.cluster.get(COUNT, { consistency: 'local' }), true);
     const first = oracle.versions.length - 1;
@@ -176,7 +176,7 @@ export class GuestClient {
       referee.check(this.heard.has(channel), 'served', `${name} receives nothing on ${channel}`);
   }
 
-  /** The call leaves the guest just before this time, and reaches the executor after it. */
+  /** Calls an action just before `timeMs`, so that it reaches the executor after that time. */
   async #actAt(timeMs: number): Promise<void> {
     const { app } = this;
     await app.cluster.ready().catch(() => undefined);

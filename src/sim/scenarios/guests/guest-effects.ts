@@ -25,11 +25,11 @@ export interface GuestCall {
   readonly stay: Stay;
   readonly isOrdered: boolean;
   effect?: Effect;
-  /** Absent: the call has not ended. */
+  /** The call's result or failure. Absent while the call is pending. */
   end?: { readonly result: string } | { readonly outcome: string };
 }
 
-/** Spaces make the result at least `chars` long. */
+/** An action whose result is padded with spaces to at least `chars` characters. */
 type Act = (tx: ActionScope<string>, id: string, chars?: number, ballast?: string) => Promise<string>;
 
 /** The actions of a run. It checks what guests have caused in the log. */
@@ -37,7 +37,7 @@ export class GuestEffects {
   readonly actions = { vote: this.#act('vote'), award: this.#act('award'), purge: this.#act('purge') };
   readonly quota: QuotaModel;
   readonly #effects = new Map<string, GuestCall>();
-  /** The position of the last call of each stay that has taken effect. */
+  /** For each stay (one `openGuest` call), the sequence number of its last call that took effect. */
   readonly #last = new Map<Stay, number>();
   /** The tokens of the invitations that the log has deleted. Their `revoke` may resolve at any time from then on. */
   readonly #deleted = new Set<string>();

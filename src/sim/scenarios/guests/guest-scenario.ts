@@ -7,7 +7,7 @@ import type { Wiretap } from './wiretap.ts';
 export const OPTIONS = { app: 'sim', signaling: '/signaling' } as const;
 export const ACTION_TIMEOUT_MS = 15_000;
 
-/** What the members and the guests of a run share. */
+/** The state shared by the members and guests of a run. */
 export interface GuestScenario {
   readonly referee: Referee;
   readonly invitations: InvitationModel;
@@ -18,6 +18,6 @@ export interface GuestScenario {
   invitation: string;
   /** The version of the actions. */
   version: number;
-  /** The extra delay of each copy of a message between members. An empty list loses it. */
+  /** Returns one extra delay per copy of a message between members. An empty list drops the message. */
   messageDelays: () => readonly number[];
 }

@@ -5,7 +5,7 @@ import { tagOf } from './areas.ts';
 /** How an invitation, or the stay of one guest, ends. */
 interface Ending {
   readonly invariant: Invariant;
-  /** The number of the last write that began before the end. Null: `revoke` was called, and has not resolved. */
+  /** The number of the last write that began before access ended, or null while `revoke` is pending. */
   lastWrite: number | null;
 }
 
@@ -25,7 +25,7 @@ export const EXPIRED = 'expiry';
 export interface Stay {
   readonly name: string;
   readonly pass: Pass;
-  /** Its `self.id`. Null: `openGuest` has not resolved. */
+  /** The guest's `self.id`, or null until `openGuest` resolves. */
   id: string | null;
 }
 
@@ -33,10 +33,13 @@ export interface Stay {
 export class InvitationModel {
   readonly passes: Pass[] = [];
   readonly stays = new Map<string, Stay>();
-  /** No wire to a guest may carry these texts. */
+  /** Strings that must never be sent to a guest. */
   readonly secrets = new Set<string>();
   #writes = 0;
-  /** By the number of a channel value, the ending that its sender had awaited. The value may overtake other endings. */
+  /**
+   * Maps a channel value's number to the revocation that its sender awaited first. Only that revocation must block the
+   * value, which may overtake others.
+   */
   readonly #awaitedEndings = new Map<number, Ending | undefined>();
   /** The browser that has each id, and the id that each browser has had with each invitation. */
   readonly #owners = new Map<string, string>();
@@ -49,26 +52,26 @@ export class InvitationModel {
     const known = this.passes.find(({ link }) => link === invitation.link);
     if (known !== undefined) return known;
     const pass = { ...invitation, endings: new Map() };
-    // No check knows the exact time of the member that serves a guest.
+    // Allow an expiring invitation to end at any time, because the checks do not know the serving member's exact clock.
     if (pass.expiresAt !== null) this.beginEnding(pass, EXPIRED);
     this.passes.push(pass);
     this.secrets.add(pass.link.slice(-20));
     return pass;
   }
 
-  /** The value of a write that begins now. */
+  /** Numbers a write that is about to start, and returns its tagged value. */
   beginWrite(area: string, owner: string): string {
     return tagOf({ area, number: (this.#writes += 1), owner });
   }
 
-  /** The channel value of a member whose `revoke` has just resolved. */
+  /** Returns a tagged channel value for a member to send just after its `revoke` has resolved. */
   beginSendAfter(pass: Pass, whom: string, channel: string, owner: string): string {
     const value = this.beginWrite(channel, owner);
     this.#awaitedEndings.set(this.#writes, pass.endings.get(whom));
     return value;
   }
 
-  /** From now on, the guests may be locked out. Call the returned function once they must be. */
+  /** Marks the point from which the guests may lose access. Call the returned function once they must have lost it. */
   beginEnding(pass: Pass, whom: string): () => void {
     const invariant = whom === REVOKED ? 'revoked' : whom === EXPIRED ? 'expired' : 'removed';
     const ending = pass.endings.get(whom) ?? { invariant, lastWrite: null };
@@ -88,7 +91,9 @@ export class InvitationModel {
       this.referee.check(lastWrite === null || number <= lastWrite, invariant, `${stay.name} ${what}`);
   }
 
-  /** `browser` changes when its storage is cleared. */
+  /**
+   * Checks that a guest's id is stable and unique to its browser. A browser counts as new once its storage is cleared.
+   */
   checkId(stay: Stay, id: string, browser: string): void {
     const place = `${browser} ${stay.pass.link}`;
     const owner = this.#owners.get(id) ?? browser;

@@ -51,7 +51,7 @@ export class InvitingMember extends MemberPerson {
     scenario.invitation = cluster.invitation;
     scenario.invitations.secrets.add(cluster.invitation.replace(/^#\w+=/, ''));
     disturbPageMessages(app, () => scenario.messageDelays());
-    // A member without actions passes the calls of its guests on to all others.
+    // Sometimes leave member B without actions, so that it must forward its guests' calls to the other members.
     if (this.name !== 'B' || app.chance(0.5)) this.#act(app);
     this.#channels = CHANNELS.map((channel) => this.#listen(cluster, channel));
     const presences = PRESENCES.map((area) => ({ area, presence: cluster.presence(area) }));
@@ -89,7 +89,7 @@ export class InvitingMember extends MemberPerson {
     const label = app.uniqueName();
     const expiresAt = app.chance(0.3) ? app.cluster.now() + this.referee.time.draw(LIFETIME_MS) : null;
     const options = { ...rights, label, expiresAt: expiresAt ?? undefined };
-    // An invitation that expires while its call waits is rightly refused.
+    // Accept a rejection if the invitation expired while the call was waiting.
     const inviting = app.cluster.invite(options).catch((error: unknown) => {
       const isRefused = error instanceof ClusterError && error.message.startsWith('expiresAt');
       if (isRefused && app.cluster.now() >= (expiresAt ?? Infinity)) return null;
@@ -113,13 +113,13 @@ export class InvitingMember extends MemberPerson {
     await this.#shareRoom(app);
   }
 
-  /** `whom`: `REVOKED`, or the id of a guest. */
+  /** Revokes access for the guest whose id is `whom`, or for the whole invitation if `whom` is `REVOKED`. */
   async revoke(app: App<Cluster>, pass: Pass, whom: string): Promise<void> {
     const done = this.scenario.invitations.beginEnding(pass, whom);
     const revoking = app.cluster.revoke(pass.link, whom === REVOKED ? {} : { guest: whom }).then(() => {
       done();
       this.referee.note(whom === REVOKED ? 'invitation revoked' : 'guest removed', `${pass.label} ${whom}`);
-      // This write follows the revocation as closely as possible.
+      // Write immediately after the revocation, when a leak to the revoked guest is most likely.
       void this.#write(app, pass.rights.read[0]?.slice(0, -1));
       for (const channel of pass.rights.channels)
         app.cluster
@@ -133,7 +133,7 @@ export class InvitingMember extends MemberPerson {
   noteExpiries(): void {
     const { invitations } = this.scenario;
     const cluster = this.app?.cluster;
-    // After a change of its date, one member may be hours ahead of the others.
+    // Do not trust this member's clock after a `date-set` fault, because it may be hours ahead of the others.
     if (cluster?.status.phase !== 'ready' || this.referee.hasStruck('date-set')) return;
     for (const pass of invitations.passes)
       if (cluster.now() > (pass.expiresAt ?? Infinity) + CLOCK_ERROR_MS)

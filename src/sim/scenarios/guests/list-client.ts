@@ -17,7 +17,7 @@ export class ListClient {
     });
   }
 
-  /** The cluster is idle, and exactly these guests are connected. */
+  /** Checks the member's lists once the cluster is idle. `connected` must list exactly the connected guests. */
   async check(connected: readonly Stay[]): Promise<void> {
     const { app } = this;
     const { cluster, referee } = app;
@@ -39,7 +39,7 @@ export class ListClient {
     const { referee, name } = this.app;
     const found = listed.find(({ link }) => link === pass.link);
     const ending = pass.endings.get(REVOKED) ?? pass.endings.get(EXPIRED);
-    // The model does not know exactly when the invitation expires.
+    // Skip an invitation that may or may not have expired yet.
     if (ending?.lastWrite === null) return;
     const guests = connected.filter((stay) => stay.pass === pass).map(({ id }) => id);
     const expected = ending === undefined ? describe(guests, [...pass.endings.keys()]) : 'absent';

@@ -4,7 +4,7 @@ import type { MEETING_FAULT_KINDS } from '../../common/fault-kinds.ts';
 import type { Inject } from '../tabs/nemesis.ts';
 import { INJECT_ON_TIMING } from '../tabs/timing-faults.ts';
 
-/** A caller repeats its request each second. */
+/** Long enough for one or two retries, because a caller resends its request every second. */
 const RESEND_MS = [1000, 2200] as const;
 
 export const INJECT_IN_CALLS: Record<(typeof MEETING_FAULT_KINDS)[number], Inject> = {

@@ -57,7 +57,10 @@ function unchecked(permit: Permit, work: () => void): void {
 /** The sessions that `believeSenders` has changed. */
 const believing = new WeakSet<object>();
 
-/** The parser drops the sender that a guest names. So this takes it from each later message before the parser does. */
+/**
+ * Makes a session trust the sender id that a guest claims. It reads the id from the raw message, because the parser
+ * drops it.
+ */
 function believeSenders(session: GuestSession<unknown>): void {
   if (believing.has(session)) return;
   believing.add(session);

@@ -2,7 +2,9 @@ import { invitationOfOpening, RECEIPTS_PREFIX } from '../../../library/addon.ts'
 import type { StoredChange } from '../../../core/kv/history.ts';
 import { AFTERMATH_MS, type Referee } from '../../workload/referee.ts';
 
-/** The executor counts the stored results each second, and adds those of its runs since. */
+/**
+ * How stale the executor's count of stored results can be. It recounts every second, and adds new results in between.
+ */
 const RECOUNT_MS = 1500;
 /** The size of a receipt, excluding its result. */
 const OVERHEAD_CHARS = 180;
@@ -36,7 +38,7 @@ export class QuotaModel {
   onRun(invitation: string, result: string): void {
     const { time, limits } = this.referee;
     this.#runs.push({ invitation, atMs: time.now, chars: result.length + OVERHEAD_CHARS });
-    // Under faults, the executor's replica may be stale.
+    // Look further back after a fault, because the executor's replica may be stale.
     const sinceMs = time.now - (this.referee.isCalmSince(time.now) ? RECOUNT_MS : AFTERMATH_MS);
     const recent = (amounts: readonly Amount[]): number[] =>
       amounts

@@ -13,7 +13,7 @@ export async function createRawGuest(
   { page, guestNetwork }: SimTab,
   app: string,
   link: string,
-  /** A guest may keep both for another invitation. */
+  /** Pass these to reuse a guest's identity and tab id with another invitation. */
   { secret, tab } = { secret: page.time.createId(), tab: page.time.createId() },
 ): Promise<RawGuest> {
   const { address, token } = parseGuestLink(link);

@@ -42,7 +42,10 @@ const HOSTS = 'ABCDEFG';
 const VISITORS = 'pqrstuvw';
 const FIRST_VISITORS = 4;
 const LIST_AGE_MS = 36_000;
-/** A member has a second socket for its guests, and two timers that monitor their continual reads. */
+/**
+ * The resources that an idle tab may hold. A member has a second socket for its guests, and two timers that monitor
+ * their continual reads.
+ */
 const IDLE: IdleTab = { pageTimers: 6, listeners: 3, sockets: 2, workerTimers: 6 };
 
 export const MUST_HAPPEN_WITH_GUESTS = [
@@ -149,7 +152,7 @@ class GuestRun {
     const guests = this.#present.map(({ name, tab }) => ({ name, tab, cluster: null }));
     const tabs = [...healedTabsOf(this.hosts), ...guests];
     await referee.time.run(checkIdleTabs(referee, this.#network, tabs, IDLE));
-    // Each run ends with a room that has a problem.
+    // Finish with a separate scenario, in which a room has a lasting problem such as a fork or a blocked executor.
     const { seed } = this.options;
     const trouble = TROUBLES[seed % (TROUBLES.length + 1)];
     if (referee.violation !== null) return;
@@ -168,7 +171,7 @@ class GuestRun {
     for (const host of this.hosts) host.noteExpiries();
   }
 
-  /** The faults have healed. So each guest must be served, or know that it is locked out. */
+  /** Checks that, after the faults have healed, each guest is either served or knows that it has lost access. */
   async #probe(): Promise<void> {
     const { referee, invitations } = this.scenario;
     const clients = this.#clients;
@@ -190,8 +193,8 @@ class GuestRun {
     await referee.time.run(Promise.all(invited.flatMap((client) => [client.read(), client.act(true)])));
     await this.runner.advance(2000);
     for (const client of invited) client.checkViews();
-    // If the message that a member's last guest has left is lost on an open path, other members list that guest for a
-    // while.
+    // Wait for stale lists to expire. If a fault dropped the message that a member's last guest left, the other members
+    // keep listing that guest for a while.
     const sinceMs = referee.time.now - LIST_AGE_MS + AFTERMATH_MS;
     if (referee.hasStruck('bad-messages', sinceMs) || referee.hasStruck('takeover-in-resend', sinceMs))
       await this.runner.advance(LIST_AGE_MS - AFTERMATH_MS);
@@ -246,7 +249,10 @@ class GuestRun {
     this.runner.strike(fault, person, () => inject(person, fault, stage));
   }
 
-  /** A third of the faults hit guests. Members keep their data, because the runs of whole tabs cover its loss. */
+  /**
+   * Chooses a fault's possible targets. A third of the faults hit guests. Members' storage is never cleared, because
+   * the `tabs` workload covers that.
+   */
   #stageOf({ kind, pick }: ScheduledFault): FaultTargets {
     const stage = { network: this.#network, gathering: this.scenario };
     const arrive = (browser?: SimBrowser): void => this.#addVisitor(browser);
@@ -265,7 +271,7 @@ class GuestRun {
   }
 
   readonly #cuts: Record<(typeof CUT_FAULT_KINDS)[number], Inject> = {
-    // The member keeps its guests, and does not hear of revocations.
+    // Cuts a member off from the other members, so that it keeps serving its guests but misses revocations.
     'member-cut': (host) => cut(host, this.hosts),
     'guest-cut': (person, { strength }) =>
       cut(

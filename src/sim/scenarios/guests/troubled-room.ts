@@ -23,8 +23,9 @@ interface RoomGuest {
 }
 
 /**
- * A laptop has the only vote. A phone has started anew, or has newer actions, and comes and goes. Or one of the two has
- * restored a backup. This room has a network of its own, because the oracle of the other guests follows one history.
+ * A scenario with two members, in which the laptop has the only vote. Either the phone joins and leaves after calling
+ * `startAnew()` or loading newer actions, or one of the two restores a backup. The room has its own network, because
+ * the main run's oracle can follow only one history.
  */
 export class TroubledRoom {
   readonly #network: TabNetwork;
@@ -33,7 +34,10 @@ export class TroubledRoom {
   readonly #clusters = new Map<SimTab, Cluster>();
   readonly #guests: RoomGuest[] = [];
   #invitation = '';
-  /** The laptop's restore leaves the phone without a quorum. The phone's restore forks the room. */
+  /**
+   * The tab that restored a backup, if any. A restore on the laptop leaves the phone without a quorum, and one on the
+   * phone forks the room.
+   */
   #restored: { readonly tab: SimTab; readonly invitation: string } | null = null;
 
   constructor(

@@ -60,7 +60,7 @@ export class Visitor extends Person<Guest> {
     });
   }
 
-  /** Some guests try their old link again. */
+  /** Reopens the guest after it has lost access, with a valid invitation or sometimes with its old link. */
   async #returnLater(app: App<Guest>): Promise<void> {
     const { referee, scenario } = this;
     await app.pause([200, 3000]);

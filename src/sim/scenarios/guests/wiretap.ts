@@ -4,7 +4,7 @@ import type { Invariant, Referee } from '../../workload/referee.ts';
 import { CHANNELS, tagsIn, mayRead, mayUse, OWN, PRESENCES } from './areas.ts';
 import type { InvitationModel, Stay } from './invitation-model.ts';
 
-/** A tag or a secret may be split between two texts. */
+/** How much of the previous message to search again, because a tag or secret may be split between two messages. */
 const OVERLAP_CHARS = 100;
 
 /** Checks everything that members send to guests, whether or not the guest's library would show it. */
@@ -26,7 +26,7 @@ export class Wiretap {
     let carriesWatches = false;
     return (text, member) => {
       if (stay === undefined) return;
-      // The first character belongs to the stream, and not to the message.
+      // Strip the first character, which is the stream's framing.
       const recent = (tails.get(member) ?? '') + text.slice(1);
       tails.set(member, recent.slice(-OVERLAP_CHARS));
       this.#check(stay, recent);
@@ -40,7 +40,10 @@ export class Wiretap {
     };
   }
 
-  /** This needs no fault: guests move to balance the load, and a full member drops some. */
+  /**
+   * Whether the guest has resumed its watches on another wire. That can happen without a fault, because guests move to
+   * balance the load, and a member at capacity drops some.
+   */
   hasResumedWatches(stay: Stay): boolean {
     return (this.#watchWires.get(stay) ?? 0) > 1;
   }

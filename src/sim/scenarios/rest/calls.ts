@@ -25,7 +25,10 @@ export class IdleCalls {
     this.#shown.set(visit, () => view.getSnapshot().entries[0]?.revision ?? 0);
   }
 
-  /** Without a fault, neither the call nor any view waits for a timer. */
+  /**
+   * Makes the first call in a quiescent room without faults. Checks that neither the call nor any view waits for a
+   * timer.
+   */
   async makeFirst(visit: IdleVisit): Promise<void> {
     const { room } = this;
     const kind = room.pick(['read', 'write', 'write', visit.act === null ? 'write' : 'action'] as const);
@@ -43,7 +46,10 @@ export class IdleCalls {
       );
   }
 
-  /** A tab that keeps its majority waits only for the elections that a non-quiescent room needs too. */
+  /**
+   * Makes a call during a fault. If the tab keeps its majority, the call may wait only for the elections that an active
+   * room would also need.
+   */
   async makeInFault(visit: IdleVisit): Promise<void> {
     const { room, judge } = this;
     const kind = room.pick(['read', 'write'] as const);

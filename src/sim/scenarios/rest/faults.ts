@@ -18,7 +18,7 @@ const NOTHING = (): void => undefined;
 
 export const FAULTS = {
   close: (victim, stage) => end(victim, stage, () => victim.tab.closeWithGoodbye()),
-  // Only the signaling server and the tab's own browser notice it.
+  // Ends the tab without a goodbye, which only the signaling server and the tab's own browser notice.
   crash: (victim, stage) => end(victim, stage, () => victim.tab.close()),
   'worker-crash': (victim, { judge }) => {
     judge.fateOf(victim).mayLose = true;
@@ -27,7 +27,7 @@ export const FAULTS = {
   },
   'worker-hang': ({ tab }) => freeze(tab.workers.map(({ thread }) => thread)),
   'tab-hang': ({ tab }) => freeze([tab.page, ...tab.workers.map(({ thread }) => thread)]),
-  // The monotonic clock stands still.
+  // Puts the device to sleep, which also stops its monotonic clock.
   sleep: ({ tab: { browser } }, { room, judge }) => {
     for (const visit of tabsOf(room, [browser])) judge.fateOf(visit).mayLose = true;
     browser.sleep();
@@ -90,7 +90,7 @@ function end(victim: IdleVisit, { room, judge }: Stage, close: () => void): () =
   close();
   return async () => {
     victim.tab.crash();
-    // Its member may have been removed meanwhile. The node then starts again.
+    // Excuse lost locks, because the node restarts if its member was removed while the tab was closed.
     judge.fateOf(await room.open(victim.tab)).mayLose = true;
   };
 }
@@ -100,7 +100,7 @@ function freeze(threads: readonly Thread[]): () => void {
   return () => threads.forEach((thread) => thread.thaw());
 }
 
-/** These browsers reach only each other and the signaling server. */
+/** Partitions `side` from the other browsers, but not from the signaling server. Returns a function that heals it. */
 function cut(room: IdleRoom, side: readonly SimBrowser[]): () => void {
   const others = [...room.browsers].filter((browser) => !side.includes(browser));
   for (const { blocked } of side) for (const other of others) blocked.add(other);
@@ -110,7 +110,7 @@ function cut(room: IdleRoom, side: readonly SimBrowser[]): () => void {
 function hold(ends: readonly IdleVisit[], stage: Stage, isHeld: (message: Message) => boolean): () => void {
   const fates = ends.map((visit) => stage.judge.fateOf(visit));
   const release = stage.wiretap.hold(isHeld);
-  // A leader that can send but not receive must first step down.
+  // Count this as a leader fault, because a leader that can send but not receive must step down before it is replaced.
   if (ends.some((visit) => visit === stage.room.leader)) stage.judge.leaderFaults += 1;
   for (const fate of fates) fate.isInDoubt = true;
   return () => {

@@ -32,21 +32,23 @@ export class Holders {
     this.#visits.add(visit);
     void this.#keep(visit, visit.name);
     void this.#keep(visit, CONTESTED);
-    // The library stores a presence again after each failure.
+    // Ignore errors, because the library itself retries a failed presence write.
     void visit.cluster
       .presence('people')
       .set(visit.name)
       .catch(() => undefined);
   }
 
-  /** Whether the log has the tab's lock, and its presence. Empty: it has asked for neither. */
+  /**
+   * Returns whether the committed state has the tab's lock and its presence, or an empty list if it requested neither.
+   */
   owned(visit: IdleVisit): boolean[] {
     const { requests, values } = this.room.referee.oracle.latest;
     if (!this.#visits.has(visit)) return [];
     return [requests.has(visit.name), [...values.values()].includes(visit.name)];
   }
 
-  /** The room has settled, so no presence of an earlier lease may be left. */
+  /** Checks that no presence from an earlier lease remains. Call it once the room has settled. */
   checkPresences(): void {
     const { referee, visits } = this.room;
     const names = [...referee.oracle.latest.values].flatMap(([key, name]) => (isPresence(key) ? name : []));

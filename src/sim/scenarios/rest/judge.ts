@@ -10,9 +10,12 @@ const LEASE_MS = 10_000;
 const VOTE_MS = 10_000;
 export const MAX_ROUND_TRIP_MS = 300;
 const ELECTION_MS = 2000;
-/** Election timeouts grow with the round trip up to this one. */
+/** The round trip beyond which election timeouts stop growing. */
 const LONGEST_ROUND_TRIP_MS = 1500;
-/** For a minute after a silence of this length, a leader waits longer for a silent voter. It counts from its election. */
+/**
+ * After a voter has been silent for `SILENT_MS`, the leader allows longer silences for `FLAKY_MS`. A new leader
+ * measures from its election.
+ */
 const SILENT_MS = 2000;
 const FLAKY_MS = 60_000;
 const OUTAGE_MS = 6000;
@@ -22,17 +25,17 @@ const UNNOTICED_MS = 3100;
 /** A leader change may delay a lease's expiry by the election time plus this much. */
 const LEADER_CHANGE_MS = 1000;
 
-/** What has happened to one tab in this episode. */
+/** The effects of this episode's faults on one tab. */
 interface Fate {
   /** When it last had a majority, and when it last had none. */
   hadAt: number;
   lackedAt: number;
   lackedMs: number;
-  /** When its page or its worker last did not run. */
+  /** The last time at which the tab's page or worker was not running. */
   downAt: number;
   /** The tab has ended or slept, so it may lose its locks. */
   mayLose: boolean;
-  /** Only some of its messages arrive, so the manual does not say on which side it is. */
+  /** True if only some of the tab's messages arrive. The manual does not specify whether such a tab has a majority. */
   isInDoubt: boolean;
 }
 
@@ -47,7 +50,7 @@ export class IdleJudge {
   /** The longest round trip in the run. A room keeps the election timeouts that it had when it became quiescent. */
   #longestRoundTripMs = 0;
   #termBefore = 0;
-  /** When a tab was last in doubt. */
+  /** The last time at which any tab had `isInDoubt` set. */
   #doubtAt = 0;
   /** When a silent tab last returned. */
   #returnedAt = -Infinity;
@@ -65,7 +68,7 @@ export class IdleJudge {
     return Math.max(this.room.term - this.#termBefore, this.leaderFaults);
   }
 
-  /** The longest election timeout, a pre-vote and a vote. */
+  /** The time allowed for one election: the longest election timeout, plus a pre-vote and a vote. */
   get electionMs(): number {
     const { roundTripMs } = this;
     return Math.max(1000, 8 * roundTripMs) + Math.max(1000, 4 * roundTripMs) + 2 * roundTripMs;
@@ -163,7 +166,10 @@ export class IdleJudge {
     return !isStalled && network.links.paths.carriesDirect(one, other);
   }
 
-  /** Whether the nodes that the tab reaches are a majority, by the configuration of each. */
+  /**
+   * For each node that the tab reaches, returns whether the reachable nodes form a majority of that node's
+   * configuration.
+   */
   #majoritiesOf(visit: IdleVisit, running: readonly IdleVisit[]): boolean[] {
     const nodes = running.flatMap((other) => (this.#reaches(visit, other) ? nodesOf(other.tab) : []));
     const isHere = (id: string): boolean => nodes.some(({ raft }) => raft.id === id);
@@ -173,7 +179,7 @@ export class IdleJudge {
       : known.map(({ configuration }) => isQuorum(electorates(configuration), isHere));
   }
 
-  /** The tab has been without a majority for a while. */
+  /** Checks the deadlines that apply to a tab without a majority, such as the one for reporting its outage. */
   #checkSilent(visit: IdleVisit, { hadAt, downAt }: Fate, running: readonly IdleVisit[]): void {
     const { referee, now, shape } = this.room;
     const { name, cluster } = visit;

@@ -12,7 +12,7 @@ import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const OPTIONS = { app: 'rest', signaling: '/signaling' } as const;
 export const PATIENT = { timeoutMs: 120_000 };
-/** A letter for each tab. Equal letters are tabs of one browser, and K is a keeper. */
+/** The room layouts, by number of voters. Each letter is a tab, equal letters share a browser, and K is a keeper. */
 const SHAPES = {
   3: ['AA', 'AAA', 'AB', 'AB', 'AAB', 'ABC', 'ABC', 'ABC', 'ABCA', 'ABCD', 'ABCD', 'ABCDE', 'AKB'],
   5: ['ABCDE', 'ABCDEF'],
@@ -26,7 +26,7 @@ export interface IdleVisit {
   readonly name: string;
   readonly tab: SimTab;
   readonly cluster: Cluster;
-  /** Null: the room has no actions. */
+  /** Runs an action. Null if the room has no actions. */
   readonly act: (() => Promise<unknown>) | null;
 }
 
@@ -111,7 +111,7 @@ export class IdleRoom extends SeededRoom {
     await this.guest.presence('people').set('guest');
   }
 
-  /** Browsers differ in network latency. */
+  /** Opens a tab. A new browser gets a randomly chosen network latency. */
   openTab(browser?: SimBrowser): SimTab {
     const tab = this.network.openTab(browser);
     if (browser === undefined) tab.browser.extraDelayMs = this.pick([this.#extraMs, this.#extraMs, 0]);

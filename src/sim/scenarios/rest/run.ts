@@ -12,15 +12,18 @@ const LIMIT_MS = 3_600_000;
 /** The durations that the manual specifies. */
 const ROUND_MS = 2500;
 const GRACE_MS = 600;
-/** A room stays awake for a minute after a silent member has returned. */
+/** The time limit for becoming quiescent. A room stays active for a minute after a silent member has returned. */
 const SETTLE_MS = 100_000;
-/** The executor's work after an action, five quiet seconds, and two rounds. */
+/** The usual time to become quiescent: the executor's work after an action, five quiet seconds, and two ping rounds. */
 const ASLEEP_MS = 15_000;
-/** Until then, the connection to a crashed tab may fail, and a browser that has returned may get its vote. */
+/**
+ * How long a fault can have delayed effects, such as a crashed tab's connection failing or a returning browser getting
+ * its vote.
+ */
 const AFTERMATH_MS = 33_000;
 
 const KINDS = Object.keys(FAULTS) as IdleFault[];
-/** Half of the first faults are one of these. No link reports them at once. */
+/** The faults that no connection reports immediately. Half of the episodes start with one of these. */
 const SILENT_KINDS: readonly IdleFault[] = ['crash', 'tab-hang', 'sleep', 'cut-off', 'cut-off-with-leader'];
 const MOMENTS = ['preparation', 'first round', 'ping', 'mid-round', 'pong', 'grace', 'waking'] as const;
 type Moment = (typeof MOMENTS)[number];
@@ -77,7 +80,7 @@ class IdleRun {
     await this.#quiesce();
     if (seed % 3 === 0) await this.#depart();
     if (seed % 3 === 1 && room.shape === 'ABCD') await this.#relapse();
-    // Large rooms and rooms that never become quiescent are slow to simulate.
+    // Run only one episode in large rooms and rooms that never become quiescent, which are slow to simulate.
     const episodes = room.visits.length > 4 || this.#slowestMs > MAX_ROUND_TRIP_MS ? 1 : 2;
     for (let count = 0; count < episodes; count += 1) {
       await this.#aimAt(room.pick(MOMENTS));
@@ -101,7 +104,8 @@ class IdleRun {
     const { referee } = room;
     if (this.#slowestMs > MAX_ROUND_TRIP_MS) {
       await room.sleep(AFTERMATH_MS);
-      // The first pings of a link may pass through the server, which can halve their round trip.
+      // Tolerate an attempt to quiesce at up to twice the limit. A link's first pings may pass through the server,
+      // which can halve their measured round trip.
       const mayTry = this.#slowestMs <= 2 * MAX_ROUND_TRIP_MS || wiretap.roundAt < room.now - ROUND_MS * 4;
       referee.check(mayTry, 'rests', `a room tries to quiesce at a round trip of ${this.#slowestMs} ms`);
       this.judge.onCalm();
@@ -180,12 +184,12 @@ class IdleRun {
       grace: [ROUND_MS, ROUND_MS + GRACE_MS],
     };
     await room.sleep(room.draw(delays[moment] ?? [0, room.pick([1, 3]) * roundTripMs]));
-    // This call crosses the leader's ping.
+    // Make a call while the leader's ping is in flight.
     if (moment === 'ping') void this.#calls.makeInFault(room.pick(room.visits));
     room.referee.note(`aimed at ${moment}`);
   }
 
-  /** One fault, or two in a row. Some tabs call meanwhile. */
+  /** Injects one fault, or two in a row, while some tabs make calls. */
   async #strike(): Promise<void> {
     const { room } = this;
     const forMs = room.draw(
@@ -235,8 +239,8 @@ class IdleRun {
   }
 
   /**
-   * After a goodbye, the others hold an election immediately. After a crash, they wait for one election timeout. The
-   * check makes no calls, which could speed that up.
+   * Checks how quickly a departed leader is replaced: immediately after a goodbye, and after one election timeout
+   * following a crash. It makes no calls, because they could speed up the election.
    */
   async #checkSuccession(kind: 'close' | 'crash'): Promise<void> {
     const { room, judge } = this;

@@ -12,7 +12,7 @@ export class NodeTap {
   rounds = 0;
   /** When a ping round last sent a message. */
   roundAt = -Infinity;
-  /** The last other message, or the last write to a disk. */
+  /** The latest activity outside the ping rounds: a message or a disk write. */
   lastWork = { what: '', at: 0 };
   /** When a guest last dialled a member, which then reads its invitation. */
   dialledAt = -Infinity;

@@ -24,7 +24,7 @@ function roundedDown(instruction: Instruction): Instruction {
   return { ...instruction, val: JSON.stringify({ ...timer, at: timer.at - (timer.at % 100) }) };
 }
 
-/** The record of a takeover, without what the former executors have deleted. */
+/** Resets `collected` in a new executor's record, so that it forgets which receipts earlier executors deleted. */
 function withoutDeletions(instruction: Instruction): Instruction {
   if (instruction.op !== 'SET' || instruction.val === null || instruction.key !== EXECUTOR_KEY)
     return instruction;

@@ -4,7 +4,8 @@ import type { Inject } from './nemesis.ts';
 
 const MAX_DELAY_MS = 2000;
 /**
- * Longer than any sleep in a run. A page cannot detect that the date was set back by exactly the length of its sleep.
+ * Added to a date change during sleep, so that the change exceeds any sleep in a run. A page cannot detect a date that
+ * is set back by exactly the length of its sleep.
  */
 const BEYOND_SLEEP_MS = 60_000;
 
@@ -21,8 +22,8 @@ export const INJECT_ON_APPS: Record<(typeof APP_FAULT_KINDS)[number] | typeof HI
     browser.epochMs += pick % 2 === 0 ? byMs : -byMs;
     return null;
   },
-  // Prefers a lock holder. The date is set back so that the sleep appears short, or to end up to three hours before it
-  // began.
+  // Puts a device to sleep, preferably a lock holder's, and sets its date back. The sleep then appears short, or
+  // appears to end up to three hours before it began.
   'date-back-in-sleep': (user, { pick, strength }, { users }) => {
     const holder = users.find(({ app }) => app?.isOpen === true && app.heldLocks > 0) ?? user;
     const { browser } = holder.tab;
@@ -36,7 +37,7 @@ export const INJECT_ON_APPS: Record<(typeof APP_FAULT_KINDS)[number] | typeof HI
       browser.wake();
     };
   },
-  // The other tabs keep the old version until they open the cluster again.
+  // Deploys a new version and reloads one tab. The others keep the old version until they reopen the cluster.
   deploy: (user, { forMs }, { gathering }) => {
     gathering.version += 1;
     user.reload(Math.min(forMs, 1000), true);

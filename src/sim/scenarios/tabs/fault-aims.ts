@@ -8,7 +8,7 @@ const MAX_WAIT_MS = 5000;
 /** A transition lasts about this many network delays. */
 const TRANSITION_DELAYS = 6;
 
-/** `page`: the fault aims at the tab with this page. */
+/** Chooses a tab and injects the fault there. If `page` is given, it chooses that page's tab. */
 export type ChooseVictim = (fault: ScheduledFault, page?: Thread) => void;
 
 /** Holds each aimed fault back until its transition begins. */
@@ -39,13 +39,13 @@ export class FaultAims {
       if (fault.aim !== transition) continue;
       this.#waiting.delete(fault);
       this.referee.note(`fault in ${transition}`);
-      // Only this fault must catch the message that the running task is about to send.
+      // Inject `overtaken` synchronously, because it must catch the message that the current task is about to send.
       if (fault.kind === 'overtaken') this.inject(fault, page);
       else this.#strikeSoon(fault, page);
     }
   }
 
-  /** Most faults come in the first moments, before any response. */
+  /** Injects the fault after a delay that is biased toward the start of the transition, before any response arrives. */
   #strikeSoon(fault: ScheduledFault, page: Thread): void {
     const { time, options } = this.network;
     this.#delayed += 1;

@@ -59,8 +59,9 @@ interface Span {
 }
 
 /**
- * The tabs' clocks do not see skipped time, but a member's probation depends on them. So two returns that are far apart
- * must stay far apart, and the probation after a quick return must be simulated in full.
+ * Limits how much idle time a run may skip. The tabs' clocks miss skipped time, but they determine how long a returning
+ * member waits for a vote (its probation). So returns that are far apart must stay far apart, and the probation after a
+ * quick return must be simulated in full.
  */
 export class SkipBudget {
   readonly #spans: Span[] = [];

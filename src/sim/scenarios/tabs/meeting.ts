@@ -20,16 +20,19 @@ const WRITE_MS = 100;
 const OUTAGE_MS = 250;
 const WRITE_TIMEOUT_MS = 1000;
 /**
- * The run skips quiet periods, and assumes that they continue as they began. One begins when all voters have been
- * present for this long. The wait is needed, because the status shows new voters before their change is complete.
+ * How long all voters must be present before the run skips ahead, assuming that nothing changes until the next arrival
+ * or departure. It waits because the status shows new voters before the configuration change is complete.
  */
 const HEALTHY_MS = 2000;
-/** While a voter is missing, a quiet period begins after this time. It is the longest wait for a silent voter. */
+/**
+ * How long the run waits before skipping ahead while a voter is missing: the longest that a leader waits for a silent
+ * voter.
+ */
 const QUIET_MS = 12_000;
 
 interface Guest {
   readonly tab: SimTab;
-  /** Null: the tab is opening it. */
+  /** The tab's cluster, or null while it is opening. */
   cluster: Cluster | null;
 }
 
@@ -54,7 +57,7 @@ class Meeting {
   readonly #present: Guest[] = [];
   #invitation = '';
   #isOver = false;
-  /** Meeting time minus the time of the tabs. */
+  /** The offset of the meeting's clock from the tabs' clocks. It grows when time is skipped. */
   #aheadMs = 0;
   /** When the last write succeeded, in meeting time. */
   #writtenAt = 0;
@@ -158,7 +161,7 @@ class Meeting {
         () => (state.isWritten = true),
         () => (state.isWritten = false),
       );
-      // The calls of a closed tab never end.
+      // Stop waiting if the writer's tab closes, because its calls then never settle.
       while (state.isWritten === null && writer?.cluster && writer === this.#present[0]) await time.sleep(10);
       if (state.isWritten === true) this.#noteGap();
       await time.sleep(WRITE_MS);

@@ -19,7 +19,7 @@ export abstract class MemberPerson extends Person<Cluster> {
       referee.check(error instanceof ClusterError, 'errors', `${name}: open: ${String(error)}`);
       return null;
     });
-    // The goodbye of a page also ends its opening.
+    // Stop if opening failed, or if the page closed meanwhile.
     if (cluster === null || !page.isAlive) return;
     this.app = new App(name, page, cluster, referee);
     this.app.defaultTimeoutMs = () => partsOf(cluster).data.defaultTimeoutMs;

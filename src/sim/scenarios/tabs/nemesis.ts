@@ -85,7 +85,7 @@ export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number] | typeof SERIES_FAU
     user.reload(forMs, true);
     return null;
   },
-  // Another tab of the browser stays, and must stand in for this one.
+  // Closes a tab permanently, but only if its browser has another tab, which must then run a stand-in for it.
   'close-for-good': (user, { strength }, { users }) => {
     if (users.some((other) => other !== user && other.tab.browser === user.tab.browser))
       user.quit(strength < 0.5);
@@ -114,7 +114,7 @@ export const INJECT: Record<(typeof TAB_FAULT_KINDS)[number] | typeof SERIES_FAU
     }
     return null;
   },
-  // iOS may stop a page before it has freed its member.
+  // Freezes the page, or suspends it as iOS does, possibly before it has released its member.
   freeze: ({ tab }, { strength, pick }) =>
     strength < 0.7 ? tab.freeze() : tab.suspend(pick % 2 === 0 ? 0 : 1000),
   arrive: ({ tab }, { strength }, stage) => {

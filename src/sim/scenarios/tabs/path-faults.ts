@@ -17,7 +17,7 @@ function block(
   return network.links.paths.blockDirect(browser, other?.tab.browser);
 }
 
-/** As `block`, but the pages notice at once, and lose what is in flight. */
+/** Like `block`, but the pages notice immediately, and messages in flight are lost. */
 function breakDirect(user: Person, fault: ScheduledFault, stage: FaultTargets): () => void {
   stage.network.links.reset(user.tab.page, 'direct');
   return block(user, fault, stage);
@@ -26,7 +26,7 @@ function breakDirect(user: Person, fault: ScheduledFault, stage: FaultTargets): 
 export const INJECT_ON_PATHS: Record<(typeof PATH_FAULT_KINDS)[number], Inject> = {
   'direct-blocked': block,
   'direct-broken': breakDirect,
-  // The rest of the run must work over the relay.
+  // Breaks the direct paths permanently, so that the rest of the run must use the relay.
   'direct-lost': (user, fault, stage) => {
     breakDirect(user, fault, stage);
     return null;
@@ -52,7 +52,7 @@ export const INJECT_ON_PATHS: Record<(typeof PATH_FAULT_KINDS)[number], Inject> 
       restore();
     };
   },
-  // WebRTC replaces the circuits while they are in use, or gives up just before it would open.
+  // Delays ICE, so that WebRTC replaces circuits that are in use, or times out just before it would connect.
   'direct-late': ({ tab: { browser, page } }, { strength }, { network: { links } }) => {
     browser.iceDelayMs = Math.round(16_000 * strength ** 3);
     links.reset(page, 'direct');

@@ -4,13 +4,13 @@ import type { SimTab } from '../../platform/tab.ts';
 
 interface Closable {
   close(): Promise<void>;
-  /** A guest has no such call. */
+  /** Absent for guests, which have no `leave` method. */
   leave?(): Promise<void>;
 }
 
 /** A person with one tab, who opens a cluster as a member or as a guest. */
 export abstract class Person<C extends Closable = Closable> {
-  /** Null: the cluster is not open. */
+  /** The current opening of the cluster, or null while it is closed. */
   app: App<C> | null = null;
   hasQuit = false;
 

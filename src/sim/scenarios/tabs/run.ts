@@ -18,12 +18,13 @@ import { drawNetwork, MEMBER_NAMES, ScenarioRunner } from './scenario-runner.ts'
 import { User, type Gathering } from './user.ts';
 import { VoteChecks } from './vote-checks.ts';
 
-/** A timer fires and commits within this time, and a channel's value arrives. */
+/** The time within which a due timer must fire and commit, and a channel value must arrive. */
 const OVERDUE_MS = 1000;
 /** The longest delay between two pages of one browser. */
 const LOCAL_MS = 20;
 /**
- * Two of the page's timers belong to clients. Actions add their tick, and a timer that monitors their continual reads.
+ * The resources that an idle tab may hold. Two page timers belong to the test clients. Actions add two more: their
+ * tick, and a timer that monitors their periodic reads.
  */
 const IDLE: IdleTab = { pageTimers: 3, listeners: 2, sockets: 1, workerTimers: 5 };
 
@@ -44,7 +45,7 @@ class TabRun implements FaultTargets {
   readonly #votes: VoteChecks;
   readonly #voters: number;
   readonly #schedule: readonly ScheduledFault[];
-  /** Three browsers have voted in a fixed quorum, and none of them leaves it. */
+  /** True if at least three browsers vote in a fixed quorum, and none of them calls `leave`. */
   readonly #keepsVoters: boolean;
 
   constructor(options: SeedOptions) {
@@ -56,7 +57,7 @@ class TabRun implements FaultTargets {
     this.#schedule = options.faults ?? keptFaults(seed, 'tabs', options.keep);
     const mayLeave = this.#schedule.some(({ kind }) => kind === 'leave' || kind === 'close-all');
     const drawn = drawNetwork(seed, this.#voters, hasBulk);
-    // In a full cluster, a browser may be left without a member.
+    // With a lowered member limit, some browsers may get only observers, so the votes may not be spread over browsers.
     const isSpread = !isOneBrowser && drawn.limits?.maxMembers === undefined;
     this.#keepsVoters = quorum === 'fixed' && isSpread && !mayLeave && this.#voters >= 3;
     this.network = new TabNetwork({
@@ -120,7 +121,7 @@ class TabRun implements FaultTargets {
     await runner.runFaults(this.#schedule, (fault, page) => this.#inject(fault, page));
     const isCurrent = ({ actions }: User): boolean =>
       actions === null || actions.version === this.gathering.version;
-    // Timers need a tab with the highest version.
+    // If no tab has the latest actions version, reload one, because only such a tab can run the timers.
     await runner.recover(this.users.some(isCurrent) ? undefined : this.users[0]);
     if (referee.violation === null) await this.#probe();
     for (const check of referee.finalChecks) check();
@@ -131,7 +132,9 @@ class TabRun implements FaultTargets {
     await referee.time.run(checkIdleTabs(referee, this.network, healedTabsOf(this.users), idle));
   }
 
-  /** The faults have healed. So the clocks must agree, the timers must have fired, and each tab must get its turn. */
+  /**
+   * Checks that, after the faults have healed, the clocks agree, due timers have fired, and no tab's calls are starved.
+   */
   async #probe(): Promise<void> {
     const { referee, users, gathering, network } = this;
     const apps = users.flatMap(({ app }) => app ?? []);
@@ -142,7 +145,7 @@ class TabRun implements FaultTargets {
       user.app === null ? [] : user.reports.check(user.app, apps, gathering.ledger.timers.size),
     );
     await referee.time.run(Promise.all(reports));
-    // Half of the longest round trip: a circuit has twice the delay of a direct link.
+    // Clocks may differ by half the longest round trip. A relay circuit has twice the delay of a direct link.
     const toleranceMs = Math.max(2 * network.options.networkMs[1], LOCAL_MS) + 1;
     const channels = users.flatMap(({ channel }) => channel ?? []);
     const work = [
@@ -157,7 +160,7 @@ class TabRun implements FaultTargets {
     await referee.time.run(Promise.all(work));
   }
 
-  /** Each browser has had an open tab for long enough to delete the replicas that it does not need. */
+  /** Checks that each browser has deleted its unneeded replicas. By now, each has had a tab open for long enough. */
   #checkCopies(): void {
     const observing = this.users.filter(({ app }) => app?.cluster.status.role === 'observer');
     const observers = new Set<unknown>(observing.map(({ tab }) => tab.worker?.replica?.raft.id));

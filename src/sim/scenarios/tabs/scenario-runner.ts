@@ -45,7 +45,10 @@ export class ScenarioRunner {
     );
   }
 
-  /** In a full cluster, a second tab may take the place of the fifth browser. Four browsers get three votes. */
+  /**
+   * Returns the number of voters to expect. At the member limit, one browser's second tab may displace the fifth
+   * browser, and four browsers get only three votes.
+   */
   #possibleVoters(wanted: number): number {
     const admitted = this.members().filter(({ app }) => app?.cluster.status.role !== 'observer');
     return new Set(admitted.map(({ tab }) => tab.browser)).size === 4 ? 3 : wanted;
@@ -62,7 +65,10 @@ export class ScenarioRunner {
     this.referee.isBusy = false;
   }
 
-  /** `begin` returns the function that ends the fault. Null: it ends by itself. */
+  /**
+   * Records a fault, and starts it by calling `begin`, which returns a function that ends it, or null if it ends by
+   * itself.
+   */
   strike({ kind, forMs }: ScheduledFault, victim: Person, begin: () => (() => void) | null): void {
     const { referee } = this;
     this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
@@ -105,7 +111,7 @@ export class ScenarioRunner {
   }
 }
 
-/** `limits`: as for `drawLimits`. */
+/** Draws a seed's network options. If `limits` is given, only those limits may be lowered. */
 export function drawNetwork(
   seed: number,
   voters: number,

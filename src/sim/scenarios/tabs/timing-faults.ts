@@ -22,7 +22,7 @@ export const INJECT_ON_TIMING: Record<(typeof TIMING_FAULT_KINDS)[number], Injec
     time.after(0, () => referee.callEverywhere());
     return null;
   },
-  // The views and mirrors of a page fall far behind its reads. Mostly that happens in all pages but the leader's.
+  // Stalls watch events, so that views fall far behind reads. It usually affects all pages except the leader's.
   'watches-stalled': (user, { forMs, pick }, { users }) => {
     for (const { tab } of pick % 4 === 0 ? [user] : users.filter((each) => !isLeader(each)))
       tab.stallPorts(forMs, (_, message) => 'changes' in Object(message));
@@ -49,7 +49,7 @@ export const INJECT_ON_TIMING: Record<(typeof TIMING_FAULT_KINDS)[number], Injec
     network.links.reset(tab.page, 'server');
     return null;
   },
-  // The leader's page also provides cluster time, and executes the actions.
+  // Reloads the leader's tab, whose page also provides cluster time and executes the actions.
   'leader-closes': (user, { forMs, strength }, { users }) => {
     const leader = users.find(isLeader);
     (leader ?? user).reload(forMs, strength < 0.7);

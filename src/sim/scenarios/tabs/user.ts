@@ -15,7 +15,7 @@ import { ReportClient } from '../../workload/report-client.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
 import type { Cluster, Quorum } from '../../../library/index.ts';
 
-/** What all users of a run share. */
+/** The state shared by all users of a run. */
 export interface Gathering extends Deploy {
   readonly referee: Referee;
   readonly tokens: Tokens;
@@ -25,13 +25,13 @@ export interface Gathering extends Deploy {
   readonly hasActions: boolean;
   readonly quorum: Quorum;
   invitation: string;
-  /** The extra delay of each copy of a message between pages. An empty list loses it. */
+  /** Returns one extra delay per copy of a message between pages. An empty list drops the message. */
   messageDelays: () => readonly number[];
 }
 
 /** A person with one tab. Each time the cluster opens, new clients start to call it. */
 export class User extends MemberPerson {
-  /** These clients are those of the latest opening. */
+  /** The clients of the latest opening. */
   actions: ActionClient | null = null;
   reports = new ReportClient();
   channel: ChannelClient | null = null;
@@ -77,7 +77,7 @@ export class User extends MemberPerson {
   }
 }
 
-/** Sends a copy of each message to another page after each of the delays. */
+/** Replaces each outgoing page message with one delayed copy per element that `delaysOf` returns. */
 export function disturbPageMessages(
   { cluster, page }: App<Cluster>,
   delaysOf: () => readonly number[],

@@ -6,7 +6,7 @@ const CALL_PERIOD_MS = [500, 1500] as const;
 export class Bystander {
   lostLocks = 0;
   holdsLock = false;
-  /** False: a fault is in force, so calls may fail, and the room may lose its leader. */
+  /** False during a fault, when calls may fail and the room may lose its leader. */
   expectsCalm = true;
   #isStopped = false;
   #release = (): void => undefined;

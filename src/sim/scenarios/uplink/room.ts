@@ -10,7 +10,7 @@ import { MEMBER_NAMES } from '../tabs/scenario-runner.ts';
 import { SeededRoom } from '../tabs/seeded-room.ts';
 
 export const OPTIONS = { app: 'uplink', signaling: '/signaling' } as const;
-/** Mobile data, DSL, LTE and cable. */
+/** Typical uplinks for mobile data, DSL, LTE and cable. */
 const LINES: readonly UplinkLimit[] = [
   { mbps: 0.75, queueMs: 500 },
   { mbps: 1, queueMs: 1000 },
@@ -27,12 +27,14 @@ export interface UplinkMember {
   readonly cluster: Cluster;
 }
 
-/** Members on devices of their own. The seed decides their lines, the delay of each pair, and whether they use the relay. */
+/**
+ * A room with one device per member. The seed decides their uplinks, each pair's delay, and whether they use the relay.
+ */
 export class UplinkRoom extends SeededRoom {
   readonly network: TabNetwork;
   readonly referee: TabReferee;
   readonly members: UplinkMember[] = [];
-  /** The leader's line. No other device has a slower one. */
+  /** The leader's uplink. No other device has a slower one. */
   readonly line = this.pick(LINES);
   /** The members only hold locks, so the transfer starts in an idle room, whose heartbeats are rare. */
   readonly isIdle = this.chance(0.3);
@@ -44,7 +46,7 @@ export class UplinkRoom extends SeededRoom {
     super(seed ^ 0x0b1e);
     const voters = nodes ?? 3;
     this.#size = voters + this.pick([-1, 0, 0, 1]);
-    // With a compacted log, a member that lags gets a snapshot.
+    // Sometimes compact the log early, so that a lagging member needs a snapshot.
     const compaction = this.chance(0.5) && { snapshotEntries: 200, retainedEntries: 100 };
     this.network = new TabNetwork({
       seed,

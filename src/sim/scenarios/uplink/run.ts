@@ -8,11 +8,11 @@ import { UplinkRoom } from './room.ts';
 import { hasRows, TRANSFERS, type BulkTransfer } from './transfers.ts';
 
 const LIMIT_MS = 600_000;
-/** Within this time, the members take their locks, and their links forget the rate of the fast lines. */
+/** The time for the members to take their locks, and for their bandwidth estimates to adapt to the slow uplinks. */
 const WARM_UP_MS = 10_000;
-/** The traffic of the ordinary work is measured for this long. It does not count as a part of the transfer. */
+/** How long to measure the background traffic, so that it can be excluded from the transfer's traffic. */
 const BASELINE_MS = 4000;
-/** A transfer may take this multiple of the line's time, and send this multiple of its payload. */
+/** The limits on a transfer, as multiples of its ideal duration on the uplink and of its payload size. */
 const MAX_TIME_RATIO = 2;
 const MAX_BYTES_RATIO = 1.4;
 const IDLE: IdleTab = { pageTimers: 3, listeners: 3, sockets: 1, workerTimers: 6 };
@@ -105,7 +105,7 @@ async function interrupt(
     referee.check(lostLocks <= 1, 'regained', `${member.name} loses its lock ${lostLocks} times`);
 }
 
-/** A linearizable read waits until its member has caught up. */
+/** Checks that each member has all rows. It first makes a linearizable read in each, to wait for it to catch up. */
 async function checkRows({ members, referee }: UplinkRoom, { rows }: BulkTransfer): Promise<void> {
   await Promise.all(members.map(({ cluster }) => cluster.get('row/0', { timeoutMs: LIMIT_MS })));
   for (const member of members) referee.check(hasRows(member, rows), 'intact', `${member.name} lacks rows`);

@@ -2,20 +2,20 @@ import type { Cluster } from '../../../library/index.ts';
 import { bytesPerMs } from '../../platform/device/uplink.ts';
 import type { UplinkMember, UplinkRoom } from './room.ts';
 
-/** The leader's line needs this long for a transfer. That is longer than a lease, and than a default timeout. */
+/** The range of a transfer's ideal duration on the leader's uplink. It exceeds both a lease and the default timeout. */
 const LINE_MS = [12_000, 18_000] as const;
-/** A long download shows its progress at least this often. */
+/** The minimum number of progress updates during a long download. */
 const PROGRESS_STEPS = 3;
 const HISTORY_BYTES = 256 * 1024;
 
 type Rows = readonly { readonly put: string; readonly value: string }[];
 
 export interface BulkTransfer {
-  /** What each member must have afterwards. */
+  /** The rows that each member must have afterwards. */
   readonly rows: Rows;
-  /** What must cross the leader's line, for all receivers together. */
+  /** The payload that must cross the leader's uplink, summed over all receivers. */
   readonly payloadBytes: number;
-  /** How long the rows need on another line before the leader can start to send them. */
+  /** The time to upload the rows from the writer to the leader, before the leader can replicate them. */
   readonly uploadMs?: number;
   run(): Promise<unknown>;
 }
@@ -87,7 +87,7 @@ function drawRows(room: UplinkRoom, valueBytes: number, copies: number): Rows {
   }));
 }
 
-/** A snapshot also holds the recent changes, for watches. */
+/** The expected size of a download. A snapshot also includes the recent changes that watches need. */
 function downloadBytes(room: UplinkRoom, rows: Rows): number {
   const { snapshotEntries } = room.network.options.config.limits;
   return bytesOf(rows) + (rows.length >= snapshotEntries ? HISTORY_BYTES : 0);

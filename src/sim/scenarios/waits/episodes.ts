@@ -14,13 +14,13 @@ export const EPISODE_KINDS = [
 ] as const;
 type Kind = (typeof EPISODE_KINDS)[number];
 
-/** What a step adds to the usual round trip. The next step may go up or down. */
+/** The extra round-trip times that a latency step chooses from. Each step may raise or lower the latency. */
 const EXTRA_ROUND_TRIPS_MS = [0, 0, 300, 1200, 2400, 4000, 5700];
 const HOUR_MS = 3_600_000;
 /** After this time, the tabs have measured the round trips, and have placed the votes and the guests. */
 const REST: Limit = { floorMs: 10_000, roundTrips: 12 };
 
-/** The faults of a run. Each is followed by calls in all tabs, some of them in the first moment. */
+/** Injects the faults of a run. After each, all tabs make calls, some of them immediately. */
 export class Episodes {
   readonly counts = new Map<string, number>();
   readonly #stopwatch: Stopwatch;

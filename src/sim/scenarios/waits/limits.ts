@@ -1,4 +1,7 @@
-/** How long each call may take. "How long a call takes" in docs/library-reference.md has these numbers, and a test compares them. */
+/**
+ * The time limit of each kind of call. "How long a call takes" in docs/library-reference.md has these numbers, and a
+ * test compares them.
+ */
 
 /** A time limit of `floorMs` plus a number of round trips. */
 export interface Limit {

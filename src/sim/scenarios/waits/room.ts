@@ -15,7 +15,7 @@ export interface WaitingPerson {
   readonly name: string;
   readonly role: CallerRole;
   tab: SimTab;
-  /** Null: the tab is closed, or is opening the cluster. */
+  /** The current opening, or null while the tab is closed or still opening the cluster. */
   opening: Opening | null;
 }
 

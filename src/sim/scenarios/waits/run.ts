@@ -6,7 +6,7 @@ import { WaitRoom } from './room.ts';
 
 const EPISODES = 3;
 const LIMIT_MS = 3_600_000;
-/** A member has a second socket for its guests. */
+/** The resources that an idle tab may hold. A member has a second socket for its guests. */
 const IDLE: IdleTab = { pageTimers: 3, listeners: 3, sockets: 2, workerTimers: 6 };
 
 export const MUST_HAPPEN_IN_WAITS = [

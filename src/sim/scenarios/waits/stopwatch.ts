@@ -8,7 +8,7 @@ const POLL_MS = 50;
 export class Stopwatch {
   /** When the last fault ends. */
   #calmAt = 0;
-  /** The term before that fault. Null: the cluster has recovered from it. */
+  /** The Raft term before the last fault, or null once the cluster has recovered. */
   #termBefore: number | null = null;
   /** The longest round trip since the last recovery. The tabs may not have measured a shorter one yet. */
   #roundTripMs: number;
