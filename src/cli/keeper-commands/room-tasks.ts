@@ -22,7 +22,7 @@ export type RoomTask =
   | {
       readonly kind: 'restore';
       readonly file: string;
-      /** From `--room`, or else from the file's name. Null: the file's content decides. */
+      /** The room id from `--room`, or else from the file name. If null, it is taken from the file's content. */
       readonly room: string | null;
       readonly site: string | null;
     };
@@ -40,11 +40,11 @@ const NO_BACKUP = '--restore: the file is corrupt or is not a backup.';
 const UNKNOWN_ROOM =
   '--restore: the file does not identify its room. Add --room ID to replace an existing room, or add --site with the app’s URL.';
 
-/** Runs a command, whether or not the keeper has its rooms open. The caller syncs afterwards. */
+/** Runs a command, whether or not the keeper has its rooms open. The caller must call `keeper.sync` afterwards. */
 export async function runTask(keeper: Keeper, task: RoomTask): Promise<TaskResult> {
   if (task.kind === 'add') return addRoom(keeper, task.link);
   if (task.kind === 'restore') return restoreRoom(keeper, task);
-  // A stuck release must not prevent the room from being forgotten.
+  // Skip `afterEarlierTask`, so that a stuck `--release` cannot block `--forget`.
   if (task.kind === 'forget') return keeper.exclusively(task.room, () => forgetRoom(keeper, task.room));
   const operation = task.kind === 'release' ? releaseRoom : backUpRoom;
   return afterEarlierTask(keeper, task.room, () => operation(keeper, task.room));
@@ -102,12 +102,12 @@ async function backUpRoom(keeper: Keeper, id: string): Promise<TaskResult> {
 async function releaseRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   const link = await expectLink(keeper, id);
   await keeper.expectWritableFile();
-  // A refusal must not interrupt a room that is open.
+  // Check for obstacles before closing the room's page, so that a refused release does not interrupt the room.
   const diagnosis = keeper.roomOf(id)?.diagnosis ?? null;
   const obstacle = diagnosis && obstacleToLeaving(diagnosis);
   if (obstacle !== null) throw new Error(`The room was not released. ${obstacle}`);
   await takeLeaveStep(keeper, link).catch(async (error: unknown) => {
-    // Once the keeper has started leaving, only another attempt can show whether it succeeded.
+    // Ignore the error if the keeper has started leaving. `finishTask` then retries, which shows whether it has left.
     const step = (await keeper.deps.journal.read(id))?.step;
     if (step !== 'leave' && step !== 'unlist') throw error;
   });
@@ -141,7 +141,10 @@ async function forgetRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   return { room: id, state: 'forgotten', message: `Room ${id} and its backups were deleted.${also}` };
 }
 
-/** Creates a room from a backup. It is unusable until its link is in the file, so undoing this loses no writes. */
+/**
+ * Creates a room from a backup. Nobody can use the room until its link is in the links file, so undoing an unfinished
+ * restore loses no writes.
+ */
 async function restoreRoom(
   keeper: Keeper,
   task: Extract<RoomTask, { kind: 'restore' }>,
@@ -149,7 +152,7 @@ async function restoreRoom(
   const { file, journal } = keeper.deps;
   const backup = await readBackupFile(task.file);
   const named = task.room ?? backup.roomId;
-  // A backup of an unknown room must not be restored twice either.
+  // Without a room id, use the backup's hash as one, so that a second restore of the same file is still detected.
   const id = named ?? createHash('sha256').update(backup.bytes).digest('hex').slice(0, 8);
   return afterEarlierTask(keeper, id, async () => {
     const former = await file.find(id);
@@ -187,7 +190,7 @@ async function restoreRoom(
     const room = await keeper
       .exclusively(CREATING, () => withLendingPage(keeper, link, found))
       .catch(async (error: unknown) => {
-        // A write can fail after it has taken effect.
+        // The journal write may have taken effect despite the error. If so, the restore must no longer be undone.
         if ((await journal.read(id))?.step === 'unlist') throw error;
         keeper.setReplaced(id, false);
         await finishTask(keeper, id);
@@ -221,7 +224,10 @@ async function expectNoFork(keeper: Keeper, backup: BackupFile, replaced: string
   );
 }
 
-/** A room that has moved to a successor has data, although the browser no longer lists the link's secret. */
+/**
+ * Whether the open room has data. This also covers a room that has moved to a successor, whose original secret the
+ * browser no longer lists.
+ */
 function hasData(keeper: Keeper, id: string): boolean {
   return (keeper.roomOf(id)?.diagnosis?.node?.appliedIndex ?? 0) > 0;
 }
@@ -235,14 +241,14 @@ async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | n
   keeper.setReplaced(link.id, true);
   const room = await openedRoom(keeper, link);
   return room.backUp().then(
-    // After such a fork, a closed replica may have writes that the open one lacks.
+    // After a `copied-browser` fork, a closed replica may have writes that the backup of the open one lacks.
     ({ isLinearizable }) =>
       isLinearizable && room.diagnosis?.fork?.kind !== 'copied-browser' ? null : MAY_BE_STALE,
     (error: unknown) => `It could not be backed up: ${withoutSecrets(causeOf(error), link.secret)}`,
   );
 }
 
-/** The link of a room that does not exist. It only makes the site's page call `openCluster`. */
+/** Returns a link to a nonexistent room at `site`. Its only purpose is to make the page call `openCluster`. */
 async function linkAtSite(keeper: Keeper, id: string, site: string | null): Promise<RoomLink> {
   const { file, limits } = keeper.deps;
   if (site === null)

@@ -33,7 +33,9 @@ export function roomOfBackup(file: string): string | undefined {
  * Rollbacks share the folder, but never count as backups, because they have data that the room has discarded.
  */
 export class RoomBackups {
-  /** The keeper is stopping, so a backup with data is of the kind `-last`. Only one of those is kept. */
+  /**
+   * True while the keeper is stopping. Backups with data then get the suffix `-last`, and only one of those is kept.
+   */
   isStopping = false;
   /** A restore is replacing the room. No backup is deleted then, because the owner may try an older one next. */
   isRoomReplaced = false;
@@ -83,7 +85,7 @@ export class RoomBackups {
     const { folder, count } = this.policy;
     const ending = hasAppKeys(text) ? (this.isStopping ? LAST : '.jsonl') : EMPTY;
     const file = join(folder, this.#stemAt(this.now()) + ending);
-    // The new file replaces one of the same millisecond.
+    // Exclude a file from the same millisecond, because the new backup overwrites it.
     const older = (await this.#names()).filter(
       (name) => name.endsWith(`Z${ending}`) && name !== basename(file),
     );
@@ -128,7 +130,7 @@ export class RoomBackups {
       await writePrivateFile(join(folder, name), await rollback.text(), this.#partFile);
       onSaved?.(join(folder, name));
     }
-    // The browser's rollbacks stay whatever their dates, because the clock may have been set back.
+    // Never prune a rollback that the browser still has, whatever its date, because the clock may have been set back.
     const earlier = stored.filter((name) => !current.has(name));
     for (const surplus of earlier.slice(MAX_ROLLBACK_FILES - current.size))
       await rm(join(folder, surplus), { force: true });

@@ -32,7 +32,7 @@ interface SavedBackup {
 const RETRY_MS = { first: 500, most: 30_000 };
 const BACKUP_RETRY_MS = 60_000;
 const STARTING: KeptState = { state: 'starting', message: null };
-/** The limit on simultaneous trials holds for all rooms of the process, because they share one browser. */
+/** All rooms in the process share one limit on simultaneous trials, because they share one browser. */
 const SHARED_SLOTS = new TrialSlots();
 
 /**
@@ -98,7 +98,7 @@ export class KeptRoom {
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#closePages();
-    // A file that is being written must not appear after `--forget` has deleted the others.
+    // Wait for a backup in progress, so that its file cannot appear after `--forget` has deleted the others.
     await this.#lastBackup;
     // Report now how many errors the rate limit has left out, because the process may end before the log's timer fires.
     this.#errors.flush();
@@ -111,7 +111,8 @@ export class KeptRoom {
   backUp(kind: 'rotated' | 'manual' = 'rotated'): Promise<SavedBackup> {
     const { backups } = this.deps;
     return this.#inTurn(() => {
-      // If this page fails after its export, its rollbacks must count as unsaved.
+      // Capture the page now, so that if it fails after the export, saving its rollbacks fails instead of being
+      // skipped.
       const page = this.diagnosis === null ? null : this.#page;
       return this.#export()
         .then(async ({ text, isLinearizable }) => ({
@@ -131,7 +132,7 @@ export class KeptRoom {
 
   async #saveRollbacks(page: RoomPage): Promise<void> {
     const { deps } = this;
-    // This bypasses the rate limit, so that the app's errors cannot hide it.
+    // Call `onError` directly, bypassing the rate limit, so that the app's errors cannot hide this message.
     const report = (file: string): void =>
       deps.onError(`Recovery discarded data that may be missing from the room. It was saved to ${file}`);
     try {
@@ -213,7 +214,8 @@ export class KeptRoom {
       if (page !== this.#page) return;
       this.diagnosis = pageState.kind === 'open' ? pageState.diagnosis : null;
       if (pageState.kind !== 'open') {
-        // A failure stays until an attempt opens the room, so retries print nothing.
+        // Keep reporting an earlier failure until the room opens, so that retries do not print a state change each
+        // time.
         if (!this.#hasFailed) this.#report(STARTING);
         continue;
       }
@@ -256,7 +258,7 @@ export class KeptRoom {
       page = await this.#newPage();
       await page.load(this.deps.link, 'trial');
       const diagnosis = await verifyTrialPage(page, () => this.diagnosis, this.deps);
-      // Until now, the new page's actions could not commit.
+      // Allow the new page's actions to commit.
       await page.endTrial();
       if (this.#page !== old) throw new Error('The old page has closed.');
       this.#page = page;
@@ -290,7 +292,7 @@ export class KeptRoom {
       this.#rollbacksSaved = { page, mark };
       this.#failedBackup = null;
     } catch (error) {
-      // This throws if the page itself has failed. The next page then makes the backup at once.
+      // Poll to rethrow if the page itself has failed. Its replacement then retries the backup without a delay.
       await page.poll(0);
       this.#failedBackup = { at: clock.now(), message: `The backup failed: ${causeOf(error)}` };
     }
@@ -307,8 +309,8 @@ export class KeptRoom {
 }
 
 /**
- * Changes when the tab moves or replaces its replica, which can leave a rollback. Listing rollbacks loads them, so it
- * is too expensive for every poll. The next backup finds any that this misses.
+ * Returns a value that changes when the tab moves or replaces its replica, which can create a rollback. Polls compare
+ * this value, because listing the rollbacks would load them all. The next backup saves any that are missed.
  */
 function recoveryMarkOf({ phase, name, isForked, node }: Diagnosis): string {
   return [phase, name, isForked, node?.term].join();
