@@ -9,6 +9,8 @@ export interface ItemView {
   readonly revision: number;
   readonly createdRevision: number;
   readonly version: number;
+  /** The session that owns an ephemeral key. Ranges and watches do not report it. */
+  readonly owner?: number;
 }
 
 /** `hasRevisions`: the cluster's version has revisions. Before that, nodes may count differently. */

@@ -107,10 +107,10 @@ export function writeResponse(writer: Writer, id: number, result: OperationRespo
     writer.integer(result.commitIndex);
     writer.integer(result.lastIndex);
     writer.integer(result.items.length);
-    for (const { key, value, revision, createdRevision, version } of result.items) {
+    for (const { key, value, revision, createdRevision, version, owner = 0 } of result.items) {
       writer.text(key);
       writer.text(value);
-      for (const number of [revision, createdRevision, version]) writer.integer(number);
+      for (const number of [revision, createdRevision, version, owner]) writer.integer(number);
     }
   } else if ('index' in result) {
     writer.byte(RESPONSES.indexOf('written'));
@@ -150,7 +150,9 @@ export function readResponse(reader: Reader): OperationResponse | Error {
         const changed = reader.integer();
         const createdRevision = reader.integer();
         const version = reader.integer();
-        items.push({ key, value, revision: changed, createdRevision, version });
+        const owner = reader.integer();
+        const item = { key, value, revision: changed, createdRevision, version };
+        items.push(owner === 0 ? item : { ...item, owner });
       }
       return { outcome: 'ok', commitIndex, lastIndex, items };
     }

@@ -157,7 +157,9 @@ export class NodeOperations implements OperationHandlers {
     } else {
       for (const key of of) {
         const item = values.item(key);
-        if (item !== null) items.push(itemView(key, item, values.hasRevisions));
+        if (item === null) continue;
+        const view = itemView(key, item, values.hasRevisions);
+        items.push(item.owner === 0 ? view : { ...view, owner: item.owner });
       }
     }
     return { outcome: 'ok', commitIndex: raft.commitIndex, lastIndex: raft.log.lastIndex, items };

@@ -106,7 +106,10 @@ export function validate<V>(schemas: Schemas, key: string, value: V): V {
   if (result === undefined) return value;
   if ('then' in result) {
     result.catch(() => undefined); // The caller gets the error below.
-    throw new TypeError(`the schema of "${prefix}" is asynchronous, so later calls could overtake this one`);
+    // Zod also returns a promise if a synchronous check throws. Awaiting it would let later calls overtake this one.
+    throw new TypeError(
+      `the schema of "${prefix}" returned a promise: either a refinement or transform threw an exception, or the schema has an asynchronous step, which is not supported`,
+    );
   }
   if (!result.issues) return result.value as V;
   const { message = 'the schema rejects it', path = [] } = result.issues[0] ?? {};

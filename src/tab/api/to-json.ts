@@ -11,11 +11,14 @@ interface Step {
   readonly level: number;
 }
 
+/** Gets the path of a class instance's property that readers will not find. */
+export type OnGarbled = (path: string) => void;
+
 /**
  * Like `JSON.stringify`, but throws a `TypeError` with the name and the path of a value that would be lost. It also
  * throws one for a value that is nested too deeply.
  */
-export function toJson(root: unknown): string {
+export function toJson(root: unknown, onGarbled?: OnGarbled): string {
   const path: Step[] = [];
   // The replacer gets each value after its `toJSON`, depth first.
   function check(this: Record<string, unknown>, key: string, value: unknown): unknown {
@@ -27,6 +30,8 @@ export function toJson(root: unknown): string {
     if (level > MAX_LEVELS)
       throw new TypeError(`it is nested deeper than ${MAX_LEVELS} objects or ${MAX_LEVELS / 2} arrays`);
     path.push({ key, value, level });
+    const omitted = onGarbled === undefined || isPlain(value) ? null : omittedState(value);
+    if (omitted !== null) onGarbled?.(describe([...path, { key: omitted }]));
     return value;
   }
   const json = JSON.stringify(root, check) as string | undefined;
@@ -40,20 +45,48 @@ function nameIfLost(value: unknown): string | null {
     return Number.isFinite(Number(value)) ? null : String(value);
   if (typeof value === 'function' || typeof value === 'symbol' || typeof value === 'bigint')
     return typeof value;
-  if (typeof value !== 'object' || value === null || isHeldByFields(value)) return null;
-  return value.constructor.name || 'object';
+  if (typeof value !== 'object' || value === null || isPlain(value)) return null;
+  if ('__v_isRef' in value) return 'Vue ref';
+  return isHeldByFields(value) ? null : value.constructor.name || 'object';
 }
 
 /** The content of these classes is not in their fields, even if they have some. */
 const CONTAINERS = new Set(['Map', 'Set', 'Error', 'Blob', 'File', 'FileList', 'ArrayBuffer', 'Promise']);
 
-/** Whether the object's enumerable fields are its content. It may come from another realm, such as an iframe. */
-function isHeldByFields(value: object): boolean {
+/** Whether the object is an array or has no class. It may come from another realm, such as an iframe. */
+function isPlain(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
-  if (Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null) return true;
+  return Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/** Whether the instance's enumerable fields can be its content. */
+function isHeldByFields(value: object): boolean {
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (tag === 'String' || tag === 'Boolean') return true;
   return !CONTAINERS.has(tag) && !ArrayBuffer.isView(value) && Object.keys(value).length > 0;
+}
+
+/** The name of an accessor that holds state of the instance. A getter that only computes from public fields holds none. */
+function omittedState(instance: object): string | null {
+  for (let level = instance; !isPlain(level);) {
+    level = Object.getPrototypeOf(level) as object;
+    for (const [name, property] of Object.entries(Object.getOwnPropertyDescriptors(level))) {
+      if (property.get === undefined || Object.hasOwn(instance, name)) continue;
+      if (property.set !== undefined || `_${name}` in instance || needsPrivateField(instance, name))
+        return name;
+    }
+  }
+  return null;
+}
+
+/** An object that inherits from the instance has all of its properties, but none of its private fields. */
+function needsPrivateField(instance: object, getter: string): boolean {
+  try {
+    Reflect.get(Object.create(instance) as object, getter);
+    return false;
+  } catch (error) {
+    return error instanceof TypeError;
+  }
 }
 
 function describe(path: readonly Pick<Step, 'key'>[]): string {

@@ -1,7 +1,11 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { Change, Snapshot } from '../../../tab/api/types.ts';
-import { instructionsOfChange, PENDING_OWNER } from '../../../tab/data/writes/instructions.ts';
+import {
+  instanceWarner,
+  instructionsOfChange,
+  PENDING_OWNER,
+} from '../../../tab/data/writes/instructions.ts';
 import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 import { EntryWriter } from './entry-writer.ts';
 
@@ -55,7 +59,13 @@ export class OwnEntry<V> {
   async set(value: V | null): Promise<void> {
     const { data } = this.deps;
     const { codec, config } = data.deps;
-    const [write] = instructionsOfChange(this.#changeOf(value), codec, config.limits, data.schemas);
+    const [write] = instructionsOfChange(
+      this.#changeOf(value),
+      codec,
+      config.limits,
+      data.schemas,
+      instanceWarner(data),
+    );
     this.#text = write?.op === 'OWN' ? write.val : null;
     await this.#writer.write().finally(data.waits.begin('cluster'));
   }

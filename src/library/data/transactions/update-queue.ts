@@ -96,7 +96,12 @@ export class UpdateQueue<V> {
       if (!this.#dropStopped(batch) || historyChanges !== calls.historyChanges) return;
       const text = [...batch.values()].findLast(({ after }) => after !== undefined)?.after;
       if (text === undefined) await this.#confirmErrors(first, batch, item);
-      else await this.#commit(first, batch, this.#instructions(item?.revision ?? 0, text));
+      else
+        await this.#commit(
+          first,
+          batch,
+          this.#instructions(item?.revision ?? 0, text, ownerAfter(batch, item)),
+        );
     } catch (error) {
       const failed = [...this.#calls.keys()].filter((call) => call === first || call.isSent);
       if (isRefusal(error) && historyChanges !== calls.historyChanges) this.#onConflict(failed);
@@ -107,7 +112,8 @@ export class UpdateQueue<V> {
   async #read({ limit }: UpdateCall<V>, consistency: Consistency): Promise<ItemView | undefined> {
     // Earlier calls of this tab may be waiting for the claim of a retry.
     const place = limit.conflicts > 0 ? 'first' : undefined;
-    const [item] = await limit.race(this.data.items([this.key], { ...limit.options(), consistency }, place));
+    const options = { ...limit.options(), consistency, withOwners: true };
+    const [item] = await limit.race(this.data.items([this.key], options, place));
     return item;
   }
 
@@ -197,11 +203,16 @@ export class UpdateQueue<V> {
     }
   }
 
-  #instructions(revision: number, val: string | null): Instruction[] {
+  #instructions(revision: number, val: string | null, owner?: number): Instruction[] {
     const { key } = this;
     return [
       { op: 'ASSERT_REVISION', key, revision },
-      { op: 'SET', key, val },
+      val === null || owner === undefined ? { op: 'SET', key, val } : { op: 'OWN', key, val, owner },
     ];
   }
+}
+
+/** An ephemeral key keeps its owner, which may be another tab. An update after a deletion creates a persistent key. */
+function ownerAfter<V>(batch: Batch<V>, item: ItemView | undefined): number | undefined {
+  return [...batch.values()].some(({ after }) => after === null) ? undefined : item?.owner;
 }

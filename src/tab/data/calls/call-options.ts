@@ -22,6 +22,8 @@ export function timeoutOf(
 /** The options of a read. The library's own reads pass their running `timeout` in place of `timeoutMs`. */
 export interface OwnReadOptions extends ReadOptions {
   readonly timeout?: Timeout;
+  /** Keeps the `owner` of ephemeral keys, which apps and guests do not get. */
+  readonly withOwners?: boolean;
 }
 
 export function consistencyOf(options: ReadOptions | undefined, reject: Reject = invalid): Consistency {

@@ -105,7 +105,8 @@ export class DataCalls {
     place: QueuePlace = 'last',
     maxHoldMs = Infinity,
   ): Promise<WriteResult> {
-    const needsOwner = instructions.some(isEphemeral);
+    // An update names the key's present owner. No session has the id 0.
+    const needsOwner = instructions.some((each) => isEphemeral(each) && each.owner === 0);
     const call = {
       method: 'transact',
       command: encodeTransaction(instructions),

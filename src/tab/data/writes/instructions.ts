@@ -6,10 +6,19 @@ import { BYTES, JSON_CODEC, TEXT, type Codec } from '../../api/codec.ts';
 import { checkWrite, type WriteLimits } from '../../../shared/base/text-checks.ts';
 import type { Change, Condition, Transaction } from '../../api/types.ts';
 import { readValue, validate, type Schemas } from '../../api/schemas.ts';
+import { toJson, type OnGarbled } from '../../api/to-json.ts';
+import type { ReadableData } from '../reads/readable-data.ts';
 import { parseLockName, storedName } from '../locks/lock-arguments.ts';
 
 /** A placeholder for the session of this tab, until the node has opened it. */
 export const PENDING_OWNER = 0;
+
+const GARBLED =
+  'A value contains a class instance with an accessor property, which JSON omits. Pass a plain object, or give the class a `toJSON` method.';
+
+export function instanceWarner(data: Pick<ReadableData<unknown>, 'warnOnce'>): OnGarbled {
+  return (path) => data.warnOnce('', GARBLED, `The property is ${path}.`);
+}
 
 /**
  * Validates a transaction, and translates it into instructions for the state machine. Throws a `ClusterError` if it is
@@ -20,13 +29,14 @@ export function instructionsOf<V>(
   codec: Codec<V>,
   limits: WriteLimits,
   schemas?: Schemas,
+  onGarbled?: OnGarbled,
 ): Instruction[] {
   const { if: conditions = [], then: changes = [], else: others } = transaction;
   if (!Array.isArray(conditions) || !Array.isArray(changes) || !Array.isArray(others ?? []))
     throw invalid('transact: expected lists in `if`, `then` and `else`');
   const length = conditions.length + changes.length + (others?.length ?? 0);
   if (length === 0) throw invalid('transact: expected at least one condition or change');
-  const toInstruction = (change: Change<V>): Instruction => instructionOf(change, codec, schemas);
+  const toInstruction = (change: Change<V>): Instruction => instructionOf(change, codec, schemas, onGarbled);
   const instructions = [
     ...conditions.map((condition: Condition<V>) => conditionOf(condition, codec)),
     ...changes.map(toInstruction),
@@ -41,8 +51,9 @@ export function instructionsOfChange<V>(
   codec: Codec<V>,
   limits: WriteLimits,
   schemas?: Schemas,
+  onGarbled?: OnGarbled,
 ): Instruction[] {
-  return withinLimits([instructionOf(change, codec, schemas)], limits);
+  return withinLimits([instructionOf(change, codec, schemas, onGarbled)], limits);
 }
 
 function withinLimits(instructions: Instruction[], limits: WriteLimits): Instruction[] {
@@ -84,7 +95,12 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
   return { op: 'ASSERT_LOCK', key, token: compare };
 }
 
-function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas | undefined): Instruction {
+function instructionOf<V>(
+  change: Change<V>,
+  codec: Codec<V>,
+  schemas: Schemas | undefined,
+  onGarbled: OnGarbled | undefined,
+): Instruction {
   if ('deletePrefix' in change) {
     if (typeof change.deletePrefix === 'string' && Object.keys(change).length === 1)
       return { op: 'DELETE_PREFIX', key: change.deletePrefix };
@@ -109,7 +125,7 @@ function instructionOf<V>(change: Change<V>, codec: Codec<V>, schemas: Schemas |
     throw invalid(`value: expected a value for the key "${put}", received null; delete removes a key`);
   if (ephemeral !== undefined && typeof ephemeral !== 'boolean')
     throw invalid(`ephemeral: expected true or false, received ${typeof ephemeral}`);
-  const val = storedText(key, value, codec, schemas);
+  const val = storedText(key, value, codec, schemas, onGarbled);
   return ephemeral === true ? { op: 'OWN', key, val, owner: PENDING_OWNER } : { op: 'SET', key, val };
 }
 
@@ -122,11 +138,12 @@ function storedText<V>(
   value: V | undefined,
   codec: Codec<V>,
   schemas: Schemas | undefined,
+  onGarbled: OnGarbled | undefined,
 ): string {
   if (typeof key !== 'string') throw invalid('key: expected a non-empty string');
   // The library parses the values of its own keys, and a backup omits some of them.
   if (key.startsWith(RESERVED)) throw invalid('key: expected a key that is not reserved');
-  const text = textOf(key, value === undefined ? value : checked(schemas, key, value), codec);
+  const text = textOf(key, value === undefined ? value : checked(schemas, key, value), codec, onGarbled);
   if (text === null)
     throw invalid(`The schema turns the value for the key "${key}" into null; delete removes a key`);
   if (schemas === undefined && BUILT_IN_CODECS.has(codec)) return text;
@@ -147,16 +164,21 @@ function checked<V>(schemas: Schemas | undefined, key: string, value: V): V {
   }
 }
 
-function textOf<V>(key: string, value: V | null | undefined, codec: Codec<V>): string | null {
+function textOf<V>(
+  key: string,
+  value: V | null | undefined,
+  codec: Codec<V>,
+  onGarbled?: OnGarbled,
+): string | null {
   // `undefined` is an error, so a bug cannot delete a key, or be mistaken for a missing key.
   if (value === undefined) throw invalid(`value: expected a value for the key "${key}", received undefined`);
-  return value === null ? null : encode(key, value, codec);
+  return value === null ? null : encode(key, value, codec, onGarbled);
 }
 
-function encode<V>(key: string, value: V, codec: Codec<V>): string {
+function encode<V>(key: string, value: V, codec: Codec<V>, onGarbled?: OnGarbled): string {
   let text: unknown;
   try {
-    text = codec.encode(value);
+    text = codec === JSON_CODEC ? toJson(value, onGarbled) : codec.encode(value);
   } catch (error) {
     throw invalid(`The codec cannot encode the value for the key "${key}": ${messageOf(error)}`, {
       cause: error,

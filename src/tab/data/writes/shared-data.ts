@@ -21,7 +21,8 @@ import type { OperationCalls } from '../../supervisor/operation-calls.ts';
 import type { Topics } from '../../supervisor/topics.ts';
 import { check, checkOptions, consistencyOf, type OwnReadOptions } from '../calls/call-options.ts';
 import { DataCalls, type QueuePlace } from '../calls/data-calls.ts';
-import { instructionsOf, instructionsOfChange } from './instructions.ts';
+import type { OnGarbled } from '../../api/to-json.ts';
+import { instanceWarner, instructionsOf, instructionsOfChange } from './instructions.ts';
 import { PendingWrites, type PendingWrite } from './pending-writes.ts';
 import { ClusterLocks } from '../locks/locks.ts';
 import { ReadableData, type ReadDeps } from '../reads/readable-data.ts';
@@ -54,6 +55,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   readonly calls: DataCalls;
   readonly locks: ClusterLocks;
   readonly pendingWrites = new PendingWrites();
+  readonly #onGarbled: OnGarbled = instanceWarner(this);
 
   constructor(override readonly deps: DataDeps<V>) {
     super(deps);
@@ -124,7 +126,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     const result = await this.calls.call(call, options?.timeout ?? this.startTimeout(options), place);
     // A read changes nothing, so its outcome is never `unknown`.
     if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
-    return result.items;
+    return options?.withOwners === true ? result.items : result.items.map(withoutOwner);
   }
 
   put(key: string, value: Writable<V>, options?: PutOptions): Promise<Written> {
@@ -147,7 +149,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   ): Promise<Written> {
     check(checkOptions(options, optionNames));
     const { codec, config, platform } = this.deps;
-    const instructions = instructionsOfChange(change, codec, config.limits, this.schemas);
+    const instructions = instructionsOfChange(change, codec, config.limits, this.schemas, this.#onGarbled);
     const [instruction] = instructions as [Instruction];
     const timeout = this.startTimeout(options);
     const deadline = deadlineOf(timeout, platform.clock.now());
@@ -171,7 +173,13 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   async transact(transaction: Transaction<Writable<V>>, options?: CallOptions): Promise<TransactionResult> {
     check(checkNames(transaction, ['if', 'then', 'else']) ?? checkOptions(options, ['timeoutMs']));
     const { codec, config } = this.deps;
-    const instructions = instructionsOf(transaction as Transaction<V>, codec, config.limits, this.schemas);
+    const instructions = instructionsOf(
+      transaction as Transaction<V>,
+      codec,
+      config.limits,
+      this.schemas,
+      this.#onGarbled,
+    );
     const endWrite = this.openWrites.begin();
     try {
       return await this.commit(instructions, this.startTimeout(options));
@@ -234,6 +242,11 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       this.calls.post({ type: 'watch', scope, port, isResumed });
     });
   }
+}
+
+function withoutOwner(item: ItemView): ItemView {
+  const { key, value, revision, createdRevision, version, owner } = item;
+  return owner === undefined ? item : { key, value, revision, createdRevision, version };
 }
 
 /** An instruction without a key uses the empty key, which is never stored. */
