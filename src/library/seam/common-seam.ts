@@ -4,6 +4,7 @@ import { ScopeIndex } from '../../node/contract/scope-index.ts';
 import { parseSchemas } from '../api/options.ts';
 import { validate } from '../../tab/api/schemas.ts';
 import { toJson } from '../../tab/api/to-json.ts';
+import { instanceWarner } from '../../tab/data/writes/instructions.ts';
 import { liveScopeOf } from '../data/views/live.ts';
 import { Mirror } from '../data/views/mirror.ts';
 import { PredictedItems } from '../data/views/predicted-items.ts';
@@ -68,8 +69,8 @@ export function createCommonSeam(
     onSchemas: (listener) => void data.schemaListeners.add(listener),
 
     layer: (below, writes) => new WriteOverlay(below, writes),
-    openScope: (source) => openScope(data, source),
-    toJson,
+    openScope: (source, options) => openScope(data, source, options),
+    toJson: (value) => toJson(value, instanceWarner(data)),
     checkText: (text, maxBytes = valueBytes) =>
       typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a string',
   };

@@ -38,7 +38,7 @@ import type { PageLimits } from '../../tab/supervisor/page-limits.ts';
  */
 export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
 /** Raise this when an interface gains a part. An add-on rejects a seam with fewer additions than it knows. */
-export const SEAM_ADDITIONS = 6;
+export const SEAM_ADDITIONS = 7;
 
 export type Seam = MemberSeam | GuestSeam;
 
@@ -99,7 +99,7 @@ export interface CommonSeam {
   /** Puts uncommitted writes on top of a source. */
   layer(below: Source, writes?: Map<string, Write>): WriteOverlay;
   /** A `tx` with the app's codec and schemas, as `runTransaction` has it. */
-  openScope(source: Source): OpenScope<unknown>;
+  openScope(source: Source, options?: { readonly callsFinish: boolean }): OpenScope<unknown>;
   /** Throws for a value that JSON would change. */
   toJson(value: unknown): string;
   /** Why a text cannot be stored. Null: it can. The default limit is that of a value. */

@@ -22,6 +22,8 @@ export interface OpenActionScope {
   readonly writes: ReadonlyMap<string, Write>;
   /** What each of these timers will run, by its id. */
   readonly timers: ReadonlyMap<string, Invocation>;
+  /** Completes `writes` once the action has returned. Rejects if the action still writes. */
+  readonly finish: (result: unknown) => Promise<void>;
   /** Later calls of `tx` throw. */
   readonly end: () => void;
 }
@@ -33,7 +35,7 @@ export function openActionScope(
   watcher?: NumberWatcher,
 ): OpenActionScope {
   const { seam } = context;
-  const scope = seam.openScope(withoutReservedKeys(source));
+  const scope = seam.openScope(withoutReservedKeys(source), { callsFinish: true });
   const timers = new Map<string, Invocation>();
 
   function put(key: string, value: unknown, options?: unknown): void {
@@ -70,7 +72,7 @@ export function openActionScope(
   const remove = (key: string): void => scope.tx.delete(unreserved(key));
   const reads = watcher === undefined ? scope.tx : watchedReads(scope.tx, scope.writes, watcher);
   const tx = { ...reads, ...facts, put, delete: remove, schedule, cancel };
-  return { tx, writes: scope.writes, timers, end: scope.end };
+  return { tx, writes: scope.writes, timers, finish: scope.finish, end: scope.end };
 }
 
 /** A guest may choose the keys that an action uses, and the library's own keys hold the secrets of invitations. */

@@ -66,7 +66,7 @@ export function invoke(
 async function run(
   context: ActionContext,
   invocation: Invocation,
-  { tx, writes, timers }: OpenActionScope,
+  { tx, writes, timers, finish }: OpenActionScope,
   isForGuest: () => boolean,
 ): Promise<InvokeResult> {
   const { action } = invocation;
@@ -76,17 +76,13 @@ async function run(
   };
   const args = await argumentsOf(context, invocation, rethrow);
   try {
-    const value = await body(tx, ...args);
+    const value = copyOfResult(context, action, await body(tx, ...args));
+    await finish(value);
     if (writes.size > MAX_CHANGES)
       throw invalid(`The action "${action}"`, `expected at most ${MAX_CHANGES} changes`);
-    const result: InvokeResult = {
-      kind: 'returned',
-      value: copyOfResult(context, action, value),
-      writes: [...writes.values()],
-    };
     // A timer with invalid arguments could never run. `schedule` cannot check them, since schemas may be async.
     for (const timer of [...timers.values()]) await argumentsOf(context, timer, rethrow);
-    return result;
+    return { kind: 'returned', value, writes: [...writes.values()] };
   } catch (thrown) {
     return rethrow(thrown);
   }

@@ -1,16 +1,19 @@
+import { isWithin } from '../../../core/kv/range.ts';
 import { checkNames } from '../../../shared/config/option-names.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { checkKey } from '../../../shared/base/text-checks.ts';
 import { invalid } from '../../../tab/api/cluster-error.ts';
-import type { Change, Entry, Range, TransactionScope } from '../../../tab/api/types.ts';
-import { instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
+import type { Entry, Range, TransactionScope } from '../../../tab/api/types.ts';
 import { keyRangeOf } from '../../../tab/data/reads/key-range.ts';
-import { EditedValue } from './edited-value.ts';
+import { Edit } from '../unknown-properties/edit.ts';
+import { PendingReads } from './pending-reads.ts';
 import { WriteOverlay, type Source, type Write } from './write-overlay.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 
 /** A callback that reads in an endless loop would never yield to a timer. */
 const MAX_READS = 100_000;
+
+const MISSING_AWAIT = 'Is an `await` missing? For example, `forEach` does not await an async function.';
 
 /** One run of a callback. Its writes stay in the page until it has returned. */
 export interface OpenScope<V> {
@@ -19,58 +22,73 @@ export interface OpenScope<V> {
   readonly writes: Map<string, Write>;
   /** Throws if the scope has ended. */
   readonly write: (write: Write) => void;
+  /** Completes `writes` once the callback has returned `result`, and ends the scope. Rejects if the callback still writes. */
+  readonly finish: (result: unknown) => Promise<void>;
   /** Later calls of `tx` throw. */
   readonly end: () => void;
 }
 
-export function openScope<V>(data: ReadableData<V>, source: Source): OpenScope<V> {
-  const { codec, config } = data.deps;
+/** The actions add-on of 0.7.0 does not call `finish`, so each of its writes has to be complete at once. */
+export function openScope<V>(
+  data: ReadableData<V>,
+  source: Source,
+  { callsFinish = false } = {},
+): OpenScope<V> {
+  const { keyBytes } = data.deps.config.limits;
   const layer = new WriteOverlay(source);
-  /** The last value that the callback has read of each key. */
-  const values = new Map<string, EditedValue<V>>();
+  const edit = new Edit(data, layer.writes);
+  const reads = new PendingReads();
   let isOver = false;
-  let reads = 0;
+  let writeCount = 0;
   const check = (problem: string | null): void => {
-    if (isOver) throw invalid('This transaction has ended. Await its reads within the callback.');
+    if (isOver) throw invalid(`This transaction has ended. ${MISSING_AWAIT}`);
     if (problem !== null) throw invalid(problem);
   };
-  const countRead = (): string | null =>
-    (reads += 1) > MAX_READS ? `expected at most ${MAX_READS} reads` : null;
-  const entryOf = (item: ItemView): Entry<V> => {
-    const known = values.get(item.key);
-    const edited = known?.text === item.value ? known : new EditedValue(data, item.key, item.value);
-    values.set(item.key, edited);
-    return { ...item, value: edited.read() };
+  const beginWrite = (problem: string | null): void => {
+    writeCount += 1;
+    check(problem);
   };
-  const write = (each: Write): void => {
-    check(null);
-    layer.writes.set(each.key, each);
+  const checkReadCount = (): string | null =>
+    reads.count < MAX_READS ? null : `expected at most ${MAX_READS} reads`;
+  const entryOf = (item: ItemView): Entry<V> => ({ ...item, value: edit.read(item.key, item.value) });
+  const get = async (key: string): Promise<Entry<V> | null> => {
+    check(checkKey(key, keyBytes) ?? checkReadCount());
+    if (layer.writes.has(key)) edit.restore((written) => written === key);
+    const item = await layer.item(key);
+    return item === undefined ? null : entryOf(item);
   };
-  const change = (key: string, given: Change<V>): void => {
-    check(checkKey(key, config.limits.keyBytes));
-    const [plain] = instructionsOfChange(given, codec, config.limits, data.schemas) as [Write];
-    if ('value' in given) write(values.get(key)?.merge(plain, given.value) ?? plain);
-    else {
-      // A later `put` creates a new value, which inherits nothing.
-      values.delete(key);
-      write(plain);
-    }
+  const entries = async (range: Range): Promise<Entry<V>[]> => {
+    check(checkReadCount());
+    const keys = keyRangeOf(range);
+    edit.restore((written) => isWithin(keys, written));
+    return (await layer.range(keys)).map(entryOf);
   };
   const tx = {
-    async get(key: string): Promise<Entry<V> | null> {
-      check(checkKey(key, config.limits.keyBytes) ?? countRead());
-      const item = await layer.item(key);
-      return item === undefined ? null : entryOf(item);
-    },
-    async entries(range: Range = {}): Promise<Entry<V>[]> {
-      check(countRead());
-      return (await layer.range(keyRangeOf(range))).map(entryOf);
-    },
+    get: (key: string) => reads.add(get(key)),
+    entries: (range: Range = {}) => reads.add(entries(range)),
     put(key: string, value: unknown, options: { readonly ephemeral?: boolean } = {}): void {
-      check(checkNames(options, ['ephemeral']));
-      change(key, { put: key, value: value as V, ...options });
+      beginWrite(checkNames(options, ['ephemeral']) ?? checkKey(key, keyBytes));
+      edit.put(key, value, options);
+      if (!callsFinish) edit.restore();
     },
-    delete: (key: string) => change(key, { delete: key }),
+    delete(key: string): void {
+      beginWrite(checkKey(key, keyBytes));
+      edit.delete(key);
+    },
   };
-  return { tx, writes: layer.writes, write, end: () => void (isOver = true) };
+  const write = (each: Write): void => {
+    beginWrite(null);
+    layer.writes.set(each.key, each);
+  };
+  const finish = async (result: unknown): Promise<void> => {
+    const countAtReturn = writeCount;
+    await reads.drain();
+    isOver = true;
+    if (writeCount > countAtReturn)
+      throw invalid(
+        `A transaction or action wrote after it had returned, so nothing was changed. ${MISSING_AWAIT}`,
+      );
+    edit.finish(result);
+  };
+  return { tx, writes: layer.writes, write, finish, end: () => void (isOver = true) };
 }

@@ -112,8 +112,12 @@ class Attempt<V> {
       item: async (key) => (await this.#read([key]))[0],
       range: (range) => this.#read(range),
     });
-    const { tx, writes, end } = openScope(data, reads);
-    const call = async (): Promise<{ value: Awaited<T> }> => ({ value: await callback(tx) });
+    const { tx, writes, finish, end } = openScope(data, reads, { callsFinish: true });
+    const call = async (): Promise<{ value: Awaited<T> }> => {
+      const value = await callback(tx);
+      await finish(value);
+      return { value };
+    };
     const ended = await limit.race(call().catch((error: unknown) => ({ error }))).finally(end);
     if (this.isOfOtherHistory) return null;
     const conditions = [...reads.conditions];

@@ -1,8 +1,7 @@
 import type { MaybePromise } from '../../../tab/api/types.ts';
-import { instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
 import type { PendingWrite, PredictedText } from '../../../tab/data/writes/pending-writes.ts';
 import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
-import { EditedValue } from './edited-value.ts';
+import { Edit } from '../unknown-properties/edit.ts';
 import type { Write } from './write-overlay.ts';
 import type { RetryLimit } from './retry-limit.ts';
 
@@ -40,16 +39,18 @@ export class UpdateCall<V> {
   /** Runs the function. The result is a promise only if the function returns one, and it never rejects. */
   run(before: string | null): MaybePromise<UpdateRun<V>> {
     const { data, key, change } = this;
-    const { codec, config } = data.deps;
-    const edited = before === null ? null : new EditedValue(data, key, before);
+    const writes = new Map<string, Write>();
+    const edit = new Edit(data, writes);
     const onError = (error: unknown): UpdateRun<V> => ({ before, error });
     const onValue = (value: V | null): UpdateRun<V> => {
-      const given = value === null ? { delete: key } : { put: key, value };
-      const [write] = instructionsOfChange(given, codec, config.limits, data.schemas) as [Write];
-      return { before, after: (edited?.merge(write, value) ?? write).val, value };
+      if (value === null) edit.delete(key);
+      else edit.put(key, value);
+      edit.finish(value);
+      const [write] = [...writes.values()] as [Write];
+      return { before, after: write.val, value };
     };
     try {
-      const result = change(edited?.read()) as V | null;
+      const result = change(before === null ? undefined : edit.read(key, before)) as V | null;
       const isThenable = typeof (result as Partial<PromiseLike<V>> | null)?.then === 'function';
       return isThenable ? Promise.resolve(result).then(onValue).catch(onError) : onValue(result);
     } catch (error) {

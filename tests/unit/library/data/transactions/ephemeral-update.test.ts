@@ -7,6 +7,9 @@ it('an update leaves an ephemeral key with its tab, unless the key was deleted f
   const room = await network.openTab().openCluster({ app: 'test', signaling: '/signaling' });
   const join = () =>
     network.openTab().openCluster({ app: 'test', signaling: '/signaling', invitation: room.invitation });
+  // These two keep the majority once the other two have closed.
+  await (await join()).ready();
+  await (await join()).ready();
   const owner = await join();
   const other = await join();
   const keys = async () => (await room.entries()).map(({ key }) => key);

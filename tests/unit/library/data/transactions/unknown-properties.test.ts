@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { withActions } from '../../../../../src/library/actions/index.ts';
+import { withText } from '../../../../../src/library/bindings/react/text-path.ts';
 import type { Cluster, Json, LogEvent, Schema } from '../../../../../src/library/index.ts';
 import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
 
@@ -48,7 +49,7 @@ describe.each<[string, Schema<Card>]>([
 ])('with %s', (_, schema) => {
   const stored = { title: 'a', note: 'known', due: 5, place: { city: 'b', zip: [1] } };
   const known = { title: 'c', place: { city: 'd' } };
-  const written = { ...known, due: 'forged', isAdmin: true };
+  const written = { ...known, note: undefined, due: 'forged', isAdmin: true };
 
   it.each<[string, (room: Cluster<Card>) => Promise<unknown>]>([
     ['an update', (room) => room.update('k', () => written)],
@@ -58,13 +59,18 @@ describe.each<[string, Schema<Card>]>([
       (room) =>
         withActions(room, {
           version: 1,
-          actions: { set: (tx, card: Card) => tx.get('k').then(() => tx.put('k', card)) },
+          actions: {
+            set: (tx, card: Card) => tx.get('k').then(() => tx.put('k', { ...card, note: undefined })),
+          },
         }).run('set', written),
     ],
   ])('%s keeps unknown stored properties, and adds none', async (__, write) => {
     const { room, raw, warnings } = await setUp(schema, stored);
     await write(room);
-    expect([await raw(), warnings]).toEqual([{ title: 'c', due: 5, place: { city: 'd', zip: [1] } }, []]);
+    expect([await raw(), warnings]).toEqual([
+      { title: 'c', due: 5, place: { city: 'd', zip: [1] } },
+      [expect.stringContaining('spread the old one')],
+    ]);
   });
 
   it.each<[string, (room: Cluster<Card>) => Promise<unknown>]>([
@@ -95,9 +101,9 @@ describe('array elements', () => {
   const tagsOf = (items: unknown) => (items as { tag?: number }[]).map(({ tag }) => tag ?? '-').join('');
 
   it.each<[string, Json, (items: Item[]) => Item[], string, number]>([
-    ['edited in their places', itemsOf('abc'), (items) => items.map(edit), '012', 1],
+    ['edited in their places', itemsOf('abc'), (items) => items.map(edit), '012', 0],
     ['edited in their places with ids', itemsOf('abc', true), (items) => items.map(edit), '012', 0],
-    ['cloned in their places', itemsOf('aab'), (items) => structuredClone(items), '012', 0],
+    ['cloned in their places', itemsOf('aab'), (items) => structuredClone(items), '012', 1],
     [
       'edited, and only another has unknown ones',
       [added, ...itemsOf('a')],
@@ -113,11 +119,18 @@ describe('array elements', () => {
       '210',
       0,
     ],
-    ['cloned and reordered', itemsOf('abc'), (items) => structuredClone(items).reverse(), '210', 0],
-    ['cloned and shifted', itemsOf('ab'), (items) => [added, ...structuredClone(items)], '-01', 0],
+    ['cloned and reordered', itemsOf('abc'), (items) => structuredClone(items).reverse(), '---', 1],
+    [
+      'cloned and reordered with ids',
+      itemsOf('abc', true),
+      (items) => structuredClone(items).reverse(),
+      '210',
+      0,
+    ],
+    ['cloned and shifted', itemsOf('ab'), (items) => [added, ...structuredClone(items)], '---', 1],
     ['edited and moved with ids', itemsOf('aaa', true), (items) => items.map(edit).reverse(), '210', 0],
     ['replaced with another id', itemsOf('ab', true), (items) => items.with(0, { ...added, id: 9 }), '-1', 0],
-    ['edited and moved without ids', itemsOf('ab'), (items) => items.map(edit).reverse(), '--', 1],
+    ['edited and moved without ids', itemsOf('ab'), (items) => items.map(edit).reverse(), '10', 0],
     ['removed and added at once', itemsOf('ab'), (items) => [...items.slice(1), added], '1-', 1],
     ['equal clones, and one is removed', itemsOf('aa'), (items) => structuredClone(items).slice(1), '-', 1],
   ])('never get each other’s properties if they are %s', async (_, stored, change, tags, warningCount) => {
@@ -134,7 +147,7 @@ describe('array elements', () => {
       stored,
     ]);
     for (const text of ['b', 'c']) await update(() => [{ text, style: {} }]);
-    expect(warnings).toEqual([expect.stringContaining('If the element was replaced')]);
+    expect(warnings).toEqual([expect.stringContaining('dropped stored properties')]);
   });
 
   it('keep their properties in another array', async () => {
@@ -157,13 +170,88 @@ describe('array elements', () => {
   });
 });
 
+describe('an update that spreads every object', () => {
+  const item = z.object({ text: z.string().trim() });
+  const byText = (items: { text: string }[]) => items.toSorted((a, b) => a.text.localeCompare(b.text));
+  const stored = [
+    { text: 'b', tag: 1 },
+    { text: 'a', tag: 2 },
+  ];
+
+  it.each<[string, Schema<readonly { text: string }[]>, string, Json]>([
+    ['trims', z.array(item), ' ', stored],
+    ['freezes', z.array(item.readonly()).readonly(), '', stored],
+    ['sorts', z.array(item).transform(byText), '', stored.toReversed()],
+  ])('needs no warning if the schema %s them', async (_, schema, suffix, expected) => {
+    const { update, raw, warnings } = await setUp(schema, stored);
+    const { value } = await update((items) => items.map((each) => ({ ...each, text: each.text + suffix })));
+    expect(value?.flatMap((each) => Object.getOwnPropertySymbols(each))).toEqual([]);
+    expect([await raw(), warnings]).toEqual([expected, []]);
+  });
+});
+
+describe('a seat', () => {
+  const seat = z.object({ state: z.string(), buyer: z.string().optional() });
+  const known = { state: 'sold', buyer: 'Ada' };
+  const stored = { ...known, email: 'ada@example.com' };
+
+  it('does not pass its buyer’s address on once it was replaced', async () => {
+    const { update, raw, warnings } = await setUp(seat, stored);
+    await update(() => ({ state: 'free' }));
+    await update(() => ({ state: 'sold', buyer: 'Bob' }));
+    expect([await raw(), warnings.length]).toEqual([{ state: 'sold', buyer: 'Bob' }, 1]);
+  });
+
+  it('loses a property that is set to undefined', async () => {
+    const { update, raw, warnings } = await setUp(seat, stored);
+    await update((old) => ({ ...old, email: undefined }));
+    expect([await raw(), warnings]).toEqual([known, []]);
+  });
+
+  it('keeps its properties under another key, and loses them under its own after a delete', async () => {
+    const { room, raw, warnings } = await setUp(seat, stored);
+    await room.runTransaction(async (tx) => {
+      for (const { value } of await tx.entries()) {
+        tx.delete('k');
+        for (const key of ['k', 'archive']) tx.put(key, value);
+      }
+    });
+    expect([(await room.get('archive'))?.value, await raw(), warnings]).toEqual([stored, known, []]);
+  });
+
+  it('keeps its properties when a field edits it', async () => {
+    const { room, raw, warnings } = await setUp<unknown>(z.array(seat), [stored]);
+    await room.update('k', (value) => withText('k', value, '0.buyer', 'Ada L.'));
+    expect([await raw(), warnings]).toEqual([[{ ...stored, buyer: 'Ada L.' }], []]);
+  });
+
+  it('can be merged with another object, and written as a record', async () => {
+    const schema = z.object({ seats: z.array(seat), merged: z.record(z.string(), z.unknown()) });
+    const { update, raw } = await setUp(schema, { seats: [stored, { ...known, row: 1 }], merged: {} });
+    await update(({ seats }) => ({ seats: [], merged: { ...seats[0], ...seats[1] } }));
+    expect(await raw()).toEqual({ seats: [], merged: { ...stored, row: 1 } });
+  });
+});
+
+it.each<[string, Schema<object>, Json]>([
+  ['catch', z.object({ data: z.array(z.object({ n: z.number() })).catch([]) }), [{ n: 'new' }]],
+  ['fallback', v.object({ data: v.fallback(v.picklist(['open']), 'open') }), 'archived'],
+  ['tuple', v.object({ data: v.tuple([v.number()]) }), [1, 1]],
+])('a write warns if it stores the lossy output of a %s, and a read does not', async (_, schema, data) => {
+  const { room, update, warnings } = await setUp(schema, { data });
+  await room.runTransaction((tx) => tx.get('k'));
+  expect(warnings).toEqual([]);
+  await update((value) => ({ ...value }));
+  expect(warnings).toEqual([expect.stringContaining('without a fallback')]);
+});
+
 it('a transform still migrates a property, and the unknown ones stay', async () => {
   const schema = z.union([
     z.object({ name: z.string() }).transform(({ name }) => ({ title: name })),
     z.object({ title: z.string() }),
   ]);
   const { update, raw, warnings } = await setUp(schema, { name: 'old', due: 5 });
-  await update(({ title }) => ({ title: `${title}er` }));
+  await update((old) => ({ ...old, title: `${old.title}er` }));
   expect([await raw(), warnings.length]).toEqual([{ title: 'older', due: 5 }, 1]);
 });
 

@@ -1,0 +1,181 @@
+import type { Instruction } from '../../../core/kv/instruction.ts';
+import { checkWrite } from '../../../shared/base/text-checks.ts';
+import { prefixOf, validate } from '../../../tab/api/schemas.ts';
+import type { Change } from '../../../tab/api/types.ts';
+import { check } from '../../../tab/data/calls/call-options.ts';
+import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
+import { instanceWarner, instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
+import { isMissing, judgeRewrite, mayStandFor, WARNINGS } from './inheritance.ts';
+import { Marks } from './marks.ts';
+import { partsOf } from './parts.ts';
+import { encodeWith, type Addition } from './restore.ts';
+import { inputsOf } from './schema-inputs.ts';
+import { storedValueOf, type StoredObject, type StoredValue } from './stored-value.ts';
+import { writtenObjectsOf, type WrittenObject } from './written-value.ts';
+
+type Put = Instruction & { readonly val: string };
+
+interface WrittenValue<V> {
+  readonly write: Put;
+  readonly root: V;
+  readonly objects: readonly WrittenObject[];
+}
+
+/**
+ * The values of one read-modify-write. A schema strips the properties that it does not know, such as those of a newer
+ * deploy. This class restores them in the writes. It does so as late as possible, because a later write may show that an
+ * object has moved to another key.
+ */
+export class Edit<V> {
+  readonly #marks = new Marks();
+  readonly #reads: StoredValue[] = [];
+  readonly #lastReads = new Map<string, StoredValue>();
+  readonly #readById = new Map<string | undefined, StoredObject[]>();
+  /** Each key's last write, until the callback reads it back. A further write of the key cancels it. */
+  readonly #lastWrites = new Map<string, WrittenValue<V>>();
+  readonly #unrestored = new Map<string, WrittenValue<V>>();
+  readonly #newObjects = new Set<WrittenObject>();
+  #hasLossyRead = false;
+
+  /** `writes` receives the instruction for each changed key. */
+  constructor(
+    private readonly data: ReadableData<V>,
+    private readonly writes: Map<string, Instruction & { readonly val: string | null }>,
+  ) {}
+
+  /** Returns a new copy of the value for the callback. */
+  read(key: string, text: string): V {
+    const parsed = this.data.decode(key, text);
+    if (prefixOf(this.data.schemas, key) === undefined) return parsed;
+    const isReadBack = this.writes.get(key)?.val === text && this.#lastWrites.delete(key);
+    const last = this.#lastReads.get(key);
+    const stored = last?.text === text && !isReadBack ? last : this.#addRead(key, text, parsed);
+    return this.#marks.attach(parsed, stored) as V;
+  }
+
+  put(key: string, given: unknown, options?: { readonly ephemeral?: boolean }): void {
+    const { data } = this;
+    if (this.#marks.isEmpty && !this.#hasLossyRead) {
+      this.#change(key, { put: key, value: given as V, ...options }, 'overwritten');
+      return;
+    }
+    const { value, origins } = this.#marks.detach(given);
+    const write = this.#change(key, { put: key, value: value as V, ...options }, 'overwritten') as Put;
+    const root = data.deps.codec.decode(write.val);
+    const parts = partsOf(root);
+    const inputs = inputsOf(parts, value, () => validate(data.schemas ?? {}, key, value));
+    // Deleting a key before writing it is the way to remove its unknown properties.
+    const originsOf = (input: unknown): StoredObject[] =>
+      (origins.get(input) ?? []).filter(({ owner }) => owner.key !== key || owner.fate !== 'deleted');
+    const traced = new Set<unknown>(inputs.values());
+    for (const input of origins.keys())
+      if (!traced.has(input) && originsOf(input).some(({ mark }) => mark !== null))
+        this.#warn(key, 'dropped');
+    const objects = writtenObjectsOf(key, parts, inputs, originsOf, this.#lastReads.get(key));
+    const written = { write, root, objects };
+    this.#count(objects, 1);
+    this.#lastWrites.set(key, written);
+    this.#unrestored.set(key, written);
+  }
+
+  delete(key: string): void {
+    this.#change(key, { delete: key }, 'deleted');
+    this.#lastReads.delete(key);
+  }
+
+  /** Adds the unknown properties to the writes of these keys. Throws `invalid` if a value then exceeds the size limit. */
+  restore(isIncluded: (key: string) => boolean = () => true): void {
+    for (const [key, { write, root, objects }] of this.#unrestored) {
+      if (!isIncluded(key)) continue;
+      const additions = objects.flatMap((object) => this.#additionsTo(object));
+      if (additions.length > 0) {
+        const { text, isComplete } = encodeWith(this.data, key, root, additions);
+        const restored = { ...write, val: text };
+        check(checkWrite([restored], this.data.deps.config.limits));
+        if (!isComplete) this.#warn(key, 'dropped');
+        this.writes.set(key, restored);
+      }
+      this.#unrestored.delete(key);
+    }
+  }
+
+  /** Completes the writes once the callback has returned `result`, and warns of the data that they lose. */
+  finish(result: unknown): void {
+    if (this.#marks.isEmpty && !this.#hasLossyRead) return;
+    this.restore();
+    this.#marks.clear(result);
+    const newObjects = [...this.#newObjects];
+    const mayBeRebuilt = (stored: StoredObject): boolean =>
+      isMissing(stored) && newObjects.some((object) => mayStandFor(object, stored));
+    for (const { key, objects, isLossy, fate } of this.#reads) {
+      const all = [...objects.values()];
+      if (all.some((stored) => stored.mark !== null && mayBeRebuilt(stored))) this.#warn(key, 'dropped');
+      if (
+        isLossy &&
+        (fate === 'overwritten' || all.some((stored) => stored.uses > 0 || mayBeRebuilt(stored)))
+      )
+        this.#warn(key, 'lossy');
+    }
+  }
+
+  #addRead(key: string, text: string, parsed: V): StoredValue {
+    const stored = storedValueOf(this.data, key, text, parsed);
+    this.#reads.push(stored);
+    this.#lastReads.set(key, stored);
+    this.#hasLossyRead ||= stored.isLossy;
+    for (const [{ id, isArray }, object] of stored.objects) {
+      if (isArray) continue;
+      const sameId = this.#readById.get(id) ?? [];
+      sameId.push(object);
+      this.#readById.set(id, sameId);
+    }
+    return stored;
+  }
+
+  #change(key: string, change: Change<V>, fate: StoredValue['fate']): Instruction {
+    const { data } = this;
+    const { codec, config } = data.deps;
+    const [write] = instructionsOfChange(
+      change,
+      codec,
+      config.limits,
+      data.schemas,
+      instanceWarner(data),
+    ) as [Put];
+    this.writes.set(key, write);
+    this.#count(this.#lastWrites.get(key)?.objects ?? [], -1);
+    this.#lastWrites.delete(key);
+    this.#unrestored.delete(key);
+    const former = this.#lastReads.get(key);
+    if (former !== undefined) former.fate = fate;
+    return write;
+  }
+
+  /** Records the objects of a write, or cancels them. */
+  #count(objects: readonly WrittenObject[], step: 1 | -1): void {
+    for (const object of objects) {
+      for (const origin of object.origins) origin.uses += step;
+      if (object.isRewrite && object.replaced !== undefined) object.replaced.rewrites += step;
+      if (step === 1 && object.origins.length === 0) this.#newObjects.add(object);
+      else this.#newObjects.delete(object);
+    }
+  }
+
+  #additionsTo(object: WrittenObject): Addition[] {
+    const { key, part, removed, origins, replaced, isRewrite } = object;
+    const additionsFrom = ({ unknown }: StoredObject): Addition[] =>
+      unknown
+        .filter(([name]) => !removed.includes(name) && !Object.hasOwn(part.value, name))
+        .map(([name, value]) => ({ target: part.value, name, value }));
+    if (!isRewrite || replaced === undefined) return origins.flatMap(additionsFrom);
+    const additions = additionsFrom(replaced);
+    if (additions.length === 0) return [];
+    const { inherits, warning } = judgeRewrite(object, replaced, this.#readById.get(part.id) ?? []);
+    if (warning !== null) this.#warn(key, warning);
+    return inherits ? additions : [];
+  }
+
+  #warn(key: string, warning: keyof typeof WARNINGS): void {
+    this.data.warnOnce(key, WARNINGS[warning], `The key is "${key}".`);
+  }
+}

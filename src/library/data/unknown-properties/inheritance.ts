@@ -1,0 +1,74 @@
+/** Decides what a new object inherits, and when the app is warned (docs/decisions/views.md). */
+
+import { isEqual, type Part } from './parts.ts';
+import type { StoredObject } from './stored-value.ts';
+import { hasPropertiesOf, type WrittenObject } from './written-value.ts';
+
+export const WARNINGS = {
+  assumed:
+    'A write replaced an object with a new one, which inherited the stored properties that the schema does not know. ' +
+    'If it is the same object, spread the old one: `{ ...old, name }`. ' +
+    'Otherwise replace the value with `room.put`, or call `tx.delete` before `tx.put`.',
+  dropped:
+    'A write dropped stored properties that its schema does not return. That is expected if it replaced their object, ' +
+    'or if a transform migrates them. To keep them, change the old object or spread it: `{ ...old, name }`.',
+  lossy:
+    'A write replaced stored data that its schema had changed or omitted while reading it. That is expected if a ' +
+    'transform migrates the data. If a newer deploy wrote it, make the schema accept it without a fallback.',
+} as const;
+
+interface Verdict {
+  readonly inherits: boolean;
+  readonly warning: keyof typeof WARNINGS | null;
+}
+
+/** Judges a new object that rewrites `former`. `sameId` has all objects that were read with its id, or with none. */
+export function judgeRewrite(
+  object: WrittenObject,
+  former: StoredObject,
+  sameId: readonly StoredObject[],
+): Verdict {
+  const { id, value, parent } = object.part;
+  // A rival is another stored object of which the new one could be a copy.
+  const isRival = (other: StoredObject): boolean =>
+    other !== former &&
+    (other.owner === former.owner || other.owner.key !== former.owner.key) &&
+    hasPropertiesOf(object, other.part);
+  const hasMoved = former.uses > 0;
+  // The objects have changed places. Spreading one without unknown properties leaves no mark.
+  if (hasMoved && sameId.some((other) => other.mark === null && isReleased(other) && isRival(other)))
+    return { inherits: false, warning: null };
+  if (id === undefined) return { inherits: !hasMoved, warning: hasMoved ? 'dropped' : 'assumed' };
+  const isChanged = !isEqual(value, former.part.value);
+  const isLikely = (other: StoredObject): boolean =>
+    isMissing(other) ||
+    (parent?.isArray === true && other.part.parent === former.part.parent) ||
+    (isChanged && isEqual(value, other.part.value));
+  const isDoubtful = sameId.some((other) => isRival(other) && (hasMoved || isLikely(other)));
+  return { inherits: true, warning: isDoubtful ? 'assumed' : null };
+}
+
+/** Its key has changed, and no write is known to contain it. */
+function isReleased({ owner, uses }: StoredObject): boolean {
+  return owner.fate !== 'kept' && uses === 0;
+}
+
+export function isMissing(stored: StoredObject): boolean {
+  return isReleased(stored) && stored.rewrites === 0;
+}
+
+/** Whether a new object might stand for a missing one. If none does, the app has simply removed that object. */
+export function mayStandFor(object: WrittenObject, missing: StoredObject): boolean {
+  const { key, part, replaced, isRewrite } = object;
+  if (missing.owner.fate === 'deleted' && missing.owner.key === key) return false;
+  if (replaced === missing) return true;
+  if (part.isArray !== missing.part.isArray || part.id !== missing.part.id) return false;
+  if (isRewrite) return hasPropertiesOf(object, missing.part) && !isBelow(missing.part, replaced?.part);
+  const names = Object.keys(missing.part.value);
+  return names.length === 0 || names.some((name) => Object.hasOwn(part.value, name));
+}
+
+function isBelow(part: Part, ancestor: Part | undefined): boolean {
+  for (let step = part.parent; step !== undefined; step = step.parent) if (step === ancestor) return true;
+  return false;
+}

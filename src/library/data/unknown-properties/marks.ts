@@ -1,0 +1,97 @@
+import { childOf, isContainer, type Container, type Part } from './parts.ts';
+import type { StoredObject, StoredValue } from './stored-value.ts';
+
+/** A written value without its marks, which a schema or a codec might reject. */
+interface Unmarked {
+  readonly value: unknown;
+  /** The stored objects from which each object of `value` was made. */
+  readonly origins: ReadonlyMap<unknown, readonly StoredObject[]>;
+}
+
+/**
+ * Recognizes the objects that a callback has read. An object with unknown properties has a mark: an enumerable symbol,
+ * which spread syntax copies. Each has its own symbol, so that `{ ...a, ...b }` has both.
+ */
+export class Marks {
+  readonly #byIdentity = new Map<object, StoredObject>();
+  readonly #bySymbol = new Map<symbol, StoredObject>();
+  readonly #marked = new Set<object>();
+
+  get isEmpty(): boolean {
+    return this.#bySymbol.size === 0;
+  }
+
+  /** Returns the value for the callback. Marks go on copies, because a schema may return frozen or shared objects. */
+  attach(parsed: unknown, { objects }: StoredValue): unknown {
+    const needsCopy = [...objects.values()].some(({ mark }) => mark !== null);
+    const top = { '': parsed };
+    const given = new Map<Part | undefined, Container>([[undefined, top]]);
+    const frozen: Container[] = [];
+    for (const [part, stored] of objects) {
+      const parent = given.get(part.parent);
+      const original = childOf(parent, part.name);
+      if (parent === undefined || !isContainer(original)) continue;
+      const copy = needsCopy ? shallowCopy(original) : original;
+      const object = copy !== original && Reflect.set(parent, part.name, copy) ? copy : original;
+      if (object !== original && Object.isFrozen(original)) frozen.push(object);
+      given.set(part, object);
+      this.#byIdentity.set(object, stored);
+      if (stored.mark === null) continue;
+      Reflect.set(object, stored.mark, true);
+      this.#marked.add(object);
+    }
+    for (const stored of objects.values()) if (stored.mark !== null) this.#bySymbol.set(stored.mark, stored);
+    for (const object of frozen) Object.freeze(object);
+    return top[''];
+  }
+
+  /** Leaves `value` as it is, because the callback may write it again. */
+  detach(value: unknown): Unmarked {
+    const top = { value };
+    const copies = new Map<Container, Container>([[top, top]]);
+    const origins = new Map<unknown, StoredObject[]>();
+    for (const [original, copy] of copies) {
+      const marks = this.#marksOf(original);
+      if (marks.length > 0) this.#marked.add(original);
+      const found = new Set([
+        this.#byIdentity.get(original),
+        ...marks.map((mark) => this.#bySymbol.get(mark)),
+      ]);
+      origins.set(
+        copy,
+        [...found].filter((stored) => stored !== undefined),
+      );
+      if (copy !== original) for (const mark of marks) Reflect.deleteProperty(copy, mark);
+      const isOwn = copy !== original || copy === top;
+      for (const [name, child] of Object.entries(copy)) {
+        if (!isContainer(child)) continue;
+        if (!copies.has(child)) copies.set(child, isOwn ? shallowCopy(child) : child);
+        if (isOwn) copy[name] = copies.get(child);
+      }
+    }
+    return { value: top.value, origins };
+  }
+
+  /** Removes the marks from what the callback has read, written or returned, since equality checks would see them. */
+  clear(result: unknown): void {
+    if (this.isEmpty) return;
+    const reachable = new Set([result].filter(isContainer));
+    for (const object of reachable)
+      for (const { value } of Object.values(Object.getOwnPropertyDescriptors(object)))
+        if (isContainer(value)) reachable.add(value);
+    for (const object of [...this.#marked, ...reachable])
+      for (const mark of this.#marksOf(object)) Reflect.deleteProperty(object, mark);
+  }
+
+  #marksOf(object: object): symbol[] {
+    return Object.getOwnPropertySymbols(object).filter((symbol) => this.#bySymbol.has(symbol));
+  }
+}
+
+/** Returns a class instance itself, because a copy would lack its private fields. */
+function shallowCopy(object: Container): Container {
+  if (Array.isArray(object)) return object.slice() as unknown as Container;
+  const prototype = Object.getPrototypeOf(object) as object | null;
+  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return object;
+  return Object.setPrototypeOf({ ...object }, prototype) as Container;
+}

@@ -1,0 +1,59 @@
+import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
+import { contains, groupBy, type Container } from './parts.ts';
+
+/** If the unknown properties do not all fit, at most this many names are tried separately. Each try parses the value. */
+const MAX_TRIED_NAMES = 32;
+
+/** An unknown property, and the written object that should keep it. */
+export interface Addition {
+  readonly target: Container;
+  readonly name: string;
+  readonly value: unknown;
+}
+
+/**
+ * Encodes `root` with the additions to its objects. It omits those that the schema rejects, and those that change how
+ * the rest parses, because they are inputs of a transform.
+ */
+export function encodeWith<V>(
+  data: ReadableData<V>,
+  key: string,
+  root: V,
+  additions: readonly Addition[],
+): { readonly text: string; readonly isComplete: boolean } {
+  const { codec } = data.deps;
+  const parse = (): string => codec.encode(data.decode(key, codec.encode(root)));
+  const expected = parse();
+  function isIntact(): boolean {
+    try {
+      const text = parse();
+      if (text === expected) return true;
+      // An object may have moved to a key whose schema knows the property.
+      const parsed = codec.decode(text);
+      return contains(parsed, codec.decode(expected)) && contains(root, parsed);
+    } catch {
+      return false;
+    }
+  }
+  function tryToAdd(tried: readonly Addition[]): boolean {
+    // An assignment to `__proto__` would not create a property.
+    const isAdded = tried.every(({ target, name, value }) =>
+      Reflect.defineProperty(target, name, { value, enumerable: true, configurable: true }),
+    );
+    if (isAdded && isIntact()) return true;
+    remove(tried);
+    return false;
+  }
+  const isComplete = tryToAdd(additions);
+  if (!isComplete) {
+    const byName = [...groupBy(additions, ({ name }) => name).values()];
+    for (const tried of byName.slice(0, MAX_TRIED_NAMES)) tryToAdd(tried);
+  }
+  const text = codec.encode(root);
+  remove(additions);
+  return { text, isComplete };
+}
+
+function remove(additions: readonly Addition[]): void {
+  for (const { target, name } of additions) Reflect.deleteProperty(target, name);
+}

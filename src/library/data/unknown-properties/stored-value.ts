@@ -1,0 +1,70 @@
+import { validate } from '../../../tab/api/schemas.ts';
+import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
+import { contains, lengthOf, partsOf, type Container, type Part } from './parts.ts';
+import { inputsOf } from './schema-inputs.ts';
+
+type Property = readonly [name: string, value: unknown];
+
+/** A value that a callback has read. */
+export interface StoredValue {
+  readonly key: string;
+  readonly text: string;
+  /** Parents come first. */
+  readonly objects: Map<Part, StoredObject>;
+  /** The schema changed or omitted stored data other than unknown properties, as a fallback does. */
+  readonly isLossy: boolean;
+  /** What the callback has since done with the key. */
+  fate: 'kept' | 'overwritten' | 'deleted';
+}
+
+export interface StoredObject {
+  readonly owner: StoredValue;
+  readonly part: Part;
+  /** The stored properties that the schema strips. */
+  readonly unknown: readonly Property[];
+  /** Null: it has no unknown properties. */
+  readonly mark: symbol | null;
+  /** How many written objects are this object, or have its mark. */
+  uses: number;
+  /** How many new objects evidently rewrite it. */
+  rewrites: number;
+}
+
+/** Compares a stored text with `parsed`, the schema's output for it. */
+export function storedValueOf<V>(data: ReadableData<V>, key: string, text: string, parsed: V): StoredValue {
+  const { codec } = data.deps;
+  const raw = codec.decode(text);
+  const isComplete = contains(parsed, raw);
+  let known = raw;
+  try {
+    if (!isComplete) known = codec.decode(codec.encode(parsed));
+  } catch {
+    // The callback may still read an output that the codec cannot encode.
+    return { key, text, objects: new Map(), isLossy: true, fate: 'kept' };
+  }
+  const parts = partsOf(known);
+  const inputs = inputsOf(isComplete ? [] : parts, raw, () => validate(data.schemas ?? {}, key, raw));
+  const isLossy =
+    inputs.size === 0
+      ? !contains(known, raw)
+      : [...inputs].some(([part, input]) => losesData(part, input, inputs));
+  const owner: StoredValue = { key, text, objects: new Map(), isLossy, fate: 'kept' };
+  for (const part of parts) {
+    const stored = part.isArray ? [] : Object.entries(inputs.get(part) ?? {});
+    const unknown = stored.filter(([name]) => !Object.hasOwn(part.value, name));
+    const mark = unknown.length === 0 ? null : Symbol('tabraft: unknown properties');
+    owner.objects.set(part, { owner, part, unknown, mark, uses: 0, rewrites: 0 });
+  }
+  return owner;
+}
+
+/** Ignores the children that were traced, because each gets its own check. */
+function losesData(part: Part, input: Container, inputs: ReadonlyMap<Part, Container>): boolean {
+  if ((lengthOf(input) ?? 0) > (lengthOf(part.value) ?? 0)) return true;
+  const kept = new Set<unknown>([...part.children.values()].map((child) => inputs.get(child)));
+  if (part.isArray) for (const element of Object.values(part.value)) kept.add(element);
+  return Object.entries(input).some(
+    ([name, value]) =>
+      !kept.has(value) && Object.hasOwn(part.value, name) && !contains(part.value[name], value),
+  );
+}

@@ -1,0 +1,68 @@
+import { groupBy, isEqual, onlyOne, type Container, type Part } from './parts.ts';
+import type { StoredObject, StoredValue } from './stored-value.ts';
+
+/** An object or an array of a written value, as it was at the time of the write. */
+export interface WrittenObject {
+  readonly key: string;
+  readonly part: Part;
+  /** The properties that the callback set to `undefined`. */
+  readonly removed: readonly string[];
+  /** The stored objects that it is, or was spread from. Empty: it is a new object. */
+  readonly origins: readonly StoredObject[];
+  /** The stored object whose place a new object takes. */
+  readonly replaced: StoredObject | undefined;
+  /** It is evidently a new version of `replaced`. */
+  readonly isRewrite: boolean;
+}
+
+/** Relates the parts of a written value to the objects that were read. `former` is the key's value before the write. */
+export function writtenObjectsOf(
+  key: string,
+  parts: readonly Part[],
+  inputs: ReadonlyMap<Part, Container>,
+  originsOf: (input: unknown) => readonly StoredObject[],
+  former: StoredValue | undefined,
+): WrittenObject[] {
+  const [root] = former?.objects.values() ?? [];
+  const places = new Map([[parts[0], root]]);
+  return parts.map((part) => {
+    const input = inputs.get(part) ?? {};
+    const removed = Object.keys(input).filter((name) => input[name] === undefined);
+    const origins = originsOf(input);
+    const replaced = origins.length === 0 ? places.get(part) : undefined;
+    const isSameKind = replaced?.part.isArray === part.isArray && replaced.part.id === part.id;
+    const parent = isSameKind ? replaced : origins[0];
+    if (parent !== undefined)
+      for (const [child, place] of placesIn(parent.part, part))
+        places.set(child, parent.owner.objects.get(place));
+    const isRewrite =
+      isSameKind && (part.id !== undefined || hasPropertiesOf({ part, removed }, replaced.part));
+    return { key, part, removed, origins, replaced, isRewrite };
+  });
+}
+
+export function hasPropertiesOf(
+  { part, removed }: Pick<WrittenObject, 'part' | 'removed'>,
+  stored: Part,
+): boolean {
+  return Object.keys(stored.value).every((name) => Object.hasOwn(part.value, name) || removed.includes(name));
+}
+
+/** Pairs the children of two versions of one parent. An index identifies nothing, unless the whole array is unchanged. */
+function placesIn(stored: Part, written: Part): Map<Part, Part> {
+  const places = new Map<Part, Part>();
+  const hasNames = !written.isArray || isEqual(stored.value, written.value);
+  const storedById = groupBy(stored.children.values(), ({ id }) => id);
+  for (const [id, children] of groupBy(written.children.values(), (child) => child.id)) {
+    const sameId = id !== undefined && children.length === 1 ? onlyOne(storedById.get(id)) : undefined;
+    for (const part of children) {
+      // Different properties may hold different types, such as user 1 and team 1.
+      const isSame =
+        sameId !== undefined && (written.isArray || hasPropertiesOf({ part, removed: [] }, sameId));
+      const sameName = hasNames ? stored.children.get(part.name) : undefined;
+      const place = isSame ? sameId : sameName;
+      if (place !== undefined) places.set(part, place);
+    }
+  }
+  return places;
+}
