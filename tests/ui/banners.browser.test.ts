@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { page } from 'vitest/browser';
 import { NewerVersionError } from '../../src/core/common/cluster-version.ts';
-import { PATIENCE_MS } from '../../src/lab/shell/banners/banner-list.ts';
+import { GRACE_MS } from '../../src/lab/shell/banners/banner-list.ts';
 import '../../src/lab/common/look/library.ts';
 import '../../src/lab/common/look/theme.css';
 import type { PageView } from '../../src/lab/model/view.ts';
@@ -63,7 +63,7 @@ async function show(change: Partial<PageView>): Promise<void> {
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   if (!list.isConnected) document.body.append(list);
   await list.updateComplete;
-  vi.advanceTimersByTime(PATIENCE_MS);
+  vi.advanceTimersByTime(GRACE_MS);
   vi.useRealTimers();
   await untilPainted();
 }

@@ -79,8 +79,8 @@ export function learnerQuietTicks(raft: Raft, configuration: Configuration, id: 
   if (learnerPosition(configuration, id) === null) return 0;
   const ticks = idleHeartbeatTicks(raft.options);
   // A learner of release 0.0.1 has the same timeout as a voter, so it needs every idle heartbeat.
-  const isPatient = versionOf(raft, id) > FIRST_CLUSTER_VERSION;
-  return isPatient ? learnerHeartbeatFactor(raft.options) * ticks : ticks;
+  const waitsForever = versionOf(raft, id) > FIRST_CLUSTER_VERSION;
+  return waitsForever ? learnerHeartbeatFactor(raft.options) * ticks : ticks;
 }
 
 /** How much earlier a learner gets its second heartbeat. The offset staggers the responses of many learners. */

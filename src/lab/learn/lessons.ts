@@ -3,7 +3,7 @@ import * as views from '../common/texts/views.ts';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { LESSONS, type LessonDescription } from '../lessons/common/catalog.ts';
-import { hindranceOf } from '../lessons/hindrance.ts';
+import { whyCannotStart } from '../lessons/can-start.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
@@ -164,15 +164,15 @@ export class Lessons extends LitElement {
     const count = LESSONS.filter(({ name }) => this.seen.includes(name)).length;
     const isListed = lesson === null || lesson === this.closed;
     // A simulated cluster is reset for each lesson, so a lesson can always start.
-    const hindrance = view.simulated ? null : hindranceOf(view);
+    const obstacle = view.simulated ? null : whyCannotStart(view);
     return html`
       <section aria-labelledby="heading">
         <header>
           <h2 id="heading">${views.lessons}</h2>
           <span class="small soft">${text.seenOf(count, LESSONS.length)}</span>
         </header>
-        ${isListed ? this.#intro(view, hindrance) : nothing}
-        ${isListed ? this.#list(hindrance) : this.#lesson(lesson)}
+        ${isListed ? this.#intro(view, obstacle) : nothing}
+        ${isListed ? this.#list(obstacle) : this.#lesson(lesson)}
       </section>
     `;
   }
@@ -198,9 +198,9 @@ export class Lessons extends LitElement {
   }
 
   /** The opening story, and whether a lesson can begin. */
-  #intro({ simulated }: PageView, hindrance: string | null): unknown {
+  #intro({ simulated }: PageView, obstacle: string | null): unknown {
     return html`<div class="intro">
-      <p class="state small soft">${simulated ? text.aboutSimulated : (hindrance ?? text.ready)}</p>
+      <p class="state small soft">${simulated ? text.aboutSimulated : (obstacle ?? text.ready)}</p>
       ${openingLink()}
     </div>`;
   }
@@ -209,7 +209,7 @@ export class Lessons extends LitElement {
     return () => this.dispatchEvent(new ActionEvent(action));
   }
 
-  #list(hindrance: string | null): unknown {
+  #list(obstacle: string | null): unknown {
     const elsewhere = (title: string, button: string, place: string): unknown =>
       html`<div class="course">
         <h3>${title}</h3>
@@ -227,7 +227,7 @@ export class Lessons extends LitElement {
             <span class="small soft">${text.courseMinutes(minutes)}</span>
           </div>
           <ol aria-labelledby="course-${course}">
-            ${lessons.map((lesson) => this.#row(lesson, hindrance !== null))}
+            ${lessons.map((lesson) => this.#row(lesson, obstacle !== null))}
           </ol>
         `;
       })}

@@ -71,12 +71,12 @@ export class LessonPlayer {
 
   async #play(name: string): Promise<void> {
     // Load the code of the lessons only now.
-    const { findScript, hindranceOf, LessonRun } = await import('./play.ts');
+    const { findScript, whyCannotStart, LessonRun } = await import('./play.ts');
     const script = findScript(name);
     const [other] = this.deps.testers();
-    const hindrance = other === undefined ? hindranceOf(this.deps.view()) : text.otherRuns(other);
-    if (hindrance !== null) {
-      this.#end(name, hindrance);
+    const obstacle = other === undefined ? whyCannotStart(this.deps.view()) : text.otherRuns(other);
+    if (obstacle !== null) {
+      this.#end(name, obstacle);
       return;
     }
     const run = new LessonRun(name, this.deps.stage, (view) => this.#show(view));

@@ -5,7 +5,7 @@ import type { StatesPage } from './contract.ts';
 const PAGE_KEYS = 10_000;
 const PAGE_CHARACTERS = 1_048_576;
 /** A capture expires if its next page is not requested within this time. */
-const PATIENCE_MS = 30_000;
+const EXPIRY_MS = 30_000;
 
 interface Capture {
   readonly rest: Iterator<readonly [string, string]>;
@@ -55,6 +55,6 @@ export class CapturedStates {
   }
 
   #expiry(id: number): () => void {
-    return this.clock.after(PATIENCE_MS, () => this.#captures.delete(id));
+    return this.clock.after(EXPIRY_MS, () => this.#captures.delete(id));
   }
 }

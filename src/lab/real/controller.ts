@@ -19,7 +19,7 @@ import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
 import { forgetInputs } from '../model/forget-inputs.ts';
 import { LabCallLog } from './call-log.ts';
-import { foundNext, takeCreation } from './viewers/founding.ts';
+import { foundNext, takeCreation } from './viewers/creation.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
 import { InterruptedTest } from '../consistency/interrupted-test.ts';
 import { Tests } from '../consistency/page-tests.ts';
@@ -56,7 +56,7 @@ export class LabController implements PageController {
   readonly #lessons: LessonPlayer;
   readonly #notices: NoticeLog;
   #wasDiscarded = document.wasDiscarded === true;
-  readonly #sight = new PageVisibility(() => this.#member?.tell());
+  readonly #visibility = new PageVisibility(() => this.#member?.tell());
   readonly #keeping = new StoragePersistence(() => this.#changed());
   readonly #calls = new LabCallLog(() => this.#changed());
   #showsHeartbeats = false;
@@ -246,7 +246,7 @@ export class LabController implements PageController {
           onCall: (method, args) => invoke(this.api, method, args),
           runningTest: () => this.#tests.running ?? this.#lessons.running,
           showsHeartbeats: () => this.#showsHeartbeats,
-          sight: () => this.#sight.now,
+          sight: () => this.#visibility.now,
           canReload: () => this.#canReload,
           onReload: () => this.#reload(),
           onStartOver: (secret) => this.#startOverIn(secret),

@@ -68,12 +68,12 @@ export class LabApp extends LitElement {
   readonly #states = new LocalStates(
     this,
     () => this.controller,
-    () => this.#views.isInSight('data'),
+    () => this.#views.isVisible('data'),
   );
   readonly #locks = new LockRequests(
     this,
     () => this.controller,
-    () => !this.isSimulated && this.#views.isInSight('data'),
+    () => !this.isSimulated && this.#views.isVisible('data'),
   );
   /** The URL names only the visible section. This also remembers it behind Present or while the other cluster shows. */
   readonly #memory = new TabMemory(this, this.isSimulated ? 'simulated-place' : 'place', () => ({

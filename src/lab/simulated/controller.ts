@@ -260,7 +260,7 @@ export class SimulatedController implements PageController {
         transferLeadership: (name) => inLesson(() => this.api.raft.transferLeadership(name)),
         limits: this.#config.limits,
         replaceVoterMs: null,
-        isPatient: true,
+        waitsForever: true,
       },
       view,
       ruleIds: () => [],

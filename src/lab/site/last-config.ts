@@ -1,7 +1,7 @@
 import { parseConfig, type Config } from '../../shared/config/schema.ts';
 import { UnreachableError } from './start-error.ts';
 import { pageCache } from './offline-contract.ts';
-import { newestBuild, patienceMs, within } from './server.ts';
+import { newestBuild, serverTimeoutMs, within } from './server.ts';
 
 /**
  * Returns the server's configuration, or the cached one if the server is slow or `fresh` rejects with an
@@ -22,7 +22,7 @@ export async function freshOrLast(fresh: Promise<Config>): Promise<Config> {
     if (error instanceof UnreachableError || (await isOutdated())) return null;
     throw error;
   });
-  return (await within(patienceMs(location.hostname), reached)) ?? last;
+  return (await within(serverTimeoutMs(location.hostname), reached)) ?? last;
 }
 
 async function isOutdated(): Promise<boolean> {

@@ -8,7 +8,7 @@ import { newestBuild } from './server.ts';
 /** Checks for updates periodically, because tabs stay open for days. */
 const CHECK_EVERY_MS = 3_600_000;
 /** The minimum interval between checks when the tab becomes visible, which can happen often. */
-const REST_MS = 60_000;
+const CHECK_PERIOD_MS = 60_000;
 
 const FOLDER = new URL('.', location.href).href;
 
@@ -42,8 +42,8 @@ export class OfflineCopy {
     }
     setInterval(() => this.check(), CHECK_EVERY_MS);
     document.addEventListener('visibilitychange', () => {
-      const isRested = performance.now() - this.#checkedAtMs > REST_MS;
-      if (document.visibilityState === 'visible' && isRested) this.check();
+      const isDue = performance.now() - this.#checkedAtMs > CHECK_PERIOD_MS;
+      if (document.visibilityState === 'visible' && isDue) this.check();
     });
     this.check();
   }

@@ -25,7 +25,7 @@ export async function newestBuild(): Promise<string | null> {
  * How long to wait for the server before using the cache. A network that drops packets never responds. Localhost gets
  * more time, because it refuses immediately if the server is down, so a delay only means that it is busy.
  */
-export function patienceMs(hostname: string): number {
+export function serverTimeoutMs(hostname: string): number {
   return /^(?:localhost|.*\.localhost|127\.[\d.]+|\[::1\])$/.test(hostname) ? 10_000 : 1000;
 }
 

@@ -1,7 +1,7 @@
 import { messageOf } from '../../core/common/error-text.ts';
 import { Builds } from './builds.ts';
 import { buildIn, type KeepResponse } from './offline-contract.ts';
-import { ask, patienceMs, within } from './server.ts';
+import { ask, serverTimeoutMs, within } from './server.ts';
 
 // Opens the page without its server. docs/internals/lab.md has the design.
 
@@ -27,7 +27,7 @@ interface LongMessageEvent extends MessageEvent {
 
 const scope = self as unknown as ServiceWorkerScope;
 const folder = scope.registration.scope;
-const patience = patienceMs(new URL(folder).hostname);
+const timeoutMs = serverTimeoutMs(new URL(folder).hostname);
 const builds = new Builds(folder);
 
 /** Matches file names with a content hash, such as `assets/main-B2x.js` and `theme.js?0123abcd`. */
@@ -65,7 +65,7 @@ async function servePage(event: FetchEvent): Promise<Response> {
   const { request } = event;
   const kept = await builds.page();
   if (kept === undefined) return fetch(request);
-  const response = await within(patience, ask(request));
+  const response = await within(timeoutMs, ask(request));
   if (response === null) return kept;
   const build = response.ok ? buildIn(await response.clone().text()) : null;
   // Null: a login page, an error, the dev server, or another program at this address.
@@ -73,10 +73,10 @@ async function servePage(event: FetchEvent): Promise<Response> {
   const keeping = builds.keepNewest().then(
     () => builds.page(),
     // Caching failed because storage is full or the host modifies files. Serve the page from the network.
-    () => within(patience, ask(request)),
+    () => within(timeoutMs, ask(request)),
   );
   event.waitUntil(keeping);
-  return (await within(Math.max(patience, NEW_BUILD_MS), keeping)) ?? kept;
+  return (await within(Math.max(timeoutMs, NEW_BUILD_MS), keeping)) ?? kept;
 }
 
 async function keep(): Promise<KeepResponse> {

@@ -67,8 +67,8 @@ export class Check extends LitElement {
     const { view, verdict } = this;
     if (view === null) return nothing;
     const running = view.test?.report === null ? view.test : null;
-    const hindrance = running === null ? hindranceOf(view) : null;
-    const hint = running === null && verdict === null && this.isCurrent ? (hindrance ?? text.about) : null;
+    const obstacle = running === null ? whyCannotStart(view) : null;
+    const hint = running === null && verdict === null && this.isCurrent ? (obstacle ?? text.about) : null;
     const shown = running === null ? verdict : null;
     return html`
       ${hint === null ? nothing : html`<p class="hint">${hint}</p>`}
@@ -77,7 +77,7 @@ export class Check extends LitElement {
         ${shown === null ? nothing : verdictView(shown)}
       </p>
       <div class="row">
-        ${hindrance === null ? this.#button(view, running) : nothing}
+        ${obstacle === null ? this.#button(view, running) : nothing}
         ${shown === null ? nothing : this.#detailsLink(view)}
       </div>
     `;
@@ -125,7 +125,7 @@ function isBroken(view: PageView): boolean {
 }
 
 /** Why the test cannot begin now. Null: it can. */
-function hindranceOf(view: PageView): string | null {
+function whyCannotStart(view: PageView): string | null {
   if (view.isScripted === true) return text.busy;
   return openTabsIn(view) < TOUR_TABS ? text.needsTabs : null;
 }

@@ -11,9 +11,9 @@ const MAX_ROWS = 100;
 const REFRESH_MS = 400;
 /** The minimum time between reads while the section is off screen, where a screen reader can still reach it. */
 const UNSEEN_REFRESH_MS = 3000;
-/** After a read, wait this multiple of its duration (up to `MAX_REST_MS`), because searching many keys is slow. */
-const REST_FACTOR = 20;
-const MAX_REST_MS = 5000;
+/** After a read, wait this multiple of its duration (up to `MAX_PAUSE_MS`), because searching many keys is slow. */
+const PAUSE_FACTOR = 20;
+const MAX_PAUSE_MS = 5000;
 
 export type StatesView =
   { kind: 'empty' } | ({ kind: 'read' } & StatesExcerpt) | { kind: 'failed'; reason: string };
@@ -33,7 +33,7 @@ export class LocalStates implements ReactiveController {
   constructor(
     private readonly host: ReactiveControllerHost,
     private readonly current: () => PageController | null,
-    private readonly isInSight: () => boolean,
+    private readonly isVisible: () => boolean,
   ) {
     host.addController(this);
   }
@@ -68,7 +68,7 @@ export class LocalStates implements ReactiveController {
     if (this.#isReading || controller === null || !isReadable(controller) || document.hidden) return;
     if (controller.view.status.appliedIndex === this.#readAtIndex) return;
     clearTimeout(this.#timer);
-    const restMs = Math.max(this.#restMs, this.isInSight() ? REFRESH_MS : UNSEEN_REFRESH_MS);
+    const restMs = Math.max(this.#restMs, this.isVisible() ? REFRESH_MS : UNSEEN_REFRESH_MS);
     const waitMs = this.#readAt + restMs - performance.now();
     if (waitMs <= 0) void this.#read(controller);
     else this.#timer = setTimeout(() => this.hostUpdated(), waitMs);
@@ -89,7 +89,7 @@ export class LocalStates implements ReactiveController {
     if (member === this.#member && filter === this.#filter) {
       this.view = read;
       this.#readAt = performance.now();
-      this.#restMs = Math.min(REST_FACTOR * (this.#readAt - begun), MAX_REST_MS);
+      this.#restMs = Math.min(PAUSE_FACTOR * (this.#readAt - begun), MAX_PAUSE_MS);
     }
     this.host.requestUpdate();
   }

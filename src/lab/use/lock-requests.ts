@@ -44,7 +44,7 @@ export class LockRequests implements ReactiveController {
   constructor(
     private readonly host: ReactiveControllerHost,
     private readonly current: () => PageController | null,
-    private readonly isInSight: () => boolean,
+    private readonly isVisible: () => boolean,
   ) {
     host.addController(this);
   }
@@ -95,7 +95,7 @@ export class LockRequests implements ReactiveController {
 
   hostUpdated(): void {
     const controller = this.current();
-    if (controller === null || this.#timer !== null || document.hidden || !this.isInSight()) return;
+    if (controller === null || this.#timer !== null || document.hidden || !this.isVisible()) return;
     const { appliedIndex, role } = controller.view.status;
     if (appliedIndex === this.#readAtIndex || role === 'stopped' || role === 'joining') return;
     this.#readAtIndex = appliedIndex;

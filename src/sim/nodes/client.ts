@@ -6,7 +6,7 @@ import { ClientSession, encodeInSession, openingRequest } from '../../core/sessi
 import { decodeReply } from '../../core/session/envelope.ts';
 import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { SimNode } from './node.ts';
-import { askWithTimeout } from '../common/patience.ts';
+import { askWithTimeout } from '../common/ask-with-timeout.ts';
 import { Recorder } from '../../instruments/check/history/recorder.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 

@@ -3,7 +3,7 @@ import type { RegisterOperation, RegisterResult } from '../../core/abd/interface
 import type { Tag } from '../../core/abd/register.ts';
 import { drawOne, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import type { SimNode } from './node.ts';
-import { askWithTimeout } from '../common/patience.ts';
+import { askWithTimeout } from '../common/ask-with-timeout.ts';
 import { Recorder, type RecordedRequest } from '../../instruments/check/history/recorder.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 

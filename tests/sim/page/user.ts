@@ -1,6 +1,6 @@
 import { messageOf } from '../../../src/core/common/error-text.ts';
 import { LESSONS } from '../../../src/lab/lessons/common/catalog.ts';
-import { hindranceOf } from '../../../src/lab/lessons/hindrance.ts';
+import { whyCannotStart } from '../../../src/lab/lessons/can-start.ts';
 import { canHeal } from '../../../src/lab/diagram/stage/top/can-heal.ts';
 import { claimsOf, Judge, KEYS } from './judge.ts';
 import type { LabTab } from './lab-tab.ts';
@@ -88,7 +88,7 @@ export class User {
       );
     if (canHeal(view, false)) choices.push(() => this.#press(tab, 'clear-all-rules'));
     else if (view.canReloadAll === true) choices.push(() => this.#press(tab, 'reload-all'));
-    if (hindranceOf(view) === null)
+    if (whyCannotStart(view) === null)
       choices.push(
         () => this.#learn(tab),
         () => this.#test(tab),

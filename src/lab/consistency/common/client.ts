@@ -9,7 +9,7 @@ import { Recorder, type RecordedRequest } from '../../../instruments/check/histo
 import { sleep } from './time.ts';
 
 /** A client's timeouts and retry policy. */
-export interface Patience {
+export interface RetryPolicy {
   /** The timeout of one attempt at one member. */
   readonly attemptMs: number;
   /** The timeout of the whole operation. The client still waits for an attempt in progress. */
@@ -18,7 +18,7 @@ export interface Patience {
   readonly backoffMs: readonly [number, number];
 }
 
-export const DEFAULT_PATIENCE: Patience = { attemptMs: 2000, totalMs: 30_000, backoffMs: [20, 500] };
+export const DEFAULT_RETRY_POLICY: RetryPolicy = { attemptMs: 2000, totalMs: 30_000, backoffMs: [20, 500] };
 
 export interface TestClientParts {
   /** The name of its process in the history. */
@@ -33,7 +33,7 @@ export interface TestClientParts {
   /** Collects the recorded writes whose outcome is unknown. */
   readonly openWrites?: OpenWrite[];
   readonly signal: AbortSignal;
-  readonly patience?: Partial<Patience>;
+  readonly retryPolicy?: Partial<RetryPolicy>;
 }
 
 /** How long the client avoids a member after a failed attempt, if others are available. */
@@ -58,24 +58,24 @@ export class TestClient {
   /** Counts all finished operations. `completed` counts the successful ones. */
   ended = 0;
   completed = 0;
-  #patience: Patience;
+  #retryPolicy: RetryPolicy;
   readonly #recorder: Recorder | null;
   #session: ClientSession | null = null;
   readonly #avoidedUntil = new Map<string, number>();
 
   constructor(private readonly parts: TestClientParts) {
-    this.#patience = { ...DEFAULT_PATIENCE, ...parts.patience };
+    this.#retryPolicy = { ...DEFAULT_RETRY_POLICY, ...parts.retryPolicy };
     const { name, history } = parts;
     this.#recorder = history === null ? null : new Recorder(name, history, () => performance.now());
   }
 
   setAttemptTimeout(attemptMs: number): void {
-    this.#patience = { ...this.#patience, attemptMs };
+    this.#retryPolicy = { ...this.#retryPolicy, attemptMs };
   }
 
   /** For Raft only. Opens the session before the first write, with the default timeouts. False: that failed. */
   async connect(): Promise<boolean> {
-    this.#session ??= await this.#openSession(DEFAULT_PATIENCE);
+    this.#session ??= await this.#openSession(DEFAULT_RETRY_POLICY);
     return this.#session !== null;
   }
 
@@ -161,12 +161,12 @@ export class TestClient {
     return result;
   }
 
-  async #openSession(patience = this.#patience): Promise<ClientSession | null> {
+  async #openSession(retryPolicy = this.#retryPolicy): Promise<ClientSession | null> {
     const result = await this.#try(
       true,
       ({ raft }, timeoutMs) => raft.openSession({ timeoutMs }),
       [],
-      patience,
+      retryPolicy,
     );
     return result.outcome === 'ok' ? new ClientSession(result.session) : null;
   }
@@ -184,7 +184,7 @@ export class TestClient {
     isRepeatable: boolean,
     ask: Attempt<R>,
     tries: Try[] = [],
-    { attemptMs, totalMs, backoffMs } = this.#patience,
+    { attemptMs, totalMs, backoffMs } = this.#retryPolicy,
   ): Promise<Exclude<R, Failure> | Failure> {
     const { cluster, random, signal } = this.parts;
     const [firstPauseMs, longestPauseMs] = backoffMs;

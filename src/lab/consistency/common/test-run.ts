@@ -6,7 +6,7 @@ import { FaultsInForce } from '../../../instruments/proxy/faults-in-force.ts';
 import type { Undo } from '../../../instruments/proxy/kinds.ts';
 import { presetRules } from '../../../instruments/proxy/presets.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
-import { TestClient, type Patience } from './client.ts';
+import { TestClient, type RetryPolicy } from './client.ts';
 import {
   ClusterUnderTest,
   unsettled,
@@ -160,9 +160,9 @@ export class TestRun {
   /** A client that may ask any open member, or only the named ones. */
   client(
     name: string,
-    options: { at?: readonly string[]; isRecorded?: boolean; patience?: Partial<Patience> } = {},
+    options: { at?: readonly string[]; isRecorded?: boolean; retryPolicy?: Partial<RetryPolicy> } = {},
   ): TestClient {
-    const { at, isRecorded = true, patience = {} } = options;
+    const { at, isRecorded = true, retryPolicy = {} } = options;
     const client = new TestClient({
       name,
       algorithm: this.options.algorithm,
@@ -172,7 +172,7 @@ export class TestRun {
       history: isRecorded ? this.history : null,
       openWrites: this.openWrites,
       signal: this.signal,
-      patience,
+      retryPolicy,
     });
     this.#clients.push(client);
     return client;
@@ -384,7 +384,7 @@ export class TestRun {
       history: null,
       // Cleanup must finish even if the run was cancelled.
       signal: new AbortController().signal,
-      patience: { totalMs: CLEAN_UP_MS },
+      retryPolicy: { totalMs: CLEAN_UP_MS },
     });
     const left: string[] = [];
     for (const key of this.#keys)

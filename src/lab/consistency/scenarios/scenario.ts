@@ -59,7 +59,7 @@ export class Scenario {
     for (const member of run.members)
       this.#clients.set(
         member,
-        run.client(`client at ${member}`, { at: [member], patience: { attemptMs: STEP_TIMEOUT_MS / 2 } }),
+        run.client(`client at ${member}`, { at: [member], retryPolicy: { attemptMs: STEP_TIMEOUT_MS / 2 } }),
       );
     await Promise.all([...this.#clients.values()].map((client) => this.#connect(client)));
     await this.untilCommitted(run.voters, await this.write(run.pick(run.voters)));
@@ -192,7 +192,7 @@ export class Scenario {
   ): Promise<Heal> {
     const { run, log } = this;
     const clients = Array.from({ length: count }, (_, at) =>
-      run.client(`writer ${at + 1} at ${leader}`, { at: [leader], patience: ONE_ATTEMPT }),
+      run.client(`writer ${at + 1} at ${leader}`, { at: [leader], retryPolicy: ONE_ATTEMPT }),
     );
     await Promise.all(clients.map((client) => this.#connect(client)));
     await run.readTraces();
@@ -228,7 +228,7 @@ export class Scenario {
     const { run, log } = this;
     const before = log.lastSeq(leader);
     const read = await run
-      .client(`reader at ${leader}`, { at: [leader], patience: ONE_ATTEMPT })
+      .client(`reader at ${leader}`, { at: [leader], retryPolicy: ONE_ATTEMPT })
       .get(this.key);
     const call = await this.until(`the read to reach ${leader}`, () =>
       log.of(leader, 'invoke', before).at(0),

@@ -25,7 +25,7 @@ async function isolateOne(run: TestRun, isolated: string): Promise<void> {
     run.step(`${writer} wrote a value, and ${rest.join(', ')} read it`);
     // The isolated node may not answer at all. If it does, the checker judges the answer.
     const hasty = { attemptMs: 500, totalMs: 500 };
-    const alone = await run.client(`reader at ${isolated}`, { at: [isolated], patience: hasty }).get(key);
+    const alone = await run.client(`reader at ${isolated}`, { at: [isolated], retryPolicy: hasty }).get(key);
     run.step(
       `while isolated, ${isolated} ${alone.outcome === 'ok' ? `read ${shown(alone.value)}` : 'did not serve the read, as expected'}`,
     );

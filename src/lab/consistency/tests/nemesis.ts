@@ -25,7 +25,7 @@ const MIN_COMPLETED_PER_SECOND = 100 / 3;
 const MIN_UNDER_CHOSEN_FAULTS = 1;
 const RETURN_TIMEOUT_VOTERS = 3;
 /** A client gives up on a silent tab after this time. Its write is then unknown. */
-const PATIENCE = { attemptMs: 1000, totalMs: 6000 };
+const RETRY_POLICY = { attemptMs: 1000, totalMs: 6000 };
 
 /** Runs clients while injecting faults, and records their history. With Raft, some clients use the library's API. */
 export async function nemesis(run: TestRun): Promise<void> {
@@ -169,7 +169,7 @@ class Workload {
 
   async #work(name: string): Promise<void> {
     const { run } = this;
-    const client = run.client(name, { patience: PATIENCE });
+    const client = run.client(name, { retryPolicy: RETRY_POLICY });
     for (let number = 1; !this.#isStopped && !run.signal.aborted; number += 1) {
       const key = run.pick(this.#keys);
       await this.#operate(client, key, `${name}, ${number}`);

@@ -6,7 +6,7 @@ import type { ClientCall, LiveNode } from '../../model/view.ts';
 /** The duration of one message's animation. */
 const HOP_MS = 600;
 /** The pause between an entry appearing in a log and its next step. */
-const REST_MS = 200;
+const PAUSE_MS = 200;
 /** The animation ends after this time, even if the write has not reached every member. */
 const MAX_MS = 7000;
 
@@ -135,7 +135,7 @@ export class FollowedWrite {
     for (const { id } of followers) {
       const landsAt = this.#steps.get(`append ${id}`);
       const knowsAt =
-        commitAt === null || landsAt === undefined ? null : Math.max(commitAt + REST_MS, landsAt);
+        commitAt === null || landsAt === undefined ? null : Math.max(commitAt + PAUSE_MS, landsAt);
       step(`commit ${id}`, knowsAt, hasCommitted(id));
     }
 
@@ -208,5 +208,5 @@ export class FollowedWrite {
 }
 
 function rested(at: number | null): number | null {
-  return at === null ? null : at + REST_MS;
+  return at === null ? null : at + PAUSE_MS;
 }

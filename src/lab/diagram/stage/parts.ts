@@ -15,7 +15,7 @@ import type { StageHost } from './common/host.ts';
 import { atMember } from './menus/member-menu.ts';
 import { Pulse } from './traffic/pulse.ts';
 import { rows } from './rows/rows.ts';
-import { callsUntil, sightOf, type Sight } from './common/sight.ts';
+import { callsUntil, sceneOf, type StageScene } from './common/scene.ts';
 import { SlowMotion } from './traffic/slow-motion.ts';
 import { top } from './top/top.ts';
 import { Traffic } from './traffic/traffic.ts';
@@ -60,7 +60,7 @@ export class Parts {
   }
 
   /** Decides which moment the stage shows: the present, that of a lesson's sentence, or that of the playback. */
-  look(view: Picture): Sight {
+  look(view: Picture): StageScene {
     const { host, choice } = this;
     const { playback, moments } = host;
     const isLive = playback === null || playback.mode === 'live';
@@ -76,10 +76,10 @@ export class Parts {
     choice.follow(moment);
     const isHeld = held !== null;
     const isSlowed = this.#slowMotion.isLagging;
-    const sight = sightOf({ host, choice, picture, ...shown, isHeld, isPast: isHeld || !isLive, isSlowed });
-    this.#traffic.sight = sight;
-    this.#pulse.sight = sight;
-    return sight;
+    const scene = sceneOf({ host, choice, picture, ...shown, isHeld, isPast: isHeld || !isLive, isSlowed });
+    this.#traffic.scene = scene;
+    this.#pulse.scene = scene;
+    return scene;
   }
 
   readonly top = top;
@@ -91,10 +91,10 @@ export class Parts {
   readonly footnotes = footnotes;
   readonly factsOf = factsOf;
 
-  onLinks(sight: Sight): unknown {
+  onLinks(scene: StageScene): unknown {
     // In slow motion, the request is the first step of the followed write.
-    const sent = this.#slowMotion.isOn ? nothing : request(sight);
+    const sent = this.#slowMotion.isOn ? nothing : request(scene);
     const { beneath, above } = this.#traffic.layers;
-    return html`${this.#pulse.layer}${handles(sight)}${beneath}${above}${sent}`;
+    return html`${this.#pulse.layer}${handles(scene)}${beneath}${above}${sent}`;
   }
 }

@@ -15,7 +15,7 @@ import { boxOf, cardOf } from './common/card.ts';
 import { figuresOf, withoutAbsentLearners, type Figure } from '../layout/figures.ts';
 import { drawnLinks, type DrawnLink } from '../layout/links.ts';
 import type { Parts } from './parts.ts';
-import type { Sight } from './common/sight.ts';
+import type { StageScene } from './common/scene.ts';
 import { edgeOf, placesOf, type Place, type Size } from '../layout/places.ts';
 import { styles } from './styles.ts';
 import * as text from '../texts/ring/ring.ts';
@@ -85,20 +85,20 @@ export class Stage extends LitElement {
 
   override render(): unknown {
     const { view, parts, room } = this;
-    const sight = view === null ? undefined : parts?.look(view);
+    const scene = view === null ? undefined : parts?.look(view);
     const now = view && withoutAbsentLearners(momentOf(view, timeOf(view)));
     // Reserve space for the current members even if a past moment has fewer, so that the slider does not move.
     const present = placesOf(now?.members ?? [], this.seats, room);
-    const { places, figures, links } = sight ?? bareSight(now, present);
+    const { places, figures, links } = scene ?? bareScene(now, present);
     const rows = Math.max(...[places, present].map((all) => all.filter(({ card }) => card !== 'dot').length));
     const isCrowded = present.some(({ card }) => card === 'dot');
     return html`<div
-      class="stage ${sight?.isPast === true ? 'past' : ''} ${Math.max(places.length, present.length) > 5 ? 'many' : ''} ${isCrowded ? 'crowd' : ''}"
+      class="stage ${scene?.isPast === true ? 'past' : ''} ${Math.max(places.length, present.length) > 5 ? 'many' : ''} ${isCrowded ? 'crowd' : ''}"
       style="--rows: ${rows}; --room: ${room.width}"
       @keydown=${parts?.choice.onKey ?? nothing}
     >
-      <div class="top">${sight && parts?.top(sight)}</div>
-      <div class="client">${sight && parts?.client(sight)}${sight && parts?.algorithmSwitch(sight)}</div>
+      <div class="top">${scene && parts?.top(scene)}</div>
+      <div class="client">${scene && parts?.client(scene)}${scene && parts?.algorithmSwitch(scene)}</div>
       <div class="ring">
         <svg viewBox="0 0 ${room.width} ${room.height}" preserveAspectRatio="none" aria-hidden="true">
           ${links.map(lineOf)} ${emptyLinks(places, figures.length).map(lineOf)}
@@ -106,23 +106,23 @@ export class Stage extends LitElement {
         ${repeat(
           figures,
           ({ id }) => id,
-          (figure) => html`${this.#card(figure, sight)}${sight && parts?.atMember(sight, figure)}`,
+          (figure) => html`${this.#card(figure, scene)}${scene && parts?.atMember(scene, figure)}`,
         )}
         ${places.slice(figures.length).map((place) => this.#seat(place, figures.length > 0))}
-        ${sight && parts?.onLinks(sight)}
+        ${scene && parts?.onLinks(scene)}
       </div>
-      <div class="logs">${sight && parts?.rows(sight)}${sight && parts?.footnotes(sight)}</div>
-      ${sight && parts?.below(sight)}
+      <div class="logs">${scene && parts?.rows(scene)}${scene && parts?.footnotes(scene)}</div>
+      ${scene && parts?.below(scene)}
     </div>`;
   }
 
-  #card(figure: Figure, sight: Sight | undefined): unknown {
+  #card(figure: Figure, scene: StageScene | undefined): unknown {
     const { parts } = this;
     return cardOf(figure, {
-      isAbd: sight?.algorithm === 'abd',
+      isAbd: scene?.algorithm === 'abd',
       isSelf: figure.id === this.self,
       isChosen: parts?.choice.isChosen({ kind: 'member', name: figure.name }) === true,
-      facts: sight && parts?.factsOf(sight, figure),
+      facts: scene && parts?.factsOf(scene, figure),
       onChoose: this.isFixed ? null : () => this.parts?.choice.choose({ kind: 'member', name: figure.name }),
     });
   }
@@ -151,10 +151,10 @@ export class Stage extends LitElement {
 }
 
 /** The current members and their links, which are all that the first paint shows. */
-function bareSight(
+function bareScene(
   moment: Moment | null,
   places: readonly Place[],
-): Pick<Sight, 'places' | 'figures' | 'links'> {
+): Pick<StageScene, 'places' | 'figures' | 'links'> {
   if (moment === null) return { places, figures: [], links: [] };
   const figures = figuresOf(moment, places);
   return { places, figures, links: drawnLinks(moment, figures) };

@@ -2,7 +2,7 @@ import { LitElement, css, html, unsafeCSS } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { controls } from '../../common/look/controls.ts';
-import { InSight } from '../../common/in-sight.ts';
+import { VisibilityObserver } from '../../common/visibility-observer.ts';
 import { Palette } from '../../common/look/palette.ts';
 import { timeOfDay } from '../../common/time-labels.ts';
 import { pageTime } from '../../model/page-time.ts';
@@ -64,8 +64,8 @@ export class Curves extends LitElement {
   #timer: ReturnType<typeof setInterval> | null = null;
   #isLoading = false;
   #unsubscribe: (() => void) | null = null;
-  readonly #inSight = new InSight(this, (isInSight) => {
-    if (!isInSight) return;
+  readonly #visibility = new VisibilityObserver(this, (isVisible) => {
+    if (!isVisible) return;
     this.#show();
     void this.#load();
   });
@@ -169,7 +169,7 @@ export class Curves extends LitElement {
   }
 
   #show(): void {
-    if (!this.#inSight.value || document.hidden) return;
+    if (!this.#visibility.value || document.hidden) return;
     const data = this.#collector.curves;
     const isLive = (this.playback?.mode ?? 'live') === 'live';
     const moment = isLive || this.playback === null ? null : this.playback.at / 1000;

@@ -64,7 +64,7 @@ export function baseOf(lastIndex: number): number {
 }
 
 /** The range of columns to render, numbered from 1: the visible ones plus a margin. */
-export function columnsInSight(
+export function visibleColumns(
   scrollLeft: number,
   width: number,
   columnWidth: number,

@@ -11,7 +11,7 @@ import { icon } from '../../common/look/icons.ts';
 import { hueOf } from '../../common/names.ts';
 import type { IndexRun } from '../common/findings.ts';
 import { columnOf, foldsOf, runAt } from './folds.ts';
-import { baseOf, columnsInSight, lastIndexOf, type LogRow } from './grid.ts';
+import { baseOf, visibleColumns, lastIndexOf, type LogRow } from './grid.ts';
 import { gridStyles } from './styles.ts';
 import { cellText, foldText, unknownText, withContent } from '../texts/logs/grid.ts';
 import * as text from '../texts/logs/log-grid.ts';
@@ -59,7 +59,7 @@ export class LogGrid extends LitElement {
   #last = 0;
   /** The column width, viewport width and scroll position in pixels. Cached because DOM reads would force a layout. */
   #width = 0;
-  #widthInSight = 0;
+  #visibleWidth = 0;
   #scrolled = 0;
   /** The position of the last automatic scroll. A smaller position means that the user has scrolled back. */
   #followedTo = 0;
@@ -237,7 +237,7 @@ export class LogGrid extends LitElement {
 
   #measure(): void {
     this.#width = this.unit.getBoundingClientRect().width;
-    this.#widthInSight = this.scroller.clientWidth;
+    this.#visibleWidth = this.scroller.clientWidth;
     this.requestUpdate();
   }
 
@@ -245,14 +245,14 @@ export class LogGrid extends LitElement {
   #look(scrolled: number): void {
     if (this.#width === 0) return;
     const count = this.#columnOf(this.#last);
-    const columns = columnsInSight(scrolled, this.#widthInSight, this.#width, count);
+    const columns = visibleColumns(scrolled, this.#visibleWidth, this.#width, count);
     const { first, last } = this.columns;
     if (columns.first !== first || columns.last !== last) this.columns = columns;
   }
 
   /** The scroll position that shows the newest entry. */
   #endScrolled(): number {
-    return Math.max(0, (this.#columnOf(this.#last) + 1) * this.#width - this.#widthInSight);
+    return Math.max(0, (this.#columnOf(this.#last) + 1) * this.#width - this.#visibleWidth);
   }
 
   #scrollTo(left: number): void {
@@ -355,11 +355,11 @@ export class LogGrid extends LitElement {
     this.active = place;
     this.#setFollowing(this.#columnOf(place.index) === this.#columnOf(this.#last));
     await this.updateComplete;
-    this.#bringIntoSight(place.index);
+    this.#scrollToShow(place.index);
     this.#focusActive();
   }
 
-  #bringIntoSight(index: number): void {
+  #scrollToShow(index: number): void {
     const { scroller } = this;
     const start = (this.#columnOf(index) - 1) * this.#width;
     const end = start + this.#width;

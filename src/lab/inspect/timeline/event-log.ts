@@ -5,7 +5,7 @@ import { repeat } from 'lit/directives/repeat.js';
 import { describeTraceEvent, Names } from '../../../instruments/trace/events/describe.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { controls } from '../../common/look/controls.ts';
-import { InSight, SELDOM_MS } from '../../common/in-sight.ts';
+import { VisibilityObserver, SELDOM_MS } from '../../common/visibility-observer.ts';
 import { label } from '../../common/look/label.ts';
 import '../../common/look/library.ts';
 import { Resized } from '../../common/resized.ts';
@@ -71,7 +71,7 @@ export class EventLog extends LitElement {
   #renewedAt = Number.NEGATIVE_INFINITY;
   /** Whether updates were skipped while the list was not visible. */
   #isBehind = false;
-  readonly #inSight = new InSight(this, (isInSight) => this.#catchUp(isInSight));
+  readonly #visibility = new VisibilityObserver(this, (isVisible) => this.#catchUp(isVisible));
   /** The last rendered rows. The virtualizer returns a new array whenever any of them changes. */
   #items: readonly VirtualItem[] = [];
   readonly #virtual = new VirtualizerController<HTMLElement, HTMLElement>(this, {
@@ -115,7 +115,7 @@ export class EventLog extends LitElement {
 
   #renewSoon(): void {
     const isRecent = performance.now() - this.#renewedAt < SELDOM_MS;
-    this.#isBehind = !this.#inSight.value && isRecent;
+    this.#isBehind = !this.#visibility.value && isRecent;
     if (this.#isBehind) return;
     this.#renewal ??= setTimeout(() => {
       this.#renewal = null;
@@ -124,8 +124,8 @@ export class EventLog extends LitElement {
     }, PERIOD_MS);
   }
 
-  #catchUp(isInSight: boolean): void {
-    if (!isInSight || !this.#isBehind) return;
+  #catchUp(isVisible: boolean): void {
+    if (!isVisible || !this.#isBehind) return;
     this.#isBehind = false;
     this.#isDue = true;
     this.requestUpdate();

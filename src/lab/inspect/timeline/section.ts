@@ -2,7 +2,7 @@ import { LitElement, css, html } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
 import { isCalm } from '../../common/look/reduced-motion.ts';
 import { controls } from '../../common/look/controls.ts';
-import { InSight } from '../../common/in-sight.ts';
+import { VisibilityObserver } from '../../common/visibility-observer.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { Playback } from '../../playback/playback.ts';
 import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
@@ -26,7 +26,7 @@ export class TimelineSection extends LitElement {
 
   #frame: number | null = null;
   #unsubscribe: (() => void) | null = null;
-  readonly #inSight = new InSight(this, () => this.#animate());
+  readonly #visibility = new VisibilityObserver(this, () => this.#animate());
 
   static override readonly styles = [
     controls,
@@ -90,7 +90,7 @@ export class TimelineSection extends LitElement {
 
   /** Requests frames only while the timeline is visible and moving. With reduced motion, only new events move it. */
   #animate(): void {
-    if (this.#frame !== null || !this.#inSight.value) return;
+    if (this.#frame !== null || !this.#visibility.value) return;
     this.#frame = requestAnimationFrame(() => {
       this.#frame = null;
       const { playback, timeline } = this;

@@ -48,7 +48,7 @@ export interface StageDeps {
   /** After this time, a learner takes the place of an unreachable voter. Null: never. */
   readonly replaceVoterMs: number | null;
   /** Removes the lesson's time limit, because the cluster is not shared with other users. */
-  readonly isPatient?: true;
+  readonly waitsForever?: true;
 }
 
 interface StageHooks {
@@ -72,7 +72,7 @@ export interface LessonWrite {
 const SEE_MS = 20_000;
 const CALL_MS = 10_000;
 /** After this time the reader is assumed to be gone, and the lesson repairs the cluster. */
-const PATIENCE_MS = 600_000;
+const ABANDON_MS = 600_000;
 
 /** Acts on and observes the cluster for a lesson. It heals the lesson's faults at the end, even after an early exit. */
 export class LessonStage {
@@ -83,7 +83,7 @@ export class LessonStage {
   readonly #undo = new Map<string, () => Promise<void>>();
   readonly #keys = { raft: new Set<string>(), abd: new Set<string>() };
   /** Cancels the lesson's time limit. */
-  #patience: (() => void) | null = null;
+  #cancelAbandon: (() => void) | null = null;
   #unwatch: (() => void) | null = null;
 
   constructor(
@@ -260,10 +260,10 @@ export class LessonStage {
     if (this.#unwatch !== null) return;
     const { replaceVoterMs } = this.deps;
     const isReplaced = this.scene.learners > 0 && replaceVoterMs !== null;
-    const limitMs = isReplaced ? Math.min(PATIENCE_MS, 0.8 * replaceVoterMs) : PATIENCE_MS;
+    const limitMs = isReplaced ? Math.min(ABANDON_MS, 0.8 * replaceVoterMs) : ABANDON_MS;
     const reason = text.tooLong(limitMs, isReplaced);
     const end = (): void => this.hooks.onEnd(new NotSeen(reason));
-    if (this.deps.isPatient === undefined) this.#patience = this.clock.after(limitMs, end);
+    if (this.deps.waitsForever === undefined) this.#cancelAbandon = this.clock.after(limitMs, end);
     this.#unwatch = this.#watchFaults();
   }
 
@@ -285,7 +285,7 @@ export class LessonStage {
 
   /** Heals all faults concurrently, because a closing page cannot wait. Resolves with any error messages. */
   async heal(): Promise<string[]> {
-    this.#patience?.();
+    this.#cancelAbandon?.();
     this.#unwatch?.();
     const undone = [...this.#undo.values()];
     this.#undo.clear();

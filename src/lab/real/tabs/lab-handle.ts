@@ -16,7 +16,7 @@ import type { LabNodeApi, LabStatus, StatesExcerpt } from '../../node/contract.t
 import { activityOf } from '../../node/idle.ts';
 import { createIceServers } from '../../site/ice-servers.ts';
 import { describeDevice } from './device.ts';
-import type { TabSight } from './visibility.ts';
+import type { TabVisibility } from './visibility.ts';
 import { FaultGossip } from './fault-gossip.ts';
 import { LastSeen } from './last-seen.ts';
 import { concerns } from '../../../instruments/proxy/rules.ts';
@@ -48,7 +48,7 @@ export interface LabHandlers {
   /** Whether the page displays individual heartbeats or their counts. */
   showsHeartbeats(): boolean;
   /** This tab's visibility state. */
-  sight(): TabSight;
+  sight(): TabVisibility;
   /** A tab that ran a consistency test or a lesson closed before the end. */
   onTestAbandoned(): void;
   /** Whether this page can reload without losing its data. */
@@ -346,7 +346,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       pageOf: (id) => mesh.knownPeers().find(({ memberId }) => memberId === id)?.page ?? null,
       send: (page, message) => mesh.send(page, message),
       refresh: () => this.refresh(),
-      isResting: () => this.live.isResting,
+      isIdle: () => this.live.isIdle,
       report: () => this.#report(),
       invoke: (method, args) => this.handlers.onCall(method, args),
       onTestAbandoned: () => this.handlers.onTestAbandoned(),

@@ -160,8 +160,8 @@ export class LiveFeed {
   }
 
   /** Whether the cluster is idle and is being polled slowly. */
-  get isResting(): boolean {
-    return this.#pace.state === 'resting';
+  get isIdle(): boolean {
+    return this.#pace.state === 'idle';
   }
 
   /** Switches to fast polling, because something has changed. */
@@ -334,8 +334,7 @@ export class LiveFeed {
     else for (const one of news) judge(this.#invariants, one);
     for (const event of events) this.#newEvents.push(event);
     if (!isQuiet) this.#pace.wake();
-    if (this.isResting && this.#asked.size > 0)
-      this.#gathering ??= setTimeout(() => this.#changed(), GATHER_MS);
+    if (this.isIdle && this.#asked.size > 0) this.#gathering ??= setTimeout(() => this.#changed(), GATHER_MS);
     else this.#changed();
   }
 

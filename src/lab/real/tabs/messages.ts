@@ -8,8 +8,8 @@ import type { BriefEntry, LogSummary, NodeDetail } from '../../node/contract.ts'
 import type { LiveRole } from '../../node/live-role.ts';
 import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../../node/shorten.ts';
 import { MAX_TIME_MS } from '../../../instruments/trace/events/fields.ts';
-import { ROUNDS_AT_REST } from './pace.ts';
-import { SIGHTS } from './visibility.ts';
+import { IDLE_ROUNDS } from './pace.ts';
+import { VISIBILITIES } from './visibility.ts';
 
 /**
  * The lab's additional messages between pages: fault rules, node reports and remote calls to `window.tabraft`. An app's
@@ -230,7 +230,7 @@ const LabMessageSchema = v.variant('type', [
     /** Null if not reported. */
     device: v.optional(v.nullable(DeviceSchema), null),
     /** The tab's visibility. Null if the sender runs an earlier release. */
-    sight: v.optional(v.nullable(v.picklist(SIGHTS)), null),
+    sight: v.optional(v.nullable(v.picklist(VISIBILITIES)), null),
     /** Whether the sender accepts `reload` messages. Absent in earlier releases. */
     canReload: v.optional(v.boolean()),
     /** The paths of the sender's links that are not direct, by member. */
@@ -249,7 +249,7 @@ const LabMessageSchema = v.variant('type', [
     /** Requests the member list, which the sender's own node may not know. */
     wantsMembers: v.optional(v.boolean()),
     /** How many fast polling rounds this request covers. It scales the event limit. */
-    rounds: v.optional(v.pipe(Version, v.minValue(1), v.maxValue(ROUNDS_AT_REST)), 1),
+    rounds: v.optional(v.pipe(Version, v.minValue(1), v.maxValue(IDLE_ROUNDS)), 1),
   }),
   /** The response to `watch`: the node's state, and some of its newest events as JSON lines. */
   v.object({

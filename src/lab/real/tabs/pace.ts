@@ -1,7 +1,7 @@
 /** The polling interval while the cluster is active. */
 const QUICK_MS = 150;
 /** The idle polling interval, as a multiple of `QUICK_MS`. */
-export const ROUNDS_AT_REST = 5;
+export const IDLE_ROUNDS = 5;
 /** Polling stays fast for this long after activity, because more usually follows. */
 const LINGER_MS = 2000;
 
@@ -14,13 +14,13 @@ export interface PaceDeps {
 
 /** Schedules polling: fast while the cluster is active, and slow while it is idle. */
 export class Pace {
-  #state: 'off' | 'quick' | 'resting' = 'off';
+  #state: 'off' | 'quick' | 'idle' = 'off';
   #timer: ReturnType<typeof setTimeout> | undefined;
   #newsAt = 0;
 
   constructor(private readonly deps: PaceDeps) {}
 
-  get state(): 'off' | 'quick' | 'resting' {
+  get state(): 'off' | 'quick' | 'idle' {
     return this.#state;
   }
 
@@ -37,15 +37,15 @@ export class Pace {
   /** Signals activity. If polling was slow, polls immediately. */
   wake(): void {
     this.#newsAt = performance.now();
-    if (this.#state === 'resting') this.#round();
+    if (this.#state === 'idle') this.#round();
   }
 
   #round(): void {
-    const rounds = this.#state === 'resting' ? ROUNDS_AT_REST : 1;
-    const rests = performance.now() - this.#newsAt >= LINGER_MS && this.deps.maySlowDown();
-    this.#state = rests ? 'resting' : 'quick';
+    const rounds = this.#state === 'idle' ? IDLE_ROUNDS : 1;
+    const isIdle = performance.now() - this.#newsAt >= LINGER_MS && this.deps.maySlowDown();
+    this.#state = isIdle ? 'idle' : 'quick';
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#round(), rests ? ROUNDS_AT_REST * QUICK_MS : QUICK_MS);
+    this.#timer = setTimeout(() => this.#round(), isIdle ? IDLE_ROUNDS * QUICK_MS : QUICK_MS);
     this.deps.ask(rounds);
   }
 }

@@ -4,7 +4,7 @@ import { messageOf } from '../../../core/common/error-text.ts';
 import { MAX_PROBLEM_LENGTH, type CallResponse, type CallMethod, type LabMessage } from './messages.ts';
 import { InTurn } from './in-turn.ts';
 import { RollCall } from './roll-call.ts';
-import { isAsleep, type TabSight } from './visibility.ts';
+import { isAsleep, type TabVisibility } from './visibility.ts';
 import type { LabStatus } from '../../node/contract.ts';
 import { NO_TRAFFIC } from '../../node/traffic.ts';
 
@@ -28,7 +28,7 @@ export interface RemoteNodesDeps {
   /** Refreshes the state of this page's node, with a timeout, and reports any change to all pages. */
   refresh(): Promise<unknown>;
   /** Whether the cluster is idle and its message counts are not displayed. */
-  isResting(): boolean;
+  isIdle(): boolean;
   /** The report about this page's own node. */
   report(): RemoteNodeReport;
   /** Calls this page's own `window.tabraft`. */
@@ -68,7 +68,7 @@ interface Calling {
 export class RemoteNodes {
   readonly #reports = new Map<string, RemoteNodeReport>();
   /** The last reported visibility of each disconnected tab, by member id. */
-  readonly #lastSights = new Map<string, TabSight | null>();
+  readonly #lastVisibility = new Map<string, TabVisibility | null>();
   readonly #calling = new Map<number, Calling>();
   readonly #awaiting = new Set<RollCall>();
   /** The members whose pages have disconnected. Each wait ends with the member's next report. */
@@ -99,7 +99,7 @@ export class RemoteNodes {
   /** Polls for counters, which are not urgent. State changes are pushed without polling. */
   #askSome(): void {
     this.#periods += 1;
-    if (this.deps.isResting() && this.#periods % IDLE_PERIODS !== 0) return;
+    if (this.deps.isIdle() && this.#periods % IDLE_PERIODS !== 0) return;
     void this.deps.refresh();
     this.#ask(this.#turns.take(this.deps.connectedPages()));
   }
@@ -148,7 +148,7 @@ export class RemoteNodes {
   /** Whether the browser has frozen or discarded the member's tab. It wakes when it becomes visible. */
   isAsleep(memberId: string): boolean {
     const report = this.reportOf(memberId);
-    return report === null ? isAsleep(this.#lastSights.get(memberId) ?? null) : report.sight === 'frozen';
+    return report === null ? isAsleep(this.#lastVisibility.get(memberId) ?? null) : report.sight === 'frozen';
   }
 
   /** The members whose tabs run a consistency test or a lesson. */
@@ -158,7 +158,7 @@ export class RemoteNodes {
 
   onReport(page: string, memberId: string, report: RemoteNodeReport): void {
     this.#reports.set(memberId, report);
-    this.#lastSights.delete(memberId);
+    this.#lastVisibility.delete(memberId);
     this.#reconnecting.get(memberId)?.answered(memberId);
     this.#reconnecting.delete(memberId);
     for (const reports of this.#awaiting) reports.answered(page);
@@ -205,7 +205,7 @@ export class RemoteNodes {
       if (page !== null && connected.includes(page)) continue;
       this.#reports.delete(memberId);
       // A stopped node disconnects even though its tab is awake.
-      this.#lastSights.set(memberId, state === 'stopped' ? null : sight);
+      this.#lastVisibility.set(memberId, state === 'stopped' ? null : sight);
       if (sight !== 'closing')
         this.#reconnecting.set(memberId, new RollCall([memberId], RECONNECT_TIMEOUT_MS));
       if (test !== null) this.deps.onTestAbandoned();

@@ -11,10 +11,10 @@ import * as words from '../texts/banners.ts';
 
 const VARIANTS = { info: 'brand', warning: 'warning', error: 'danger' } as const;
 /** A join or an election usually ends within this time. */
-export const PATIENCE_MS = 3000;
+export const GRACE_MS = 3000;
 
 /** The delay before showing the banner for a state that is usually transient. */
-type Patience =
+type GracePeriod =
   | { readonly kind: 'idle' }
   | { readonly kind: 'waiting'; readonly timer: ReturnType<typeof setTimeout> }
   | { readonly kind: 'over' };
@@ -26,7 +26,7 @@ export class BannerList extends LitElement {
   #banners: readonly Banner[] = [];
   /** The keys of the banners that the user has closed. Each is removed when its state ends. */
   #closed: readonly string[] = [];
-  #patience: Patience = { kind: 'idle' };
+  #grace: GracePeriod = { kind: 'idle' };
 
   static override readonly styles = [
     controls,
@@ -65,23 +65,23 @@ export class BannerList extends LitElement {
     else this.#endWait();
     this.#closed = this.#closed.filter((key) => banners.map(keyOf).includes(key));
     this.#banners = banners
-      .filter(({ isPassing = false }) => !isPassing || this.#patience.kind === 'over')
+      .filter(({ isPassing = false }) => !isPassing || this.#grace.kind === 'over')
       .filter((banner) => !this.#closed.includes(keyOf(banner)));
     this.hidden = this.#banners.length === 0;
   }
 
   #wait(): void {
-    if (this.#patience.kind !== 'idle') return;
+    if (this.#grace.kind !== 'idle') return;
     const timer = setTimeout(() => {
-      this.#patience = { kind: 'over' };
+      this.#grace = { kind: 'over' };
       this.requestUpdate();
-    }, PATIENCE_MS);
-    this.#patience = { kind: 'waiting', timer };
+    }, GRACE_MS);
+    this.#grace = { kind: 'waiting', timer };
   }
 
   #endWait(): void {
-    if (this.#patience.kind === 'waiting') clearTimeout(this.#patience.timer);
-    this.#patience = { kind: 'idle' };
+    if (this.#grace.kind === 'waiting') clearTimeout(this.#grace.timer);
+    this.#grace = { kind: 'idle' };
   }
 
   override render(): unknown {

@@ -1,6 +1,6 @@
 import type { LitElement, ReactiveController } from 'lit';
 import { FEW_TABS } from '../../../tab/index.ts';
-import { SELDOM_MS } from '../../common/in-sight.ts';
+import { SELDOM_MS } from '../../common/visibility-observer.ts';
 import type { Section } from './section.ts';
 import { SectionsWithin } from './sections-within.ts';
 import type { PageView } from '../../model/view.ts';
@@ -25,7 +25,7 @@ interface Shown {
  */
 export class SectionViews implements ReactiveController {
   readonly #shown = new Map<string, Shown>();
-  readonly #inSight: SectionsWithin;
+  readonly #visible: SectionsWithin;
   #renewal: { readonly at: number; readonly timer: ReturnType<typeof setTimeout> } | null = null;
 
   /** `selector` finds the elements in the host, each with an id. */
@@ -34,7 +34,7 @@ export class SectionViews implements ReactiveController {
     selector: string,
     private readonly sections: readonly Section[],
   ) {
-    this.#inSight = new SectionsWithin(host, selector, MARGIN);
+    this.#visible = new SectionsWithin(host, selector, MARGIN);
     host.addController(this);
   }
 
@@ -65,8 +65,8 @@ export class SectionViews implements ReactiveController {
   }
 
   /** Also returns true while the section's visibility is unknown. */
-  isInSight(id: string): boolean {
-    return this.#inSight.isWithin(id) !== false;
+  isVisible(id: string): boolean {
+    return this.#visible.isWithin(id) !== false;
   }
 
   /** Makes the section use the latest view in the host's next update, regardless of throttling. */
@@ -83,7 +83,7 @@ export class SectionViews implements ReactiveController {
   #periodOf(id: string): number {
     if (document.hidden) return SELDOM_MS;
     const isList = this.sections.some((section) => section.id === id && section.isList === true);
-    if (!this.isInSight(id)) return isList ? SELDOM_MS : UNSEEN_MS;
+    if (!this.isVisible(id)) return isList ? SELDOM_MS : UNSEEN_MS;
     return isList ? LISTS_MS : 0;
   }
 

@@ -36,7 +36,7 @@ function clientOf(
     history,
     openWrites,
     signal: new AbortController().signal,
-    patience: { totalMs: 2000, backoffMs: [1, 2] },
+    retryPolicy: { totalMs: 2000, backoffMs: [1, 2] },
   });
 }
 

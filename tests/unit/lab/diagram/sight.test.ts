@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Choice } from '../../../../src/lab/diagram/stage/common/choice.ts';
 import type { StageHost } from '../../../../src/lab/diagram/stage/common/host.ts';
-import { sightOf } from '../../../../src/lab/diagram/stage/common/sight.ts';
+import { sceneOf } from '../../../../src/lab/diagram/stage/common/scene.ts';
 import type { Marks } from '../../../../src/lab/model/view.ts';
 import { momentOf } from '../../../../src/lab/playback/moments.ts';
 import { readyView } from '../../../ui/fake-controller.ts';
@@ -11,7 +11,7 @@ function shownBy(stage: Partial<StageHost>, marks?: Marks): unknown[] {
   const view = readyView();
   const picture = { ...view, live: { ...view.live, ...(marks && { marks }) } };
   const plain = { seats: 3, room: { width: 56, height: 26 }, sentence: '', showsDetails: false };
-  const { shows } = sightOf({
+  const { shows } = sceneOf({
     host: { ...plain, ...stage } as unknown as StageHost,
     choice: { algorithmFor: () => 'raft' } as unknown as Choice,
     picture,

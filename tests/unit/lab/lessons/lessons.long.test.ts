@@ -3,7 +3,7 @@ import type { FaultRule, Status } from '../../../../src/lab/model/api.ts';
 import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { unreached } from '../../../../src/lab/model/endpoint.ts';
 import { LESSONS, type LessonName } from '../../../../src/lab/lessons/common/catalog.ts';
-import { hindranceOf } from '../../../../src/lab/lessons/hindrance.ts';
+import { whyCannotStart } from '../../../../src/lab/lessons/can-start.ts';
 import { LessonRun, type LessonScript } from '../../../../src/lab/lessons/common/run.ts';
 import {
   describeScene,
@@ -508,8 +508,8 @@ describe('what is in the way of a lesson', () => {
       /Another tab is running a lesson/,
     ],
   ])('%s', (_, change, text) => {
-    const hindrance = hindranceOf({ ...view, ...change });
-    if (text === null) expect(hindrance).toBeNull();
-    else expect(hindrance).toMatch(text);
+    const obstacle = whyCannotStart({ ...view, ...change });
+    if (text === null) expect(obstacle).toBeNull();
+    else expect(obstacle).toMatch(text);
   });
 });

@@ -2,18 +2,18 @@ import { html, nothing } from 'lit';
 import { FLIGHT_KINDS, type Flight } from '../../../playback/flights.ts';
 import { openerOf } from '../common/choice.ts';
 import './message-panel.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import * as text from '../../texts/ring/below.ts';
 import { flights } from '../../texts/ring/ring.ts';
 
 /** The area below the logs: the legend, the tools and the message panel. */
-export function below(sight: Sight): unknown {
-  const { host } = sight;
-  return html`${host.showsDetails ? html`<div class="tools">${legend(sight)}${messagesButton(sight)}</div>` : nothing}
-  ${panel(sight)}`;
+export function below(scene: StageScene): unknown {
+  const { host } = scene;
+  return html`${host.showsDetails ? html`<div class="tools">${legend(scene)}${messagesButton(scene)}</div>` : nothing}
+  ${panel(scene)}`;
 }
 
-function messagesButton({ choice, figures, isHeld }: Sight): unknown {
+function messagesButton({ choice, figures, isHeld }: StageScene): unknown {
   if (figures.length < 2 || isHeld) return nothing;
   const messages = { kind: 'message', message: null } as const;
   const isOpen = choice.isChosen(messages);
@@ -27,7 +27,7 @@ function messagesButton({ choice, figures, isHeld }: Sight): unknown {
   </button>`;
 }
 
-function legend({ algorithm }: Sight): unknown {
+function legend({ algorithm }: StageScene): unknown {
   const sample = (look: string, meaning: string): unknown =>
     html`<span><i class="box ${look}"></i>${meaning}</span>`;
   const entries = [
@@ -43,7 +43,7 @@ function legend({ algorithm }: Sight): unknown {
 }
 
 /** Actions apply to the present, so the panel gets the current view even during playback. */
-function panel({ choice, host }: Sight): unknown {
+function panel({ choice, host }: StageScene): unknown {
   if (choice.chosen?.kind !== 'message') return nothing;
   return html`<tabraft-message-panel
     class="panel"

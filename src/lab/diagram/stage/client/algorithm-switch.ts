@@ -1,11 +1,11 @@
 import { html, nothing } from 'lit';
 import type { Algorithm } from '../../../model/api.ts';
 import * as names from '../../../model/texts/algorithms.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import * as text from '../../texts/stage/algorithm-switch.ts';
 
 /** Chooses the algorithm of the stage and of the client. Within a lesson, it changes only the stage. */
-export function algorithmSwitch({ host, choice, picture, algorithm }: Sight): unknown {
+export function algorithmSwitch({ host, choice, picture, algorithm }: StageScene): unknown {
   const hasRegisters = picture.live.nodes.some(({ detail }) => detail.registers !== undefined);
   if (host.algorithm === null || (picture.simulated !== undefined && !hasRegisters)) return nothing;
   const choose = (detail: Algorithm): void => {

@@ -4,7 +4,7 @@ import { icon } from '../../../common/look/icons.ts';
 import { fitLabel, shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
 import type { ClientCall } from '../../../model/view.ts';
 import { edgeOf, positionOf } from '../../layout/places.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import { CLIENT, pillLabel } from '../traffic/tokens.ts';
 import * as text from '../../texts/ring/client.ts';
 import { asksFor, slowMotion } from '../../texts/stage/messages.ts';
@@ -16,7 +16,7 @@ const LABEL = { least: 12, perEm: 2, besideEm: 22 };
 const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' };
 
 /** The client's recent requests and their results. */
-export function client({ calls, named, picture, isSlowed, host }: Sight): unknown {
+export function client({ calls, named, picture, isSlowed, host }: StageScene): unknown {
   const setup = picture.simulated?.setup;
   const areOthers =
     setup !== undefined && (setup.kind === 'seed' || (setup.kind === 'free' && setup.load !== 'none'));
@@ -66,7 +66,7 @@ function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
 }
 
 /** Animates the client's latest request travelling to its member, once per request. */
-export function request({ calls, figures, host }: Sight): unknown {
+export function request({ calls, figures, host }: StageScene): unknown {
   const call = calls.at(-1);
   const place = figures.find(({ name }) => name === call?.at)?.place;
   if (call?.answer !== null || place === undefined) return nothing;

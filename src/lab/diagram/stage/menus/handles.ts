@@ -15,7 +15,7 @@ import { faultOf } from '../../findings/link-faults.ts';
 import { remedyAreas } from './member-menu.ts';
 import { buttonOf, menuOf, type Offer } from './menu.ts';
 import { partitionOf, type Partition } from '../../layout/partition.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import { linkText, paths, withPath } from '../../texts/ring/link.ts';
 import * as panelText from '../../texts/ring/link-panel.ts';
 import { cutOff, faultsOfLink, healPartition, spokenPartition } from '../../texts/stage/link-faults.ts';
@@ -45,8 +45,8 @@ const FAULTS = {
 type Ends = DrawnLink['ends'];
 
 /** Renders a tag on each link, which describes the link's fault and opens its menu. */
-export function handles(sight: Sight): unknown {
-  const { figures, links, choice, host } = sight;
+export function handles(scene: StageScene): unknown {
+  const { figures, links, choice, host } = scene;
   const names = figures.flatMap(({ name, place }) => (place.card === 'dot' ? [] : name));
   const isBroken = ({ state }: DrawnLink): boolean => state === 'cut' || state === 'disturbed';
   const among = links.filter(({ ends }) => ends.every((name) => names.includes(name)));
@@ -55,16 +55,16 @@ export function handles(sight: Sight): unknown {
   const isPartitioned = (link: DrawnLink): boolean => partition?.links.includes(link) === true;
   const broken = among.filter((link) => isBroken(link) && (host.showsDetails || !isPartitioned(link)));
   const working = host.isFixed ? [] : among.filter((link) => link.state === 'open' && isAtHub(link));
-  const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(sight).values()];
-  const wall = partition === null || host.showsDetails ? null : wallOf(sight, partition, taken);
+  const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(scene).values()];
+  const wall = partition === null || host.showsDetails ? null : wallOf(scene, partition, taken);
   if (wall !== null) taken.push(wall.area);
   // A short link has the fewest positions for its label, so it chooses first.
   broken.sort((one, other) => lengthOf(one) - lengthOf(other));
   // Text labels need more space than scissors icons, so place them first.
   const tags = [...(broken.length > MAX_WORDS ? broken.filter(isAtHub) : broken), ...working].map((link) => {
     // A partition has too many links to give each a Heal button. Their menus still offer it.
-    const tag = isPartitioned(link) ? { ...tagOf(sight, link), isMendable: false } : tagOf(sight, link);
-    const { area, withCaption } = placeTag(sight, tag, taken);
+    const tag = isPartitioned(link) ? { ...tagOf(scene, link), isMendable: false } : tagOf(scene, link);
+    const { area, withCaption } = placeTag(scene, tag, taken);
     taken.push(withCaption);
     return { ...tag, area };
   });
@@ -73,7 +73,7 @@ export function handles(sight: Sight): unknown {
   const drawn = repeat(
     tags,
     ({ link }) => String(link.ends),
-    (tag) => handleOf(sight, tag, tag.area),
+    (tag) => handleOf(scene, tag, tag.area),
   );
   return [wall?.drawn, drawn];
 }
@@ -83,29 +83,33 @@ function lengthOf({ a, b }: DrawnLink): number {
 }
 
 /** Finds a position where both the tag and the caption below it fit. */
-function placeTag(sight: Sight, tag: Tag, taken: readonly Area[]): { area: Area; withCaption: Area } {
+function placeTag(scene: StageScene, tag: Tag, taken: readonly Area[]): { area: Area; withCaption: Area } {
   const { link } = tag;
   // A read-only tag is not a touch target, so it is only as high as its text.
-  const size = sizeOf(tag, sight.host.isFixed ? 0 : TAG.height);
-  const caption = captionOf(sight, link);
+  const size = sizeOf(tag, scene.host.isFixed ? 0 : TAG.height);
+  const caption = captionOf(scene, link);
   const below = caption === '' ? 0 : CAPTION.height;
   const width = Math.max(size.width, CAPTION.padding + TAG.character * caption.length);
   const points = alongLink(link.a, link.b).map(({ x, y }) => ({ x, y: y + below / 2 }));
-  const withCaption = freeSpot(points, { width, height: size.height + below }, taken, sight.host.room);
+  const withCaption = freeSpot(points, { width, height: size.height + below }, taken, scene.host.room);
   return { area: { ...size, x: withCaption.x, y: withCaption.y - below / 2 }, withCaption };
 }
 
 /** The link's network path. Empty if it is not shown. */
-function captionOf({ links }: Sight, { path }: DrawnLink): string {
+function captionOf({ links }: StageScene, { path }: DrawnLink): string {
   return path === null || (path === 'direct' && links.length > MAX_DIRECT_CAPTIONS) ? '' : paths[path];
 }
 
 /** Draws a partition as one dividing line with one tag, instead of tagging each link. */
-function wallOf(sight: Sight, partition: Partition, taken: readonly Area[]): { area: Area; drawn: unknown } {
+function wallOf(
+  scene: StageScene,
+  partition: Partition,
+  taken: readonly Area[],
+): { area: Area; drawn: unknown } {
   const { smaller, larger, links, line } = partition;
-  const { room, view } = sight.host;
+  const { room, view } = scene.host;
   const words = cutOff(smaller);
-  const mendable = links.filter((link) => tagOf(sight, link).isMendable);
+  const mendable = links.filter((link) => tagOf(scene, link).isMendable);
   const heal = view === null ? null : healOffer(view, ...mendable.map(({ ends }) => ends));
   const centre = { x: room.width / 2, y: room.height / 2 };
   const [a, b] = line ?? [centre, centre];
@@ -121,7 +125,7 @@ function wallOf(sight: Sight, partition: Partition, taken: readonly Area[]): { a
   const focused = { kind: 'member', name: smaller[0] ?? '' } as const;
   const tag = html`<div class="handle cut partition" style=${positionOf(area)}>
     <span class="words" role="img" aria-label=${spokenPartition(smaller, larger)}>${words}</span>
-    ${heal === null ? nothing : buttonOf(sight, focused, { ...heal, spoken: healPartition })}
+    ${heal === null ? nothing : buttonOf(scene, focused, { ...heal, spoken: healPartition })}
   </div>`;
   return { area, drawn: [line === null ? nothing : stroke, tag] };
 }
@@ -135,7 +139,7 @@ interface Tag {
   readonly isMendable: boolean;
 }
 
-function tagOf({ host, moment, isPast }: Sight, link: DrawnLink): Tag {
+function tagOf({ host, moment, isPast }: StageScene, link: DrawnLink): Tag {
   const { rules } = moment;
   const { ends } = link;
   const [one, other] = ends;
@@ -153,15 +157,15 @@ function sizeOf({ words, isMendable }: Pick<Tag, 'words' | 'isMendable'>, leastH
   };
 }
 
-function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Area): unknown {
-  const { choice, host, moment } = sight;
+function handleOf(scene: StageScene, { link, words, heal, isMendable }: Tag, area: Area): unknown {
+  const { choice, host, moment } = scene;
   const { ends, state, path } = link;
   const about = { kind: 'link', ends } as const;
   const [one, other] = ends;
   const there = linkState(moment.rules, one, other).state;
   const back = linkState(moment.rules, other, one).state;
   const said = linkText(moment.rules, one, other, there, back);
-  const caption = captionOf(sight, link);
+  const caption = captionOf(scene, link);
   const name = path === null || path === 'direct' ? said : withPath(said, path);
   const isChosen = choice.isChosen(about);
   const remedy = isMendable && heal !== null ? { ...heal, spoken: text.healLink(heal.label, ...ends) } : null;
@@ -177,20 +181,20 @@ function handleOf(sight: Sight, { link, words, heal, isMendable }: Tag, area: Ar
         <span class="hidden-text">${name}</span>
         ${keyed(words, html`<span class="words" aria-hidden="true">${words === '' ? SCISSORS : words}</span>`)}
       </button>
-      ${remedy === null ? nothing : buttonOf(sight, about, remedy)}
+      ${remedy === null ? nothing : buttonOf(scene, about, remedy)}
       ${caption !== '' ? html`<span class="path" aria-hidden="true">${caption}</span>` : nothing}
     </div>
-    ${isChosen ? linkMenu(sight, ends, area, heal) : nothing}`;
+    ${isChosen ? linkMenu(scene, ends, area, heal) : nothing}`;
 }
 
-function linkMenu(sight: Sight, ends: Ends, at: Area, heal: Offer | null): unknown {
+function linkMenu(scene: StageScene, ends: Ends, at: Area, heal: Offer | null): unknown {
   const [one, other] = ends;
-  const active = sight.host.view?.rules ?? [];
+  const active = scene.host.view?.rules ?? [];
   const offer = (label: string, effects: LinkEffects): Offer => ({
     label,
     actions: [...setLinkFault(active, one, other, effects), ...setLinkFault(active, other, one, effects)],
   });
-  return menuOf(sight, {
+  return menuOf(scene, {
     about: { kind: 'link', ends },
     name: panelText.actOn(one, other),
     at,

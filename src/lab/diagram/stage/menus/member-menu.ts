@@ -9,7 +9,7 @@ import type { Figure } from '../../layout/figures.ts';
 import { positionOf } from '../../layout/places.ts';
 import { aroundCard, freeSpot, type Area } from '../../layout/free-spot.ts';
 import { buttonOf, menuOf, type Offer } from './menu.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import { actOn } from '../../texts/ring/member-panel.ts';
 import { openTab } from '../../texts/ring/ring.ts';
 import * as text from '../../texts/stage/menu.ts';
@@ -18,27 +18,27 @@ import * as text from '../../texts/stage/menu.ts';
 const REMEDY = { height: 2.1, character: 0.58, padding: 1.8 };
 
 /** A member's open menu, or else its recovery button. Both reflect the present, because actions apply to it. */
-export function atMember(sight: Sight, figure: Figure): unknown {
-  const { view, isFixed } = sight.host;
+export function atMember(scene: StageScene, figure: Figure): unknown {
+  const { view, isFixed } = scene.host;
   if (view === null || isFixed) return nothing;
   const { name, place } = figure;
   const about = { kind: 'member', name } as const;
-  if (sight.choice.isChosen(about))
-    return menuOf(sight, { about, name: actOn(name), at: place, ...offersOf(view, figure) });
-  const remedy = remedyOf(sight, figure);
-  const area = remedy && remedyAreas(sight).get(name);
+  if (scene.choice.isChosen(about))
+    return menuOf(scene, { about, name: actOn(name), at: place, ...offersOf(view, figure) });
+  const remedy = remedyOf(scene, figure);
+  const area = remedy && remedyAreas(scene).get(name);
   if (remedy === null || !area) return nothing;
   return html`<div class="remedy" style="${positionOf(area)}; --width: ${area.width}">
-    ${buttonOf(sight, about, { spoken: text.remedy(remedy.label, name), ...remedy })}
+    ${buttonOf(scene, about, { spoken: text.remedy(remedy.label, name), ...remedy })}
   </div>`;
 }
 
 /** The positions of the recovery buttons by member name, chosen to avoid the cards and each other. */
-export function remedyAreas(sight: Sight): Map<string, Area> {
-  const { figures, host } = sight;
+export function remedyAreas(scene: StageScene): Map<string, Area> {
+  const { figures, host } = scene;
   const areas = new Map<string, Area>();
   for (const figure of figures) {
-    const remedy = remedyOf(sight, figure);
+    const remedy = remedyOf(scene, figure);
     if (remedy === null) continue;
     const size = { width: REMEDY.padding + REMEDY.character * remedy.label.length, height: REMEDY.height };
     const taken = [...figures.map(({ place }) => place), ...areas.values()];
@@ -82,7 +82,7 @@ function offersOf(view: Picture, { name, kind }: Figure): { first: Offer[]; more
 }
 
 /** The member's recovery button. Null if it is healthy, or if only its own tab or a lesson can recover it. */
-function remedyOf({ host, picture, isPast }: Sight, { name, state, place }: Figure): Offer | null {
+function remedyOf({ host, picture, isPast }: StageScene, { name, state, place }: Figure): Offer | null {
   if (host.isFixed || isPast || place.card === 'dot') return null;
   if (isHeldByLesson(picture) || host.sentence !== '') return null;
   if (state === 'stopped') return nodeOffer('restart', name);

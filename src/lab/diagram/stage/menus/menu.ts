@@ -4,7 +4,7 @@ import { label } from '../../../common/look/label.ts';
 import { positionOf } from '../../layout/places.ts';
 import type { Chosen } from '../common/choice.ts';
 import type { Area } from '../../layout/free-spot.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import * as text from '../../texts/stage/menu.ts';
 
 /** A button that acts on a member or link. */
@@ -33,12 +33,12 @@ const DISTANCE = 0.5;
 const LEAST_ROOM = 12.5;
 
 /** Renders three actions and *More*, on the side of the anchor that faces the centre of the ring. */
-export function menuOf(sight: Sight, { about, name, at, first, more }: Menu): unknown {
-  const { choice, host } = sight;
+export function menuOf(scene: StageScene, { about, name, at, first, more }: Menu): unknown {
+  const { choice, host } = scene;
   const isAbove = at.y > host.room.height / 2 + 1;
   const isSquare = host.room.width - (at.x - at.width / 2) < LEAST_ROOM;
   const y = at.y + (isAbove ? -1 : 1) * (at.height / 2 + DISTANCE);
-  const buttons = (offers: readonly Offer[]): unknown => offers.map((offer) => buttonOf(sight, about, offer));
+  const buttons = (offers: readonly Offer[]): unknown => offers.map((offer) => buttonOf(scene, about, offer));
   return html`<div
     class="menu ${isAbove ? 'above' : ''} ${isSquare ? 'square' : ''}"
     role="group"
@@ -55,7 +55,7 @@ export function menuOf(sight: Sight, { about, name, at, first, more }: Menu): un
   </div>`;
 }
 
-export function buttonOf({ choice }: Sight, about: Chosen, offer: Offer): unknown {
+export function buttonOf({ choice }: StageScene, about: Chosen, offer: Offer): unknown {
   return html`<button
     class=${offer.isDangerous === true ? 'dangerous' : ''}
     ?disabled=${offer.isDisabled === true}

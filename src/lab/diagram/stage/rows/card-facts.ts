@@ -10,7 +10,7 @@ import { copyClaimOf, type CopyClaim } from '../../findings/claims.ts';
 import { boxAt } from '../../findings/columns.ts';
 import { spokenLog } from './logs.ts';
 import { newestRegister, spokenRegisters, tagOnCard } from './registers.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import { vote } from '../../texts/ring/node.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import * as text from '../../texts/stage/card.ts';
@@ -21,21 +21,21 @@ const QUIET_TIMER = 25;
 const CHARACTERS = { full: 14, snug: 12 };
 
 /** The member's term, its own value of the last key written, and its election timer. */
-export function factsOf(sight: Sight, figure: Figure): CardFacts {
+export function factsOf(scene: StageScene, figure: Figure): CardFacts {
   const { live, place, name } = figure;
-  const isNamed = sight.named.members.includes(name);
-  const isAbd = sight.algorithm === 'abd';
-  const ofLog = copyClaimOf(figure, sight.picture.live);
+  const isNamed = scene.named.members.includes(name);
+  const isAbd = scene.algorithm === 'abd';
+  const ofLog = copyClaimOf(figure, scene.picture.live);
   const claim =
-    isAbd && live !== null ? { ...ofLog, copy: newestRegister(sight, live), isConfirmed: true } : ofLog;
+    isAbd && live !== null ? { ...ofLog, copy: newestRegister(scene, live), isConfirmed: true } : ofLog;
   const source = sourceOf(figure, claim, isAbd);
-  const term = live && (isAbd ? tagOnCard(sight, live) : termOf(sight, figure, live));
+  const term = live && (isAbd ? tagOnCard(scene, live) : termOf(scene, figure, live));
   const body = isLarge(place)
-    ? html`${term ?? html`<span></span>`} ${valueOf(sight, figure, claim)}
+    ? html`${term ?? html`<span></span>`} ${valueOf(scene, figure, claim)}
       ${source && html`<span class="source ${source.tone}">${source.said}</span>`}`
     : nothing;
   const isSpoken = place.card !== 'dot' || figure.isMarked;
-  const sentences = [live && spoken(sight, figure, live, claim), source && `${source.said}.`];
+  const sentences = [live && spoken(scene, figure, live, claim), source && `${source.said}.`];
   return {
     body: html`${body}${isAbd || live === null || place.card === 'dot' ? nothing : timerOf(live)}`,
     spoken: isSpoken ? sentences.join(' ') : '',
@@ -58,8 +58,8 @@ function sourceOf(
 }
 
 /** The term, with a candidate's vote count, or with the member's vote if votes are shown. */
-export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNode): unknown {
-  const { picture, named, shows, figures } = sight;
+export function termOf(scene: StageScene, { name }: Figure, { term, detail }: LiveNode): unknown {
+  const { picture, named, shows, figures } = scene;
   if (detail.votedFor !== null && term === picture.live.marks?.term)
     return html`<mark class="term">${vote(term, detail.votedFor)}</mark>`;
   const voters = figures.filter(({ kind }) => kind === 'voter').length;
@@ -69,11 +69,11 @@ export function termOf(sight: Sight, { name }: Figure, { term, detail }: LiveNod
   return html`<span class="term ${detail.campaign ? 'tally' : ''} ${isNamed ? 'named' : ''}">${said}</span>`;
 }
 
-function valueOf(sight: Sight, { live, place }: Figure, { copy, knowledge }: CopyClaim): unknown {
+function valueOf(scene: StageScene, { live, place }: Figure, { copy, knowledge }: CopyClaim): unknown {
   if (live === null || (knowledge !== 'seen' && (copy?.value ?? null) === null))
     return html`<span class="value soft">${text.unknownValue}</span>`;
   if (copy === undefined)
-    return html`<span class="value none">${hasNoData(sight, live.detail) ? text.noData : nothing}</span>`;
+    return html`<span class="value none">${hasNoData(scene, live.detail) ? text.noData : nothing}</span>`;
   const key = shortKey(copy.key);
   if (copy.value === null) return html`<span class="value none">${text.lacks(key)}</span>`;
   const keyRoom = keyRoomBeside(copy.value, place.card === 'full' ? CHARACTERS.full : CHARACTERS.snug);
@@ -88,7 +88,7 @@ function valueOf(sight: Sight, { live, place }: Figure, { copy, knowledge }: Cop
 }
 
 /** Whether the page knows all entries that the member has applied or read from its disk, and none of them is a write. */
-function hasNoData({ algorithm, labelOf }: Sight, { log, restored }: NodeDetail): boolean {
+function hasNoData({ algorithm, labelOf }: StageScene, { log, restored }: NodeDetail): boolean {
   if (algorithm === 'abd') return false;
   for (let index = Math.max(log.appliedIndex, restored?.entries ?? 0); index > 0; index -= 1)
     if (boxAt(log, index, labelOf).label.kind !== 'internal') return false;
@@ -101,16 +101,16 @@ function timerOf({ detail: { timer } }: LiveNode): unknown {
 }
 
 /** The screen reader equivalent of a member's card and row. */
-function spoken(sight: Sight, figure: Figure, live: LiveNode, { copy }: CopyClaim): string {
-  if (sight.algorithm === 'abd') return spokenRegisters(live);
+function spoken(scene: StageScene, figure: Figure, live: LiveNode, { copy }: CopyClaim): string {
+  if (scene.algorithm === 'abd') return spokenRegisters(live);
   const { votedFor, campaign, voters, log } = live.detail;
   return [
     `${vote(live.term, votedFor)}.`,
     campaign === undefined ? '' : reports.spokenVotes(campaign),
-    votedFor !== null && live.term === sight.picture.live.marks?.term ? reports.voteIsMarked : '',
+    votedFor !== null && live.term === scene.picture.live.marks?.term ? reports.voteIsMarked : '',
     figure.isMarked ? reports.involved : '',
-    spokenLog(sight, figure, log),
-    sight.shows.voters && voters !== undefined ? `${text.voters(voters)}.` : '',
+    spokenLog(scene, figure, log),
+    scene.shows.voters && voters !== undefined ? `${text.voters(voters)}.` : '',
     copy === undefined ? '' : text.spokenCopy(shortKey(copy.key), copy.value),
   ].join(' ');
 }

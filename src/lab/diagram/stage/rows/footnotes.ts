@@ -7,18 +7,18 @@ import { extensionIn } from '../../findings/extensions.ts';
 import { summaryOf } from '../../findings/summary.ts';
 import { transportOf, type LinkTransport } from '../../findings/transport.ts';
 import { FOLDED } from './logs.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import * as text from '../../texts/stage/footnotes.ts';
 
 type Remark = readonly [label: string, fact: string, reason: string];
 
 /** The line below the rows. It explains any surprising behaviour currently shown, and then the symbols. */
-export function footnotes(sight: Sight): unknown {
-  const { algorithm, figures, calls, links, moment } = sight;
+export function footnotes(scene: StageScene): unknown {
+  const { algorithm, figures, calls, links, moment } = scene;
   const shown = [...calls.slice(-1), ...figures.flatMap(({ live }) => live?.detail.copy ?? [])];
   const hasLessonKey = shown.some(({ key }) => scriptOf(key) === 'lesson');
   const transport = transportOf(links, moment.states);
-  const remark = aboutPaper(sight) ?? aboutTransport(transport);
+  const remark = aboutPaper(scene) ?? aboutTransport(transport);
   const note = (sign: string, meaning: string): unknown => html`<span><b>${sign}</b> ${meaning}</span>`;
   return keyed(
     String([hasLessonKey, remark]),
@@ -35,7 +35,7 @@ function remarkView([label, fact, reason]: Remark): unknown {
   return html`<span class="remark" title=${reason}><b>${label}</b> ${fact}</span> <span>${reason}</span>`;
 }
 
-function aboutPaper({ algorithm, figures, links, moment, host, calls, picture }: Sight): Remark | null {
+function aboutPaper({ algorithm, figures, links, moment, host, calls, picture }: StageScene): Remark | null {
   if (algorithm === 'abd') return null;
   const { lead } = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
   // In stories and challenges, no timer expires by itself.

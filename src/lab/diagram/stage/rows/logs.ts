@@ -19,7 +19,7 @@ import {
   widthOf,
   type LogColumn,
 } from '../../findings/columns.ts';
-import type { Cells, Sight } from '../common/sight.ts';
+import type { Cells, StageScene } from '../common/scene.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import { term as termText } from '../../texts/stage/card.ts';
 import * as text from '../../texts/stage/logs.ts';
@@ -35,14 +35,14 @@ const NOTE_WIDTH = 7;
 export const FOLDED = '⋯';
 
 /** Renders the logs below term and index headings, optionally with the commit, match and next indexes. */
-export function logCells(sight: Sight, figures: readonly Figure[], room: number): Cells {
-  const { picture, named, labelOf, shows } = sight;
+export function logCells(scene: StageScene, figures: readonly Figure[], room: number): Cells {
+  const { picture, named, labelOf, shows } = scene;
   const logs = figures.map(({ live }) => live?.detail.log ?? null);
   const marked = picture.live.marks?.index ?? null;
   const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
   const numberWidth = shows.indexes ? Math.max(NUMBER.least, (String(last).length + 1) * NUMBER.digit) : 0;
   const wanted = [...(marked === null ? [] : [marked]), ...shows.entries];
-  const isShown = (label: EntryLabel): boolean => isUnfolded(sight, label);
+  const isShown = (label: EntryLabel): boolean => isUnfolded(scene, label);
   const columns = columnsOf(logs, labelOf, { wanted, isShown }, room - 3 * numberWidth);
   // Wanted entries take priority over the numbers when space is short.
   const hasNumbers = shows.indexes && widthOf(columns) + 3 * numberWidth <= room;
@@ -68,9 +68,9 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
   );
   return {
     note:
-      figures.every(({ isUnobserved }) => isUnobserved === true) && sight.isPast
+      figures.every(({ isUnobserved }) => isUnobserved === true) && scene.isPast
         ? ''
-        : noteOf(sight, figures, room),
+        : noteOf(scene, figures, room),
     heading: html`<div class="track">${bands}</div>
       <div class="track indexes">
         ${placed(columns, index)}${numbers(reports.commit, reports.match, reports.next)}
@@ -79,19 +79,19 @@ export function logCells(sight: Sight, figures: readonly Figure[], room: number)
       const at = figures.indexOf(figure);
       const log = logs[at] ?? null;
       if (log === null) return nothing;
-      const progress = progressOf(sight, figure);
+      const progress = progressOf(scene, figure);
       const cell = (column: LogColumn): unknown =>
         column.kind === 'fold'
           ? foldOf(column, log, termOf(column, logs), isCommitKnown(figure, picture.live, column.to))
-          : boxOf(sight, figure, log, column, at);
+          : boxOf(scene, figure, log, column, at);
       return html`<div class="track">
-        ${placed(columns, cell)}${endNote(log, sourceOf(sight, figure), columns, room - 3 * numberWidth)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
+        ${placed(columns, cell)}${endNote(log, sourceOf(scene, figure), columns, room - 3 * numberWidth)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
       </div>`;
     },
   };
 }
 
-function isUnfolded({ host, shows }: Sight, { kind, text: label }: EntryLabel): boolean {
+function isUnfolded({ host, shows }: StageScene, { kind, text: label }: EntryLabel): boolean {
   if (kind === 'write' || host.showsDetails) return true;
   return (shows.noOps && label === internal['noop']) || (shows.voters && label === internal['configuration']);
 }
@@ -111,12 +111,12 @@ function placed(columns: readonly LogColumn[], content: (column: LogColumn) => u
   );
 }
 
-function progressOf({ leader }: Sight, { name }: Figure): ProgressView | undefined {
+function progressOf({ leader }: StageScene, { name }: Figure): ProgressView | undefined {
   return leader?.live?.detail.progress.find((one) => one.name === name);
 }
 
 /** A note on where the log comes from. Null if the log is current, or the card already has such a note. */
-function sourceOf({ picture }: Sight, figure: Figure): string | null {
+function sourceOf({ picture }: StageScene, figure: Figure): string | null {
   if (knowledgeOf(figure, picture.live) === 'last-seen') return text.lastSeen;
   return figure.live?.detail.restored === undefined || isLarge(figure.place) ? null : text.fromDisk;
 }
@@ -156,13 +156,13 @@ function foldOf(
 }
 
 function boxOf(
-  sight: Sight,
+  scene: StageScene,
   figure: Figure,
   log: LogSummary,
   column: LogColumn & { kind: 'entry' },
   at: number,
 ): unknown {
-  const { picture, named, shows } = sight;
+  const { picture, named, shows } = scene;
   const { from: index, boxes } = column;
   const box = boxes[at];
   const isMarked = index === picture.live.marks?.index;
@@ -171,7 +171,7 @@ function boxOf(
   const isOfNamed = term !== null && (named.members.length === 0 || named.members.includes(figure.name));
   const isNamed = isOfNamed && (named.indexes.includes(index) || isAmong(named.writes, label.text));
   const isSpelled =
-    label.kind !== 'internal' || isMarked || shows.entries.includes(index) || isUnfolded(sight, label);
+    label.kind !== 'internal' || isMarked || shows.entries.includes(index) || isUnfolded(scene, label);
   const looks = [
     label.kind,
     kind === 'volatile' || kind === 'none' ? kind : '',
@@ -185,7 +185,7 @@ function boxOf(
   return html`<i
     class="box ${looks.join(' ')}"
     style="--term: ${term ?? 0}"
-    title=${entryText(sight, figure, index, log)}
+    title=${entryText(scene, figure, index, log)}
     >${keyed(
       `${shown} ${caption}`,
       html`<bdi>${shown}</bdi>${caption === null ? nothing : html`<small>${caption}</small>`}`,
@@ -193,7 +193,7 @@ function boxOf(
   >`;
 }
 
-function entryText({ picture, labelOf }: Sight, figure: Figure, index: number, log: LogSummary): string {
+function entryText({ picture, labelOf }: StageScene, figure: Figure, index: number, log: LogSummary): string {
   const box = boxAt(log, index, labelOf);
   if (box.kind === 'stored' && !isCommitKnown(figure, picture.live, index))
     return text.unconfirmedEntry(index, box.label.text);
@@ -202,7 +202,7 @@ function entryText({ picture, labelOf }: Sight, figure: Figure, index: number, l
 }
 
 /** Describes the replication status of the newest write. */
-function noteOf({ picture, labelOf }: Sight, figures: readonly Figure[], room: number): string {
+function noteOf({ picture, labelOf }: StageScene, figures: readonly Figure[], room: number): string {
   const claim = writeClaimOf(figures, picture.live, labelOf);
   if (claim === null) return text.noWrites;
   const { commit, stored, unseen } = claim;
@@ -214,11 +214,11 @@ function noteOf({ picture, labelOf }: Sight, figures: readonly Figure[], room: n
 }
 
 /** Screen reader text for a log: the marked entry (or else the newest write), followed by the indexes. */
-export function spokenLog(sight: Sight, figure: Figure, log: LogSummary): string {
-  const marked = sight.picture.live.marks?.index ?? null;
+export function spokenLog(scene: StageScene, figure: Figure, log: LogSummary): string {
+  const marked = scene.picture.live.marks?.index ?? null;
   const writes = { wanted: [], isShown: ({ kind }: EntryLabel) => kind === 'write' };
-  const columns = columnsOf([log], sight.labelOf, writes, SPOKEN_ROOM);
+  const columns = columnsOf([log], scene.labelOf, writes, SPOKEN_ROOM);
   const index = marked ?? columns.findLast(({ kind }) => kind === 'entry')?.from;
-  const entry = index === undefined ? '' : entryText(sight, figure, index, log);
-  return `${entry} ${reports.indexes(log, progressOf(sight, figure))}`;
+  const entry = index === undefined ? '' : entryText(scene, figure, index, log);
+  return `${entry} ${reports.indexes(log, progressOf(scene, figure))}`;
 }

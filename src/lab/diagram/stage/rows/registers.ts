@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { isAmong, shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
 import type { NodeDetail, Phases, RegisterDetail } from '../../../node/contract.ts';
 import type { LiveNode } from '../../../model/view.ts';
-import type { Cells, Sight } from '../common/sight.ts';
+import type { Cells, StageScene } from '../common/scene.ts';
 import { tag } from '../../texts/ring/below.ts';
 import * as text from '../../texts/ring/registers.ts';
 
@@ -11,10 +11,10 @@ const REGISTER_WIDTH = 10.5;
 const PHASES_WIDTH = { narrow: 10.5, wide: 19 };
 
 /** Each replica's registers with their tags, and both phases of its newest operation. */
-export function registerCells(sight: Sight, room: number, isWide: boolean): Cells {
+export function registerCells(scene: StageScene, room: number, isWide: boolean): Cells {
   const fitting = Math.max(1, Math.floor((room - PHASES_WIDTH[isWide ? 'wide' : 'narrow']) / REGISTER_WIDTH));
   // The columns are sorted, so that they stay in place.
-  const keys = newestKeys(sight).slice(0, fitting).sort();
+  const keys = newestKeys(scene).slice(0, fitting).sort();
   const place = (content: unknown, at: number): unknown =>
     html`<span class="place" style="--left: ${at * REGISTER_WIDTH}; --width: ${REGISTER_WIDTH}"
       >${content}</span
@@ -28,35 +28,35 @@ export function registerCells(sight: Sight, room: number, isWide: boolean): Cell
     of({ live }) {
       const detail = live?.detail.registers;
       if (detail === undefined) return nothing;
-      const boxes = keys.map((key, at) => place(boxOf(sight, detail, key), at));
+      const boxes = keys.map((key, at) => place(boxOf(scene, detail, key), at));
       return html`<div class="track">${boxes}${last(phasesOf(detail.operation, isWide))}</div>`;
     },
   };
 }
 
 /** The keys that the replicas hold, most recently used first. */
-function newestKeys({ figures, calls }: Sight): string[] {
+function newestKeys({ figures, calls }: StageScene): string[] {
   const held = figures.flatMap(({ live }) => live?.detail.registers?.held.map(({ key }) => key) ?? []);
   const asked = calls.flatMap(({ algorithm, key }) => (algorithm === 'abd' && held.includes(key) ? key : []));
   return [...new Set([...asked.reverse(), ...held.sort()])];
 }
 
 /** A replica's own value of the newest key. Undefined: there is no key, or the replica does not report this one. */
-export function newestRegister(sight: Sight, { detail: { registers } }: LiveNode): NodeDetail['copy'] {
-  const [key] = newestKeys(sight);
+export function newestRegister(scene: StageScene, { detail: { registers } }: LiveNode): NodeDetail['copy'] {
+  const [key] = newestKeys(scene);
   if (key === undefined || registers === undefined) return undefined;
   const register = registers.held.find((one) => one.key === key);
   return register ?? (registers.hasMore ? undefined : { key, value: null });
 }
 
 /** The tag of the value on a replica's card. */
-export function tagOnCard(sight: Sight, { detail: { registers } }: LiveNode): unknown {
-  const [key] = newestKeys(sight);
+export function tagOnCard(scene: StageScene, { detail: { registers } }: LiveNode): unknown {
+  const [key] = newestKeys(scene);
   const register = registers?.held.find((one) => one.key === key);
   return html`<span class="term">${register === undefined ? nothing : text.namedTag(register)}</span>`;
 }
 
-function boxOf({ named }: Sight, { held, hasMore }: RegisterDetail, key: string): unknown {
+function boxOf({ named }: StageScene, { held, hasMore }: RegisterDetail, key: string): unknown {
   const register = held.find((one) => one.key === key);
   if (register === undefined) return html`<i class="box none">${hasMore ? text.notKnown : nothing}</i>`;
   const { value, counter } = register;

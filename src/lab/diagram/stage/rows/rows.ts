@@ -8,7 +8,7 @@ import { isLarge } from '../../layout/places.ts';
 import { termOf } from './card-facts.ts';
 import { logCells } from './logs.ts';
 import { registerCells } from './registers.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import { voters } from '../../texts/stage/card.ts';
 import * as text from '../../texts/stage/logs.ts';
@@ -27,8 +27,8 @@ const UNKNOWN_ROW = html`<div class="track">
 type Head = keyof typeof HEAD_WIDTH;
 
 /** One row per member, with its log or registers. Screen readers get this information from the member's card. */
-export function rows(sight: Sight): unknown {
-  const { figures, choice, named, picture, algorithm, host } = sight;
+export function rows(scene: StageScene): unknown {
+  const { figures, choice, named, picture, algorithm, host } = scene;
   const isShown = ({ place, isMarked, name }: Figure): boolean =>
     place.card !== 'dot' ||
     isMarked ||
@@ -36,19 +36,19 @@ export function rows(sight: Sight): unknown {
     named.members.includes(name);
   const shown = [
     ...figures.filter((figure) => choice.showsAllRows || isShown(figure)),
-    ...ownObserver(sight),
+    ...ownObserver(scene),
   ];
-  const head = headFor(sight, shown);
+  const head = headFor(scene, shown);
   const room = host.room.width - FRAME_WIDTH - HEAD_WIDTH[head];
   const isAbd = algorithm === 'abd';
-  const cells = isAbd ? registerCells(sight, room, host.room.width >= WIDE) : logCells(sight, shown, room);
+  const cells = isAbd ? registerCells(scene, room, host.room.width >= WIDE) : logCells(scene, shown, room);
   return html`<p class="note"><b>${isAbd ? text.registers : text.logs}</b> ${cells.note}</p>
     <div class="table" style="--head: ${HEAD_WIDTH[head]}" aria-hidden="true">
       <div class="heading">${cells.heading}</div>
       ${shown.map(
         (figure) =>
           html`<div class="member ${isAway(figure.state) ? 'off' : ''}" data-row=${figure.name}>
-            ${headOf(sight, figure, head)}${figure.live === null ? UNKNOWN_ROW : cells.of(figure)}
+            ${headOf(scene, figure, head)}${figure.live === null ? UNKNOWN_ROW : cells.of(figure)}
           </div>`,
       )}
     </div>
@@ -66,7 +66,7 @@ export function rows(sight: Sight): unknown {
     ${picture.observers && html`<p class="note">${icon('observer')} ${reports.observers(picture.observers.count)}</p>`}`;
 }
 
-function headFor({ shows, algorithm }: Sight, shown: readonly Figure[]): Head {
+function headFor({ shows, algorithm }: StageScene, shown: readonly Figure[]): Head {
   if (shows.voters && shown.some(({ live }) => live?.detail.voters !== undefined)) return 'voters';
   const isOnCard = ({ place }: Figure): boolean =>
     isLarge(place) || (algorithm === 'abd' && place.card === 'compact');
@@ -75,7 +75,7 @@ function headFor({ shows, algorithm }: Sight, shown: readonly Figure[]): Head {
 }
 
 /** This tab's own row, if it is an observer. An observer has no name, and no place in the ring. */
-function ownObserver({ picture, moment }: Sight): Figure[] {
+function ownObserver({ picture, moment }: StageScene): Figure[] {
   const live = moment.nodes.find(({ memberId }) => memberId === picture.observers?.self);
   if (live === undefined) return [];
   const place = { x: 0, y: 0, width: 0, height: 0, card: 'dot' } as const;
@@ -85,9 +85,9 @@ function ownObserver({ picture, moment }: Sight): Figure[] {
   ];
 }
 
-function headOf(sight: Sight, figure: Figure, head: Head): unknown {
+function headOf(scene: StageScene, figure: Figure, head: Head): unknown {
   const { name, isMarked, live, place } = figure;
-  const isAbd = sight.algorithm === 'abd';
+  const isAbd = scene.algorithm === 'abd';
   const hasFacts = head === 'term' || head === 'vote';
   const hasRole = hasFacts && (place.card === 'letter' || place.card === 'dot');
   const known = live?.detail.voters;
@@ -95,7 +95,7 @@ function headOf(sight: Sight, figure: Figure, head: Head): unknown {
     <span class="badge ${isMarked ? 'marked' : ''}" style="--hue: ${hueOf(name)}">${name.slice(0, 2)}</span>
     <span class="facts">
       ${hasRole ? html`<b>${shortWordFor(figure, isAbd)}</b>` : nothing}
-      ${hasFacts && live !== null && !isAbd ? termOf(sight, figure, live) : nothing}
+      ${hasFacts && live !== null && !isAbd ? termOf(scene, figure, live) : nothing}
       ${head === 'voters' && known !== undefined ? html`<span class="term">${voters(known)}</span>` : nothing}
     </span>
   </span>`;

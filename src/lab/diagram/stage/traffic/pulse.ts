@@ -4,7 +4,7 @@ import { isCalm } from '../../../common/look/reduced-motion.ts';
 import { edgeOf } from '../../layout/places.ts';
 import type { StageHost } from '../common/host.ts';
 import { createLayer } from './layer.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import type { SlowMotion } from './slow-motion.ts';
 
 /** A leader sends ten heartbeats a second. One pulse stands for all of them, so that an idle page draws few frames. */
@@ -19,7 +19,7 @@ type Heartbeat = TraceEvent & { kind: 'receive' };
 export class Pulse implements ReactiveController {
   readonly layer = createLayer('layer');
   /** The stage's most recently rendered state. */
-  sight: Sight | null = null;
+  scene: StageScene | null = null;
   #pulsedAt = -Infinity;
   /** The time of the newest heartbeat that a pulse has shown. */
   #shownUntil = -Infinity;
@@ -34,26 +34,26 @@ export class Pulse implements ReactiveController {
   }
 
   hostUpdated(): void {
-    const { sight } = this;
-    if (sight === null) return;
-    const places = sight.figures.map(({ place }) => `${place.x} ${place.y}`).join();
+    const { scene } = this;
+    if (scene === null) return;
+    const places = scene.figures.map(({ place }) => `${place.x} ${place.y}`).join();
     // If the members have moved, running glows would no longer line up with their links.
     if (places !== this.#places) this.layer.replaceChildren();
     this.#places = places;
     if (performance.now() < this.#pulsedAt + PERIOD_MS) return;
-    const isOff = sight.shows.heartbeats || sight.isPast || sight.algorithm === 'abd';
+    const isOff = scene.shows.heartbeats || scene.isPast || scene.algorithm === 'abd';
     if (isOff || isCalm() || document.hidden) return;
-    const heartbeats = recentHeartbeats(sight, this.slowMotion.isUnderLoad);
+    const heartbeats = recentHeartbeats(scene, this.slowMotion.isUnderLoad);
     const newest = heartbeats.at(-1);
     // The stage also renders while the cluster is paused, so skip heartbeats that were already shown.
     if (newest === undefined || newest.time === this.#shownUntil) return;
     this.#shownUntil = newest.time;
     this.#pulsedAt = performance.now();
     const routes = new Map(heartbeats.map((one) => [`${one.from} ${one.node}`, one]));
-    for (const heartbeat of routes.values()) this.#glow(sight, heartbeat);
+    for (const heartbeat of routes.values()) this.#glow(scene, heartbeat);
   }
 
-  #glow({ figures, links }: Sight, heartbeat: Heartbeat): void {
+  #glow({ figures, links }: StageScene, heartbeat: Heartbeat): void {
     const from = figures.find(({ id }) => id === heartbeat.from);
     const to = figures.find(({ id }) => id === heartbeat.node);
     if (from === undefined || to === undefined || to.place.card === 'dot') return;
@@ -72,7 +72,7 @@ export class Pulse implements ReactiveController {
 }
 
 /** Under load, appends count as heartbeats. */
-function recentHeartbeats({ picture: { live } }: Sight, isUnderLoad: boolean): Heartbeat[] {
+function recentHeartbeats({ picture: { live } }: StageScene, isUnderLoad: boolean): Heartbeat[] {
   const types = isUnderLoad ? ['heartbeat', 'appendRequest'] : ['heartbeat'];
   const reportedAt = Math.max(...live.nodes.map(({ at }) => at));
   return live.events

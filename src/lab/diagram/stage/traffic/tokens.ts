@@ -2,7 +2,7 @@ import { flightKind, type Flight, type FlightKind } from '../../../playback/flig
 import { between, edgeOf, type Place, type Point, type Size } from '../../layout/places.ts';
 import { boxAt } from '../../findings/columns.ts';
 import type { FollowedWrite } from '../../findings/followed-write.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import * as text from '../../texts/stage/messages.ts';
 import { fitLabel } from '../../../common/entry-label.ts';
 
@@ -30,26 +30,26 @@ export function keyOf({ from, to, sent, type, end }: Flight): string {
   return `${from} ${to} ${sent} ${type} ${end}`;
 }
 
-export function tokenOf(sight: Sight, flight: Flight): Token[] {
+export function tokenOf(scene: StageScene, flight: Flight): Token[] {
   const { from, to, progress, end } = flight;
-  const point = pointOn(placeOf(sight, from), placeOf(sight, to), progress, end !== 'arrives');
+  const point = pointOn(placeOf(scene, from), placeOf(scene, to), progress, end !== 'arrives');
   if (point === null) return [];
-  const write = writeIn(sight, flight);
-  const shape = sight.host.showsDetails ? flightKind(flight.type) : 'plain';
+  const write = writeIn(scene, flight);
+  const shape = scene.host.showsDetails ? flightKind(flight.type) : 'plain';
   const kind = write === null ? shape : 'write';
   const look = end !== 'arrives' && progress >= DROPPED_AT ? end : kind;
-  const label = write?.label ?? (sight.host.showsDetails ? '' : wordsOf(flight));
+  const label = write?.label ?? (scene.host.showsDetails ? '' : wordsOf(flight));
   return [{ ...point, key: keyOf(flight), look, label, term: write?.term ?? 0, flight }];
 }
 
-export function tokensOfWrite(sight: Sight, followed: FollowedWrite, now: number): Token[] {
+export function tokensOfWrite(scene: StageScene, followed: FollowedWrite, now: number): Token[] {
   const { label, term } = followed.write;
   const labels = { write: label, stored: text.stored, ok: text.ok };
   const endOf = (id: string | null): (Point & Size) | undefined =>
-    id === null ? CLIENT : placeOf(sight, id);
+    id === null ? CLIENT : placeOf(scene, id);
   return followed.legsAt(now).flatMap(({ from, to, carries, end, progress }): Token[] => {
     // Members drawn as dots are too close together for labels.
-    if ([from, to].some((id) => id !== null && placeOf(sight, id)?.card === 'dot')) return [];
+    if ([from, to].some((id) => id !== null && placeOf(scene, id)?.card === 'dot')) return [];
     const point = pointOn(endOf(from), endOf(to), eased(progress), end === 'dropped');
     if (point === null) return [];
     const look =
@@ -66,7 +66,7 @@ export function isTelling({ type, facts }: Pick<Flight, 'type' | 'facts'>): bool
   return flightKind(type) !== 'heartbeat' && type !== 'commitOffer';
 }
 
-function placeOf({ figures }: Sight, id: string): Place | undefined {
+function placeOf({ figures }: StageScene, id: string): Place | undefined {
   return figures.find((figure) => figure.id === id)?.place;
 }
 
@@ -86,7 +86,7 @@ function eased(progress: number): number {
 
 /** The newest write in an append, or null if this page knows of none. */
 function writeIn(
-  { figures, labelOf }: Sight,
+  { figures, labelOf }: StageScene,
   { type, from, facts }: Flight,
 ): { label: string; term: number } | null {
   const sender = figures.find(({ id }) => id === from)?.live;

@@ -1,12 +1,12 @@
 import { html, nothing, render, type ReactiveController } from 'lit';
 import { repeat } from 'lit/directives/repeat.js';
-import { InSight } from '../../../common/in-sight.ts';
+import { VisibilityObserver } from '../../../common/visibility-observer.ts';
 import { isCalm } from '../../../common/look/reduced-motion.ts';
 import { FLIGHT_MS, algorithmOf, flightKind, isSameMessage, type Flight } from '../../../playback/flights.ts';
 import { positionOf } from '../../layout/places.ts';
 import type { StageHost } from '../common/host.ts';
 import { createLayer } from './layer.ts';
-import type { Sight } from '../common/sight.ts';
+import type { StageScene } from '../common/scene.ts';
 import type { SlowMotion } from './slow-motion.ts';
 import { isTelling, keyOf, tokenOf, tokensOfWrite, type Token, pillLabel } from './tokens.ts';
 
@@ -18,18 +18,18 @@ export class Traffic implements ReactiveController {
   /** Small shapes pass beneath the cards, and labels above them. */
   readonly layers = { beneath: createLayer('layer'), above: createLayer('layer raised') };
   /** The stage's most recently rendered state. */
-  sight: Sight | null = null;
+  scene: StageScene | null = null;
   #frame: number | null = null;
   #renewedAt = 0;
   /** The keys of the messages drawn in the last frame. */
   #drawn = new Set<string>();
-  readonly #inSight: InSight;
+  readonly #visibility: VisibilityObserver;
 
   constructor(
     private readonly host: StageHost,
     private readonly slowMotion: SlowMotion,
   ) {
-    this.#inSight = new InSight(host, () => this.#requestFrame());
+    this.#visibility = new VisibilityObserver(host, () => this.#requestFrame());
     host.addController(this);
   }
 
@@ -44,30 +44,30 @@ export class Traffic implements ReactiveController {
 
   /** The messages of the shown algorithm that are in flight at the shown moment. */
   inFlight(isWanted: (flight: Flight) => boolean = () => true): readonly Flight[] {
-    const { sight, host } = this;
-    if (sight === null || sight.isHeld) return [];
-    const counts = (flight: Flight): boolean => algorithmOf(flight) === sight.algorithm && isWanted(flight);
-    return host.playback?.inFlight(sight.picture.live.events, counts).flights ?? host.flights.filter(counts);
+    const { scene, host } = this;
+    if (scene === null || scene.isHeld) return [];
+    const counts = (flight: Flight): boolean => algorithmOf(flight) === scene.algorithm && isWanted(flight);
+    return host.playback?.inFlight(scene.picture.live.events, counts).flights ?? host.flights.filter(counts);
   }
 
   /** If the user prefers reduced motion, messages are drawn only while the view is paused. */
   #visible(): readonly Flight[] {
-    const { host, sight } = this;
+    const { host, scene } = this;
     if (isCalm() && host.playback?.isStill === false) return [];
     // The slow-motion write draws its own messages.
     const isRepeated = (flight: Flight): boolean => this.slowMotion.isFollowing && isOfWrite(flight);
     const flights = this.inFlight((flight) => this.#isWanted(flight) && !isRepeated(flight));
-    return host.showsDetails || sight?.choice.chosen?.kind === 'message'
+    return host.showsDetails || scene?.choice.chosen?.kind === 'message'
       ? flights
       : this.#onePerLink(flights);
   }
 
   #isWanted(message: Pick<Flight, 'type' | 'facts'>): boolean {
-    const { sight } = this;
-    if (sight?.host.showsDetails === true || sight?.choice.chosen?.kind === 'message') return true;
+    const { scene } = this;
+    if (scene?.host.showsDetails === true || scene?.choice.chosen?.kind === 'message') return true;
     // Under load, the pulse replaces individual write messages.
     if (this.slowMotion.isUnderLoad && isOfWrite(message)) return false;
-    return isTelling(message) || (sight?.shows.heartbeats === true && message.type === 'heartbeat');
+    return isTelling(message) || (scene?.shows.heartbeats === true && message.type === 'heartbeat');
   }
 
   /** Keeps one message per link and kind: the one already drawn, until it arrives, and then the latest one sent. */
@@ -100,7 +100,7 @@ export class Traffic implements ReactiveController {
   }
 
   #requestFrame(): void {
-    if (!this.#inSight.value) return;
+    if (!this.#visibility.value) return;
     this.#frame ??= requestAnimationFrame((now) => {
       this.#frame = null;
       this.#draw();
@@ -114,25 +114,25 @@ export class Traffic implements ReactiveController {
   }
 
   #draw(): void {
-    const { sight, slowMotion } = this;
-    if (sight === null) return;
+    const { scene, slowMotion } = this;
+    if (scene === null) return;
     const tokens = [
-      ...this.#visible().flatMap((flight) => tokenOf(sight, flight)),
-      ...(slowMotion.followed === null ? [] : tokensOfWrite(sight, slowMotion.followed, slowMotion.now())),
+      ...this.#visible().flatMap((flight) => tokenOf(scene, flight)),
+      ...(slowMotion.followed === null ? [] : tokensOfWrite(scene, slowMotion.followed, slowMotion.now())),
     ];
     // A duplicated message is in flight twice, under one key.
     const distinct = new Map(tokens.map((token) => [token.key, token]));
     this.#drawn = new Set(distinct.keys());
     const { beneath, above } = this.layers;
     const layerOf = (token: Token): HTMLElement =>
-      token.label === '' && !isChosen(sight, token) ? beneath : above;
+      token.label === '' && !isChosen(scene, token) ? beneath : above;
     for (const layer of [beneath, above]) {
       const own = [...distinct.values()].filter((token) => layerOf(token) === layer);
       render(
         repeat(
           own,
           ({ key }) => key,
-          (token) => elementOf(sight, token),
+          (token) => elementOf(scene, token),
         ),
         layer,
       );
@@ -144,18 +144,18 @@ function isOfWrite({ type }: Pick<Flight, 'type'>): boolean {
   return ['append', 'other'].includes(flightKind(type));
 }
 
-function isChosen({ choice: { chosen } }: Sight, { flight }: Token): boolean {
+function isChosen({ choice: { chosen } }: StageScene, { flight }: Token): boolean {
   const message = chosen?.kind === 'message' ? chosen.message : null;
   return flight !== null && message !== null && isSameMessage(flight, message);
 }
 
 /** Pressing a message opens its panel. Keyboard users use the *Messages* button instead. */
-function elementOf(sight: Sight, token: Token): unknown {
-  const { choice, host } = sight;
+function elementOf(scene: StageScene, token: Token): unknown {
+  const { choice, host } = scene;
   const { flight, look, label, term } = token;
   const choose = flight === null || host.isFixed ? null : (): void => choice.chooseMessage(flight);
   return html`<span
-    class="token ${look} ${label === '' ? 'shape' : 'pill'} ${isChosen(sight, token) ? 'chosen' : ''} ${choose === null ? '' : 'choosable'}"
+    class="token ${look} ${label === '' ? 'shape' : 'pill'} ${isChosen(scene, token) ? 'chosen' : ''} ${choose === null ? '' : 'choosable'}"
     style="${positionOf(token)}; --term: ${term}"
     @pointerdown=${choose ?? nothing}
     >${label === '' ? nothing : html`<bdi>${look.includes('write') ? pillLabel(label, host.room) : label}</bdi>`}</span

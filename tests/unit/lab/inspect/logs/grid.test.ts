@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberStatus } from '../../../../../src/lab/model/api.ts';
 import {
-  columnsInSight,
+  visibleColumns,
   lastIndexOf,
   logRows,
   type LogRow,
@@ -95,9 +95,9 @@ describe('the grid of logs', () => {
   });
 
   it('has no more columns than are in sight, and some', () => {
-    expect(columnsInSight(0, 400, 40, 5000)).toEqual({ first: 1, last: 16 });
-    expect(columnsInSight(40_000, 400, 40, 5000)).toEqual({ first: 995, last: 1016 });
-    expect(columnsInSight(199_600, 400, 40, 5000)).toEqual({ first: 4985, last: 5000 });
+    expect(visibleColumns(0, 400, 40, 5000)).toEqual({ first: 1, last: 16 });
+    expect(visibleColumns(40_000, 400, 40, 5000)).toEqual({ first: 995, last: 1016 });
+    expect(visibleColumns(199_600, 400, 40, 5000)).toEqual({ first: 4985, last: 5000 });
   });
 });
 

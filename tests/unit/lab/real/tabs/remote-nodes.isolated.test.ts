@@ -26,7 +26,7 @@ const RUNNING: RemoteNodeReport = {
 };
 const B = { id: 'B', name: 'B' };
 
-function rig(isResting = false): {
+function rig(isIdle = false): {
   nodes: RemoteNodes;
   own: { state: RemoteNodeReport['state'] };
   connected: Set<string>;
@@ -49,7 +49,7 @@ function rig(isResting = false): {
       called.push('refresh');
       return Promise.resolve();
     },
-    isResting: () => isResting,
+    isIdle: () => isIdle,
     report: () => ({ ...RUNNING, ...own }),
     invoke: (method) => {
       called.push(method);

@@ -35,7 +35,7 @@ interface Given {
 }
 
 /** The view model that all parts of the stage render. */
-export interface Sight extends Given {
+export interface StageScene extends Given {
   /** One place per member, followed by the empty places. */
   readonly places: readonly Place[];
   readonly figures: readonly Figure[];
@@ -50,7 +50,7 @@ export interface Sight extends Given {
   readonly labelOf: LabelOf;
 }
 
-export function sightOf(given: Given): Sight {
+export function sceneOf(given: Given): StageScene {
   const { host, picture, moment, calls, choice } = given;
   const places = placesOf(moment.members, host.seats, host.room);
   const figures = figuresOf(moment, places, picture.live.marks);

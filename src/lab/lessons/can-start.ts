@@ -4,7 +4,7 @@ import { isOfLesson } from '../model/rule-prefix.ts';
 import * as text from './texts/lessons/hindrance.ts';
 
 /** Why no lesson can begin now. Null: one can. */
-export function hindranceOf({ phase, status, nodes, rules, test }: PageView): string | null {
+export function whyCannotStart({ phase, status, nodes, rules, test }: PageView): string | null {
   const voters = status.members.filter(({ kind }) => kind === 'voter').map(({ name }) => name);
   if (phase === 'starting' || phase === 'joining' || hasEnded(phase)) return text.noCluster;
   const running = status.members.filter(({ name }) => !isAway(stateOf(nodes, name)));

@@ -1,13 +1,13 @@
 import type { LitElement, ReactiveController } from 'lit';
 
 /** Tells whether a component is in the visible part of the page. */
-export class InSight implements ReactiveController {
+export class VisibilityObserver implements ReactiveController {
   value = false;
   readonly #observer: IntersectionObserver;
 
   constructor(
     private readonly host: LitElement,
-    onChange: (isInSight: boolean) => void,
+    onChange: (isVisible: boolean) => void,
   ) {
     this.#observer = new IntersectionObserver((entries) => {
       this.value = entries.at(-1)?.isIntersecting === true;
