@@ -1,6 +1,6 @@
 /**
- * What an add-on imports from the library, besides the public types. `seam/seam.ts` has the interface. The values here are
- * small and pure, because the add-on's bundle gets a copy of each. The package does not export this module.
+ * The library's exports for add-ons, in addition to the public types. `seam/seam.ts` has the interface. The values here
+ * are small and pure, because the add-on's bundle gets a copy of each. The package does not export this module.
  */
 
 export { SEAM, SEAM_ADDITIONS } from './seam/seam.ts';

@@ -45,7 +45,10 @@ export class GuestRuntime implements ActionContext {
     seam.listen(RESPONSE_TOPIC, (response: ExecutorResponse) => this.caller.onResponse(response));
   }
 
-  /** The guest knows its rights now. Its former member may have lost requests. */
+  /**
+   * Called when a member admits the guest. Applies the guest's permissions, and resends the pending calls, which the
+   * previous member may have lost.
+   */
   #onWelcome(isOtherOrigin: boolean): void {
     if (isOtherOrigin) this.caller.onRestore();
     this.views.dropForbiddenScopes(this.seam);

@@ -147,7 +147,7 @@ export class MemberRuntime implements MemberContext {
     const isWaiting = this.#isWaitingForExecutor;
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
     this.views.confirmation.retry();
-    // Until a read has returned, this tab may not have measured how long a response takes.
+    // Count the executor's silence only after a read has returned. Before that, the round-trip time may be unknown.
     const mayJudge = this.cluster.status.hasQuorum && caller.recentRevision.value !== null;
     election.onTick(isWaiting && mayJudge);
     caller.recentRevision.renew();

@@ -4,7 +4,7 @@ import type { AnyActionsOptions } from './common/context.ts';
 const OPTION_NAMES = ['version', 'actions', 'args', 'timeoutMs', 'deadlineMs', 'onTimerError'];
 const MAX_DURATION_MS = 3_600_000;
 
-/** What is wrong with the options of `withActions`. Null: nothing. An app without types can pass anything. */
+/** Validates the options of `withActions` at runtime. Returns a description of the problem, or null. */
 export function problemOf(options: AnyActionsOptions): string | null {
   const unknownOption = checkNames(options, OPTION_NAMES);
   if (unknownOption !== null) return unknownOption;

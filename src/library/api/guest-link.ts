@@ -9,7 +9,7 @@ export interface GuestLink {
 
 /** The address has `ADDRESS_LENGTH` characters, and the token has 22. A pasted link may end with punctuation. */
 const WHOLE = /^([\w-]{65})([\w-]{22})[^A-Za-z0-9]*$/;
-/** An app may use the name `g` in its own fragment, but is unlikely to give it such a long value. */
+/** Matches a value long enough to be a guest link, even a damaged one. A short `g` value may be the app's own. */
 const RESEMBLES = /^[\w-]{40}/;
 
 export function linkOf({ address, token }: GuestLink): string {

@@ -16,7 +16,7 @@ export function redactLinks(text: string): string {
   return text.replace(new RegExp(LINK, 'gi'), '$1$2redacted');
 }
 
-/** What remains of a page's fragment without its links, such as a route. It is empty, or starts with `#`. */
+/** Removes the links from a fragment, and keeps the rest, such as a route. The result is empty or starts with `#`. */
 export function withoutLinks(fragment: string): string {
   // Also removes the punctuation that may follow a pasted link.
   const pattern = new RegExp(String.raw`${LINK}(&(?:amp;)?|[^\w#/]*$)?`, 'gi');

@@ -36,7 +36,7 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * true.
    */
   readonly relay?: boolean | undefined;
-  /** The location of the node's worker, if the bundler does not put it beside the library. */
+  /** The location of the node's worker, if the bundler does not put it next to the library. */
   readonly worker?: WorkerSource | undefined;
   /**
    * Where this tab's member stores its data: `indexeddb`, the default, or `opfs`, which commits single writes faster but

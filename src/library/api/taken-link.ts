@@ -11,9 +11,9 @@ export interface TakenLink {
   readonly link: string;
   /** A `localStorage` key that exists until the browser signs out of the link's room. */
   readonly signIn?: string;
-  /** The tab has opened the link's room. */
+  /** True once the tab has opened the link's room. */
   readonly isUsed?: true;
-  /** The app that has opened it. Release 0.6.0 did not store this. */
+  /** The app that opened the link. Release 0.6.0 did not store this. */
   readonly app?: string;
 }
 
@@ -39,8 +39,8 @@ export function takeLink(): string {
     store(sessionStorage, { link });
     page[PAGE_LINK] = isIntact(link) ? undefined : link;
   } catch {
-    // A member's browser remembers its room, but a guest would lose it on reload. Guest links can be revoked, so they
-    // may stay in the address.
+    // Storage is unavailable, so leave a guest link in the URL, or a reload would lose the room. This is acceptable
+    // because guest links can be revoked. A member's browser remembers its room without the link.
     if (link.startsWith('#g=')) return link;
     page[PAGE_LINK] = link;
   }
@@ -78,13 +78,13 @@ export function onLinkOpened(
   if (taken !== null) store(tabStorage, { ...taken, isUsed: true, app, ...(isStored(signIn) && { signIn }) });
 }
 
-/** A reload must not lead back to a room that the tab has left. `part`: only a link that contains this is forgotten. */
+/** Forgets the tab's link if it contains `part`, so that a reload does not reopen a room that the tab has left. */
 export function forgetTakenLink(tabStorage: HintStorage<TabKey>, part = ''): void {
   if (page[PAGE_LINK]?.includes(part) === true) page[PAGE_LINK] = undefined;
   if (takenLinkWith(tabStorage, part) !== null) tabStorage.removeItem(TAKEN_LINK_KEY);
 }
 
-/** The tab has left the link's room for a new one of this app. */
+/** Forgets the tab's link after the app creates a new room, unless another app opened that link. */
 export function onRoomCreated(tabStorage: HintStorage<TabKey>, app: string): void {
   if ((takenLinkWith(tabStorage, '')?.app ?? app) === app) forgetTakenLink(tabStorage);
 }
@@ -100,7 +100,7 @@ function storedLink(): string {
     if (!isSignedOut && !isAbandoned) return taken.link;
     sessionStorage.removeItem(TAKEN_LINK_KEY);
   } catch {
-    // A blocked storage has no link.
+    // If storage is blocked, treat it as empty.
   }
   return '';
 }

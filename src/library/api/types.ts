@@ -32,7 +32,10 @@ export interface StartAnewOptions {
 }
 
 export interface JoinOptions {
-  /** The tab joins even if the other side lacks writes of this browser. `rollbacks()` then has them. The default is false. */
+  /**
+   * If true, the tab joins even if the other side lacks some of this browser's writes, which remain available from
+   * `rollbacks()`. The default is false.
+   */
   readonly dropWrites?: boolean;
 }
 
@@ -56,7 +59,7 @@ export interface InviteOptions extends Partial<Rights>, CallOptions {
    * throw `invalid`. The guest can see the name.
    */
   readonly name?: string | undefined;
-  /** For your own use. Actions and the guest see it. */
+  /** An app-defined label, visible to actions and to the guest. */
   readonly label?: string | undefined;
   /** The expiry time, on the clock of the cluster's `now()`. By default, the invitation lasts until it is revoked. */
   readonly expiresAt?: number | undefined;
@@ -150,7 +153,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
     readonly id: string;
     /** Whether `tabraft keep` or the `keeper` option opened the room. Apps should not count such a tab as a user. */
     readonly isKeeper: boolean;
-    /** `openGuest` has opened the room in this tab. */
+    /** True if this tab opened the room with `openGuest`. */
     readonly isGuest: boolean;
   };
   /** Makes a guest's link, `#g=…`, with only these rights. Append it to your page's URL. `openGuest` opens it. */

@@ -74,7 +74,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #pageLife: PageLife;
   readonly #stopListening: () => void;
   #isDeleted = false;
-  /** The start has found that the browser has lost the data that it once had of this room. */
+  /** True if startup found that the browser has lost its stored replica of this room. */
   #wasCopyLost = false;
 
   /** Resolves once this tab's node runs, whether or not another tab can be reached. */
@@ -219,7 +219,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    */
   async startAnew(options?: StartAnewOptions): Promise<void> {
     const choice = choiceOf(options);
-    // A call is named after the advice that it follows. The status advises only the default choice, `join`.
+    // Recovery calls are named after the matching `status.advice`. Only the default choice, `join`, has such advice.
     await this.#recover(choice === 'join' ? 'start-anew' : choice, (deps) => startAnew(deps, choice));
   }
 
@@ -230,7 +230,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   async joinOtherSide(options?: JoinOptions): Promise<void> {
     const dropsWrites = dropsWritesOf(options);
     const name = dropsWrites ? 'drop-writes' : 'join-other-side';
-    // The side that the tab has just left may still be open, and the second click must not take it back there.
+    // Ignore a double click. The side that the tab has just left may still be open, and a second call would rejoin it.
     if (this.status.advice === name || !this.#recovery.isDoubleClick(name))
       await this.#recover(name, (deps) => joinOtherSide(deps, dropsWrites));
   }
@@ -247,7 +247,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     });
   }
 
-  /** Runs recovery calls one at a time. If an advised call fails, that advice pauses, except after `newer-copy`. */
+  /**
+   * Runs recovery calls one at a time. If a call that `status.advice` recommended fails with anything but `newer-copy`,
+   * that advice is withheld for a while.
+   */
   #recover(name: CallName, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
     return this.#recovery.run(name, this.status.advice === name, () => this.#runRecovery(operation));
   }

@@ -30,7 +30,7 @@ export class CatalogRepair<V> {
     await this.#returnToPredecessor(run);
   }
 
-  /** Unlike the check of `Redirects`, this works without `localStorage`. */
+  /** Removes the catalog's redirect from this room, if any. Unlike `Redirects`, this does not need `localStorage`. */
   async #undoRedirect(): Promise<void> {
     const { catalog, supervisor } = this.tab;
     const { secret } = supervisor.keys;
@@ -50,7 +50,7 @@ export class CatalogRepair<V> {
     // The callback runs before the old room's node starts. `null` names no member to run. `false` wipes no data.
     await supervisor.moveTo(keys, null, async (last) => {
       await last.end(false);
-      // The browser has also noted the successor in `localStorage`.
+      // Also clear the record of the successor in `localStorage`.
       new Lineage(setup.platform, keys.clusterId).setSuccessor(null);
       await catalog.undoRedirect(former.secret);
       await catalog.remember(former.secret);

@@ -222,8 +222,8 @@ function quorumStateOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
 
 /**
  * Whether the member is reachable in a tab that stays open. `ending` lists those whose tab is closing, or is closed
- * while another tab runs them. Each tab's presence entries should vanish with it. Without a quorum they cannot be
- * deleted, so this tab hides them by this test.
+ * while another tab runs them. Without a quorum, a closed tab's presence entries cannot be deleted, so this check is
+ * used to hide them.
  */
 function isReached(run: RoomRun | null, member: string): boolean {
   const { members = [], voting } = run?.status ?? {};

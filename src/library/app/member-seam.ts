@@ -62,7 +62,9 @@ export function createMemberSeam<V>(
       const memberId = page === topics.page ? supervisor.run?.memberId : peerAt(page)?.memberId;
       return supervisor.run?.status?.members.find(({ id }) => id === memberId)?.name ?? null;
     },
-    /** A page that is silent for longer is blocked. A crashed one would have become unreachable by then. */
+    /**
+     * How long a reachable page may be silent before it counts as blocked. A crashed page becomes unreachable sooner.
+     */
     patienceMs() {
       const electionTimeoutMs = electionTimeoutOf(supervisor.run?.status ?? null);
       return Math.max(MIN_SILENCE_MS, SILENCE_TIMEOUTS * electionTimeoutMs) + SILENCE_MARGIN_MS;
@@ -73,7 +75,10 @@ export function createMemberSeam<V>(
     readSet: (copy, inFlight) => new ReadSet(copy, inFlight),
     commit: (instructions, place) => data.commit(instructions, data.startOwnTimeout(), place),
     takeClaim: () => data.calls.claims.take(),
-    /** The page waits for a commit of this tab. A leader would otherwise tell it only with the next tick. */
+    /**
+     * Notifies the page's node of a commit immediately, because the page is waiting for it. Otherwise the leader would
+     * wait until the next tick.
+     */
     pushCommitTo(page) {
       const member = peerAt(page)?.memberId;
       if (typeof member === 'string') data.calls.node?.post({ type: 'supply', member: member as MemberId });

@@ -71,8 +71,8 @@ export async function forgetLeftRoom(
   const catalog = platform.openCatalog(app);
   await eraseRollbacks(platform, app, clusterId);
   await catalog.forget(secret);
-  // A tab may have joined meanwhile. It stores its replica before its entry, so this finds it if that entry was
-  // deleted.
+  // Check again, and restore the catalog entry if another tab has joined meanwhile. A joining tab stores its replica
+  // before its entry, so if its entry was just deleted, this check finds its replica.
   if (await platform.hasReplica(clusterId)) await catalog.remember(secret);
 }
 

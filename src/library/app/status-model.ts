@@ -22,7 +22,7 @@ const SETTLING_MS = 3000;
  * An election that takes this many of the shortest election timeouts has stalled. That allows at least three attempts.
  */
 const ELECTION_TIMEOUTS = 6;
-/** A voter that reloads is back within this time. Only then is the user advised to act. */
+/** How long an outage lasts before the user is advised to act. This leaves time for a voter to reload. */
 const LONG_OUTAGE_MS = 10_000;
 
 const PAUSED = 'This tab pauses while it is hidden, because its browser suspends hidden tabs.';
@@ -110,9 +110,10 @@ export class StatusModel<V> {
   update(): void {
     if (this.#current.phase === 'closed') return;
     const { run, isClosed } = this.deps.tab.supervisor;
-    // A failed connection is one to a page that the signaling server lists, so none counts without that server.
+    // Count failed connections only while signaling is connected, because they refer to pages that the server lists.
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
-    // A tab that leaves is removed and then stops. Its user asked for that, and needs no message about it.
+    // A closing tab keeps its last status. Its removal and shutdown were requested, so they are not reported as
+    // problems.
     const next = isClosed
       ? { ...this.#current, message: this.#waitMessage() ?? this.#current.message }
       : this.#compute(this.#settlesInMs <= 0);

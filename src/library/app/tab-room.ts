@@ -54,8 +54,8 @@ export class TabRoom {
   onOpened({ clusterId, roomId }: ClusterKeys, asked: string | null): void {
     const { tabStorage } = this.platform;
     tabStorage.setItem(this.#key, roomId);
-    // If this browser's id in the room is in `localStorage` now, the tab keeps
-    // the link for reloads only until it is gone. So another tab's deletion of the room drops the link too.
+    // Tie the stored link to this browser's id for the room in `localStorage`, if there is one. Deleting the room in
+    // another tab removes that id, which invalidates the link too.
     if (asked !== null) onLinkOpened(tabStorage, asked, STORAGE_KEYS.selfId.key(clusterId), this.app);
   }
 
@@ -74,7 +74,7 @@ export class TabRoom {
     setCopyFlags(browserStorage, this.app, keys, false);
     new PendingRooms(this.platform, this.app).remove(keys.secret);
     forgetTakenLink(tabStorage, keys.secret);
-    // This is the highest version of the app's actions that the tab has seen. Its next room may have a lower one.
+    // Forget the highest actions version that the tab has seen, because its next room may use a lower one.
     tabStorage.removeItem(STORAGE_KEYS.seenVersion.key(`actions/${this.app}`));
     if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
   }

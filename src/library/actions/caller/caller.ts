@@ -30,9 +30,9 @@ import { RecentRevision } from './recent-revision.ts';
 
 /** A call is sent to at most this many executors, because it may be blocking them with an endless loop. */
 const MAX_EXECUTORS = 4;
-/** A request may travel this slowly on a shared line, so a large one gets more ticks before it counts as lost. */
+/** The slowest transfer rate assumed for a request. A larger request is given more ticks before it is resent. */
 const MIN_CHARS_PER_TICK = 16 * 1024;
-/** A request ends with the call that reaches this length. That call can then commit while the next ones travel. */
+/** Requests are split at about this length, so that earlier calls can commit while later ones are still in transit. */
 const REQUEST_CHARS = 16 * 1024;
 
 const IN_DOUBT =
@@ -50,7 +50,7 @@ export class ActionCaller {
   readonly recentRevision: RecentRevision;
   readonly #opening: string;
   #lastNumber = 0;
-  /** Null: this tab knows of no executor yet, so it has sent nothing. */
+  /** The executor's page id. Null if no executor is known yet, in which case nothing has been sent. */
   #executorPage: string | null = null;
   /** The executor that was last told of this guest's newer version. */
   #announcedTo: string | null = null;
@@ -58,7 +58,8 @@ export class ActionCaller {
   #sentUpTo = 0;
   #isSendPlanned = false;
   /**
-   * How often this tab has asked since it resent its calls, one of them ended, or the executor confirmed the oldest.
+   * Counts calls of `ask`. It is reset when calls are resent, a call ends, or the executor confirms that it has
+   * received the oldest call.
    */
   #unconfirmedAsks = 1;
   /** Default timeouts count from the last executed call, or from the last progress of the tab's transfers. */
@@ -119,13 +120,14 @@ export class ActionCaller {
       this.#progress.onAdvanced();
     }
     const executor = executorOf(context);
-    // This goes first, because `outdated` says that a call has had no effect.
+    // Reject the calls that may have been executed before checking the version, because the `outdated` error would tell
+    // the app that they had no effect.
     this.#failInDoubt(executor?.collected ?? 0);
     const outdated = reviewVersion(context);
     if (outdated !== null) this.fail('outdated', outdated);
     const isReplaced = (executor?.page ?? null) !== this.#executorPage;
     if (isReplaced) this.#switchTo(executor);
-    // A call that has ended makes room in the window.
+    // A new executor needs all pending calls. A finished call frees space in the send window for more.
     if (isReplaced || hasEnded) this.#sendIfPending();
   }
 
@@ -155,13 +157,18 @@ export class ActionCaller {
     this.#send({ wantsResponse: false });
   }
 
-  /** The path to the executor has changed, so requests may be lost. */
+  /**
+   * Resends the pending calls. Call this when the path to the executor changes, because requests may have been lost.
+   */
   resend(): void {
     this.#sentUpTo = 0;
     this.#sendIfPending();
   }
 
-  /** A backup may have the effect of a call, and has no receipt. So a call that was sent must not be sent again. */
+  /**
+   * Rejects all sent calls after the room is restored from a backup. The backup may include their effects but has no
+   * receipts, so resending them could execute them twice.
+   */
   onRestore(): void {
     const lastSent = this.#lastNumberWhere(({ since }) => since !== null);
     this.fail('session-expired', RESTORED, lastSent);
@@ -173,7 +180,7 @@ export class ActionCaller {
     if (error !== undefined) this.fail(error.code as ErrorCode, error.message, last);
   }
 
-  /** Null: the cluster was closed. */
+  /** Rejects all pending calls with `error`, or with `closed` if it is null. */
   end(error: ClusterError | null): void {
     this.fail(error?.code ?? 'closed', error?.message ?? 'This cluster was closed.');
   }
@@ -198,21 +205,26 @@ export class ActionCaller {
       throw failed('overloaded', `This tab has ${maxCalls} pending actions.`);
   }
 
-  /** Null: this tab is a member, or a guest that may call the action as far as it knows. */
+  /**
+   * Returns the error that prevents this guest from calling the action. Null if none is known, or this tab is a member.
+   */
   #refusalOfGuest(action: string): ClusterError | null {
     const { seam, mirror } = this.context;
     if (seam.kind === 'member') return null;
     const refusal = seam.refusal({ action });
     if (refusal !== null) return refusal;
-    // A member with a newer version becomes the executor. A guest cannot.
+    // A guest cannot become the executor, so its calls fail if its version is newer than the room's.
     const isNewer = mirror.items.has(VERSION_KEY) && standingOf(this.context) === 'newer';
     if (isNewer) this.#announcedTo = null;
-    // An outdated guest needs new code in any case, and is told that.
+    // Outdated guests are excluded here, so that they get the `outdated` error instead.
     const isStalled = seam.lacksExecutor() && standingOf(this.context) === 'current';
     return isNewer || isStalled ? failed('older-tabs', describeOlderMembers(this.context)) : null;
   }
 
-  /** A guest may call before it knows its rights. Nothing was sent then, so the remaining calls can get new numbers. */
+  /**
+   * Rejects the disallowed calls that a guest made before it knew its permissions. No call has been sent yet, so the
+   * remaining ones can be renumbered to close the gaps.
+   */
   #dropRefused(): void {
     const calls = [...this.pending.values()];
     this.#lastNumber -= calls.length;
@@ -230,7 +242,7 @@ export class ActionCaller {
     }
   }
 
-  /** The earlier calls fail too, because calls end in order. */
+  /** Rejects the call and all earlier ones, because calls must settle in order. */
   #onTimeout(call: PendingCall): void {
     const { hasQuorum, message } = this.context.cluster.status;
     const text = `The action timed out. ${message ?? ''}`.trim();
@@ -248,7 +260,10 @@ export class ActionCaller {
     });
   }
 
-  /** A deleted receipt may have shown that these calls were executed. So no executor runs them, or responds. */
+  /**
+   * Rejects the calls whose receipt may have been deleted. The executor cannot tell whether they have already run, so
+   * it neither runs nor answers them.
+   */
   #failInDoubt(deletedReceiptsUpTo: number): void {
     if (this.context.mirror.items.has(RECEIPTS_PREFIX + this.#opening)) return;
     const upTo = this.#lastNumberWhere(({ since }) => since !== null && since < deletedReceiptsUpTo);
@@ -275,7 +290,7 @@ export class ActionCaller {
     return [...this.pending.values()].findLast(matches)?.number ?? 0;
   }
 
-  /** The calls of one task share a request. */
+  /** Schedules a send, so that all calls made in the current task share one request. */
   #planSend(): void {
     if (this.#isSendPlanned) return;
     this.#isSendPlanned = true;
@@ -346,7 +361,7 @@ export class ActionCaller {
     const [oldest] = ended;
     if (oldest === undefined) return false;
     const { seam, mirror } = this.context;
-    // The message that has brought the receipt also covers the writes of its calls.
+    // The mirror update that delivered the receipt also covers the calls' writes, so pass on its changed keys.
     const written =
       revision > 0 ? seam.untilShown(revision, dueAt(oldest.deadline), mirror.changedInRoom) : null;
     const shown = Promise.all([this.showChange('calls-ended'), written]);

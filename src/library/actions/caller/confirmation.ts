@@ -69,7 +69,7 @@ export class MirrorConfirmation {
   #onProbeEnd(error: ClusterError | null): void {
     if (this.context.seam.failure() !== null) return;
     this.#probe = null;
-    // A guest at its limit of watches gets no probe. `retry` starts the next one.
+    // A probe fails if a guest has reached its watch limit. `retry` starts another probe later.
     if (error !== null) return;
     this.#finishedRound += 1;
     this.#probeIfNeeded();

@@ -2,7 +2,7 @@ import type { Deadline, Invocation, Write } from '../../addon.ts';
 
 /** A call of this tab, from `run` until its receipt is in the tab's copy or it has failed. */
 export interface PendingCall {
-  /** It does not change once the call is sent. */
+  /** The call's sequence number. It is fixed once the call has been sent. */
   number: number;
   /** Its position among this tab's writes and actions. 0 in a guest, which has only actions. */
   readonly order: number;

@@ -22,7 +22,7 @@ const PREDICTION_MS = 0;
 /** The predicted writes of actions by key, each with the `order` of its call. */
 export type PredictedWrites = Map<string, Write & { readonly order: number }>;
 
-/** Runs this tab's pending calls on its mirror, to learn what they will probably write. Nothing of that is stored. */
+/** Runs this tab's pending calls on its mirror, to predict their writes. Predicted writes are never stored. */
 export class Predictor {
   /** The scopes that predictions have read outside the views, by `scopeId`. The mirror should have them. */
   readonly readScopes = new Map<string, KeyScope>();
@@ -132,7 +132,7 @@ function prefixAround({ from, to }: KeyRange): string {
     return end === null || (to !== null && to <= end);
   };
   let prefix = from;
-  // The empty prefix has no end, so this stops there at the latest.
+  // The loop terminates, because the empty prefix covers every range.
   while (!coversRange(prefix)) prefix = prefix.slice(0, -1);
   return prefix;
 }

@@ -29,7 +29,7 @@ export class RecentRevision {
     private readonly onConfirmed: () => void,
   ) {}
 
-  /** Null: the tab's copy may be too old. */
+  /** The recent revision, or null if the leader has not confirmed one recently enough. */
   get value(): number | null {
     if (this.#confirmed === null || this.#age > MAX_AGE) return null;
     return Math.max(this.#confirmed.revision, this.context.mirror.revision);
@@ -43,8 +43,8 @@ export class RecentRevision {
   }
 
   /**
-   * Treats a guest's next mirror message as the confirmation, because a member consults the leader when it admits a
-   * guest or starts a watch.
+   * Treats a guest's next mirror message as confirmation of a recent revision. This is safe because a member consults
+   * the leader when it admits a guest or starts a watch.
    */
   expectFromMirror(): void {
     this.#expectedOn = this.context.seam.clock.deviceNow();
@@ -53,7 +53,7 @@ export class RecentRevision {
   onMirror(): void {
     if (this.#expectedOn === null) return;
     const wasMissing = this.value === null;
-    // `value` adds the mirror's revision.
+    // Revision 0 is enough here, because `value` returns at least the mirror's revision.
     this.#confirmed = { revision: 0, askedOn: this.#expectedOn };
     this.#expectedOn = null;
     if (wasMissing) this.onConfirmed();
@@ -76,15 +76,18 @@ export class RecentRevision {
     const items = await seam.read([EXECUTOR_KEY], { consistency, timeoutMs: READ_MS }).catch(() => null);
     this.#isAsking = false;
     if (items === null) return;
-    // The node may have caught up only for this read.
+    // The read may have made the node catch up, so refresh the mirror again.
     mirror.watch.ask();
-    // The executor's record is newer than all receipts that have been deleted.
+    // Use the revision of the executor's record, which is higher than that of any deleted receipt.
     const [record] = items;
     this.#confirmed = { revision: record?.revision ?? 0, askedOn };
     this.onConfirmed();
   }
 
-  /** Uses the wall clock, because the monotonic clock may stop while the device sleeps. */
+  /**
+   * The age of the confirmation, as a fraction of `receiptAgeMs`. It uses the wall clock, because the monotonic clock
+   * may stop while the device sleeps.
+   */
   get #age(): number {
     const askedOn = this.#confirmed?.askedOn ?? -Infinity;
     const { clock, limits } = this.context.seam;

@@ -15,7 +15,7 @@ interface OpenView extends ViewParts {
   /** Null: the view predicts only actions. */
   readonly pendingWrites: MemberSeam['pendingWrites'] | null;
   stopListening: (() => void) | undefined;
-  /** The round of `MirrorConfirmation` that ends `stale`. */
+  /** The view is `stale` until this round of `MirrorConfirmation` has finished. */
   round: number;
 }
 
@@ -78,7 +78,8 @@ export class ActionViews {
     this.#index.add(scope, view);
     this.#unsettled.add(view);
     this.#areScopesOutdated = true;
-    // The views that a member opens together share one update. A guest has few, and must know at once if one is forbidden.
+    // A member batches the scope updates of views that open together. A guest updates immediately, because it has few
+    // views and a forbidden one must fail at once.
     if (seam.kind === 'guest') this.updateScopes();
     else void Promise.resolve().then(() => this.#updateOutdatedScopes());
     view.round = this.confirmation.request();
@@ -116,7 +117,7 @@ export class ActionViews {
     const { readScopes } = this.#predictor;
     this.#areScopesOutdated = false;
     if (seam.kind === 'guest') {
-      // One forbidden scope would end the mirror's watch.
+      // Drop forbidden scopes first, because a single one would end the mirror's entire watch.
       for (const view of this.#open) {
         const error = seam.refusal(view.scope);
         if (error === null) continue;
@@ -172,7 +173,10 @@ export class ActionViews {
     };
   }
 
-  /** During a refresh, the predictions of the actions may not fit the mirror. */
+  /**
+   * Shows pending writes in a view. If a refresh is running, this is left to the refresh, because the predictions may
+   * not match the mirror until it finishes.
+   */
   #showWrites(view: OpenView): void {
     if (this.#refreshing !== null) void this.refresh('write-changed');
     else if (this.#open.has(view)) this.#show(view);
@@ -234,7 +238,8 @@ export class ActionViews {
     const last = view.getSnapshot();
     const wasConfirmed = last.loaded && !last.stale;
     const stale = !wasConfirmed && !this.confirmation.isConfirmed(view.round);
-    // The cache may be ahead of the mirror. A confirmed state replaces it even then, because the room may have been restored.
+    // Keep showing cached entries while they are newer than an unconfirmed mirror. A confirmed mirror always replaces
+    // them, because the room may have been restored from a backup.
     if (seam.kind === 'guest' && stale && !last.loaded && mirror.revision < last.revision) return;
     if (seam.kind === 'guest' && (!last.loaded || view.items.isTouched))
       seam.cache?.save(view.scope, mirror.stateOf(view.scope));

@@ -20,7 +20,7 @@ export interface OpenActionScope {
   readonly tx: ActionScope<unknown>;
   /** The action's writes and timers so far, by key. Nothing else sees them until the action has returned. */
   readonly writes: ReadonlyMap<string, Write>;
-  /** What each of these timers will run, by its id. */
+  /** The action and arguments of each timer that this run has set, by timer id. */
   readonly timers: ReadonlyMap<string, Invocation>;
   /** Completes `writes` once the action has returned. Rejects if the action still writes. */
   readonly finish: (result: unknown) => Promise<void>;
@@ -51,7 +51,7 @@ export function openActionScope(
       throw invalid('The timer', 'expected a time in at, and a list in args');
     const invocation = invocationOf(context, action, args);
     checkTimerId(id);
-    // Timers in the past would go before all calls, and could starve them.
+    // Clamp the timer's time to `now`. Timers in the past would run before all calls, and could starve them.
     const { caller, invitation, now } = facts;
     const write = writeOfTimer(id, { invocation, at: Math.max(at, now), caller, invitation });
     check('The timer', seam.checkText(write.val));
@@ -75,7 +75,10 @@ export function openActionScope(
   return { tx, writes: scope.writes, timers, finish: scope.finish, end: scope.end };
 }
 
-/** A guest may choose the keys that an action uses, and the library's own keys hold the secrets of invitations. */
+/**
+ * Throws for a reserved key. Reserved keys hold invitation secrets, and a guest's arguments may determine which keys an
+ * action accesses.
+ */
 function unreserved(key: string): string {
   if (typeof key === 'string' && key.startsWith(RESERVED))
     throw invalid('key', 'expected a key that is not reserved');

@@ -17,7 +17,7 @@ export const TICK_MS = 1000;
 
 export type AnyActionsOptions = ActionsOptions<ActionMap<unknown>>;
 
-/** What the parts of one opening's actions share, in a member or in a guest. */
+/** The state shared by the components of the actions add-on, for one open cluster or guest. */
 export interface ActionContext {
   readonly cluster: Pick<Cluster, 'self'> & {
     readonly status: Pick<Cluster['status'], 'hasQuorum' | 'message'>;
@@ -25,7 +25,7 @@ export interface ActionContext {
   readonly seam: Seam;
   /** The reserved keys of actions, the keys of the views, and those that predictions read. All are at one revision. */
   readonly mirror: Mirror;
-  /** A later call of `withActions` replaces them. */
+  /** The options from the latest call of `withActions`. */
   options: AnyActionsOptions;
 }
 

@@ -1,4 +1,4 @@
-/** The name and the arguments of an action, on their way from the caller to the action's function. */
+/** Validates, serializes and parses the name and arguments of an action call. */
 
 import type { Invocation } from '../../addon.ts';
 import type { Schema, SchemaResult } from '../../index.ts';
@@ -11,7 +11,7 @@ export type ActionFunction = AnyActionsOptions['actions'][string];
 export function invocationOf(context: ActionContext, action: string, args: readonly unknown[]): Invocation {
   functionOf(context, action);
   const given = [...args];
-  // JSON would turn an omitted argument into null.
+  // Drop trailing `undefined` arguments, which JSON would turn into null.
   while (given.length > 0 && given.at(-1) === undefined) given.pop();
   return { action, args: jsonOf(context, `The arguments of "${action}"`, given) };
 }
@@ -24,7 +24,10 @@ export function functionOf({ options }: ActionContext, action: string): ActionFu
   return found.bind(actions);
 }
 
-/** What the action's function gets after `tx`: the outputs of its schemas, if it has any. `rethrow` gets what a schema throws. */
+/**
+ * Returns the arguments to pass after `tx`, parsed by the action's schemas if it has any. If a schema throws, the error
+ * is passed to `rethrow`.
+ */
 export async function argumentsOf(
   { options }: ActionContext,
   { action, args }: Invocation,

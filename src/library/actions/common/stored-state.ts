@@ -22,7 +22,10 @@ export const TRIALS_KEY = `${TRANSIENT_PREFIX}trials`;
 /** Lists the last calls that were in progress when their executor's page became blocked. */
 export const BLOCKS_KEY = `${TRANSIENT_PREFIX}blocks`;
 
-/** The value of `EXECUTOR_KEY`. Each commit of actions has its revision as a condition, so a former executor commits nothing. */
+/**
+ * The value of `EXECUTOR_KEY`. Every batch commits only if this key's revision is unchanged, so a replaced executor
+ * cannot commit.
+ */
 export interface ExecutorRecord {
   readonly page: string;
   /** The highest revision of a receipt that was deleted. It never falls. */
@@ -90,7 +93,7 @@ type EncodedFailure = readonly [number: number, timer: string, action: string, e
 
 const NO_RECEIPT: Receipt = { last: 0, at: 0, outcomes: {} };
 
-/** An item stays the same object until its key changes, so each value is parsed once. */
+/** Caches parsed values. An item keeps its identity until its key is written again. */
 const parsed = new WeakMap<ItemView, unknown>();
 
 function parse(item: ItemView): unknown {
@@ -134,7 +137,7 @@ export function timeSetBy({ val }: Write): number | null {
   return val === null ? null : (JSON.parse(val) as EncodedTimer).at;
 }
 
-/** The oldest is first. */
+/** Returns the stored timer failures, oldest first. */
 export function failuresIn(item: ItemView | undefined): FailedTimer[] {
   const encoded = item === undefined ? [] : (parse(item) as EncodedFailure[]);
   return encoded.map(([number, timer, action, error]) => ({ number, timer, action, error }));

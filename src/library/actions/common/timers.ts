@@ -19,7 +19,7 @@ export class TimerIndex implements MirrorTable {
   #sorted: IndexedTimer[] | null = null;
   #lastPosition = 0;
 
-  /** The earliest is first. */
+  /** The timers, earliest first. */
   get inOrder(): readonly TimerPlace[] {
     this.#sorted ??= [...this.#byKey.values()].sort(compare);
     return this.#sorted;
@@ -54,14 +54,14 @@ export class TimerIndex implements MirrorTable {
 
 /** The timers as a batch sees them: those of the index, changed by the writes so far. */
 export class BatchTimers {
-  /** By the timer's key. Null: it is deleted. */
+  /** The new time of each changed timer, by key. Null means that the timer was deleted. */
   readonly #changed = new Map<string, number | null>();
-  /** `unknown`: it has to be searched again. Null: there is no timer. */
+  /** The cached earliest timer. It is `unknown` if it must be recomputed, and null if there are no timers. */
   #first: TimerPlace | null | 'unknown' = 'unknown';
 
   constructor(private readonly index: TimerIndex) {}
 
-  /** Null: there is no such timer. */
+  /** Records a timer's new time, or its deletion if `at` is null. */
   set(key: string, at: number | null): void {
     this.#changed.set(key, at);
     const first = this.#first;
@@ -69,7 +69,7 @@ export class BatchTimers {
     else if (at !== null && at < (first?.at ?? Infinity)) this.#first = { key, at };
   }
 
-  /** Ignores a write of any other key. */
+  /** Records the write if it sets or deletes a timer. */
   noteWrite(write: Write): void {
     if (write.key.startsWith(TIMERS_PREFIX)) this.set(write.key, timeSetBy(write));
   }

@@ -43,7 +43,7 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   readonly arrivedAt: number;
   /** The id of the timer that runs the action. Null: a tab has called it. */
   readonly timer: string | null;
-  /** This run only shows the caller what will probably happen. Nothing of it is stored. */
+  /** True if this run is an optimistic update in the calling tab, whose writes are not stored. */
   readonly isPrediction: boolean;
 }
 
@@ -100,7 +100,7 @@ export interface ActionsOptions<A> {
   readonly version: number;
   /** The functions by name. Each gets `tx`, and then the caller's arguments. It may run again, so it must have no side effects. */
   readonly actions: A;
-  /** For an action, a Standard Schema of each argument. The action gets their outputs. */
+  /** One Standard Schema per argument, by action name. The action receives the schemas' outputs. */
   readonly args?: { readonly [N in keyof A]?: readonly Schema[] };
   /** How long a call of `run` may take. Default: 30,000, or 40 round trips if that is longer. */
   readonly timeoutMs?: number;

@@ -27,8 +27,9 @@ export class BatchNumbers implements NumberWatcher {
   }
 
   /**
-   * Whether the write may replace the batch's earlier write of its key. A key that is created again must get new numbers.
-   * And an action that has seen a version may rely on the next one being its own write.
+   * Whether the write may replace the batch's earlier write of the same key. It may not if it recreates a deleted key,
+   * which needs a new version and creation revision. Nor may it if an action has read the key's version, because that
+   * action may expect its own write to produce the next version.
    */
   canMerge({ key, val }: Write): boolean {
     const earlier = this.batchWrites.get(key);

@@ -17,7 +17,7 @@ const SLOW_MS = 5;
 /** The maximum number of prefixes that a batch prefetches for later actions, and the maximum size of each prefetch. */
 const MAX_PREFIXES = 8;
 const MAX_CHARS = 256 * 1024;
-/** The first reads of an action predict those of the next one. */
+/** How many of an action's reads are recorded to predict the next action's reads. */
 const MAX_NOTED_READS = 32;
 /**
  * After `LOOP_TRIPS` round trips to the worker, an action is probably reading in a loop. Each later trip prefetches, up
@@ -159,7 +159,7 @@ export class BatchReader implements Source {
     try {
       items = await this.#trip({ ...wanted, limit, maxChars: MAX_CHARS, isReversed });
     } catch {
-      // `hasFailed` reports it.
+      // `#trip` has already recorded the error in `hasFailed`.
       return;
     }
     const chars = items.reduce((sum, { key, value }) => sum + key.length + value.length, 0);

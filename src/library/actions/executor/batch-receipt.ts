@@ -36,7 +36,7 @@ export class BatchReceipt {
     const outcomeChars = JSON.stringify(this.#outcomes).length;
     this.chars = EMPTY_RECEIPT_CHARS + outcomeChars;
     this.#storedChars = item === undefined ? 0 : EMPTY_RECEIPT_CHARS + item.value.length;
-    // A deleted receipt may have shown that the call was executed.
+    // If the receipt may have been deleted, the call may already have run, so it must not run now.
     const isInDoubt = item === undefined && since < deletedReceiptsUpTo;
     this.isUsable = !isInDoubt && outcomeChars < maxOutcomeChars;
   }

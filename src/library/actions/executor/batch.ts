@@ -71,8 +71,9 @@ interface ActionRun {
 }
 
 /**
- * `full`: the batch takes no further action. `needs-commits`: the same, and the next action must not build on
- * uncommitted writes, because it is large or reads their numbers. A timer's trial needs that before and after its run.
+ * `full`: the batch accepts no more actions. `needs-commits`: in addition, the next batch must wait for all commits in
+ * flight. This is needed for an action that is large or reads the version of an uncommitted write, and before and after
+ * a timer runs in isolation (see `TimerSuspects`).
  */
 type BatchState = 'open' | 'full' | 'needs-commits';
 
@@ -93,7 +94,10 @@ export class ActionBatch {
   readonly #reads: ReadSet;
   /** Reads see this batch's writes, then those in flight, and then the tab's copy. */
   readonly #layer: WriteOverlay;
-  /** The batch keeps these writes after their commits, because its reader may have cached older values. */
+  /**
+   * A copy of the writes that were in flight when the batch began. It is kept even after they commit, because the
+   * reader may have cached older values.
+   */
   readonly #inFlight: Map<string, Write>;
   readonly #numbers: BatchNumbers;
   readonly #timers: BatchTimers;
@@ -128,7 +132,7 @@ export class ActionBatch {
     this.#startedAt = seam.clock.now();
     this.#timers = new BatchTimers(context.timers);
     for (const write of inFlight.values()) {
-      // If a timer's commit fails, nothing that came after it may succeed.
+      // Make this batch conditional on the timer writes in flight, so that it fails if their commit fails.
       if (write.key.startsWith(TIMERS_PREFIX))
         this.conditions.push({ op: 'ASSERT', key: write.key, val: write.val });
       this.#timers.noteWrite(write);
@@ -166,7 +170,7 @@ export class ActionBatch {
   async #serve(next: ScheduledCall, delaysTimer: boolean): Promise<void> {
     const { queue, call, arrivedAt } = next;
     const caller = this.#callers.get(queue);
-    // The receipt may show that this call was executed, so the schedule then chooses again.
+    // Read the caller's receipt first, and then let the schedule choose again: the call may already have run.
     if (caller === undefined) return this.#readCaller(queue);
     const facts = this.#factsIfInvited(queue, caller, arrivedAt);
     if (facts === null) {
@@ -210,7 +214,10 @@ export class ActionBatch {
     }
   }
 
-  /** The read of a grant becomes a condition of the commit. So no call of a guest takes effect after its revocation. */
+  /**
+   * Reads a caller's receipt and, for a guest, its grant. Both reads become commit conditions, so a guest's call cannot
+   * take effect after revocation.
+   */
   async #readCaller(queue: CallerQueue): Promise<void> {
     const { seam } = this.context;
     const { grant } = queue.header;
@@ -252,7 +259,7 @@ export class ActionBatch {
     const now = timeOf(this.context);
     const invitation = invitationAt?.(now) ?? null;
     if (invitationAt !== null && invitation === null) return null;
-    // The cluster's time may have been corrected since the arrival.
+    // Cap `arrivedAt` at `now`, because the cluster time may have been corrected since the call arrived.
     const times = { now, arrivedAt: Math.min(arrivedAt, now) };
     return { caller: header.caller, invitation, ...times, timer: null, isPrediction: false };
   }
@@ -266,7 +273,7 @@ export class ActionBatch {
     const [item] = await Promise.all([this.#layer.item(key), ...upcoming.map((each) => reader.item(each))]);
     const timer = item === undefined ? null : timerIn(item);
     const now = timeOf(this.context);
-    // The mirror may be behind the copy, so the timer may have been moved or deleted.
+    // The timer index can lag behind the replica. If the timer was moved or deleted, record that instead of firing it.
     if (timer?.at !== at || at > now) {
       this.#timers.set(key, timer?.at ?? null);
       return;
@@ -288,7 +295,8 @@ export class ActionBatch {
     const { suspects, lostRuns } = this.executor;
     const { action } = invocation;
     const standing = suspects.standingOf(id, facts.arrivedAt);
-    // The commit that begins a trial counts as the timer's, so the timer fails if the cluster keeps rejecting that.
+    // Record a trial before running a suspect timer. That commit is attributed to the timer, so the timer fails if the
+    // cluster keeps rejecting the commit.
     if (standing === 'suspect' && lostRuns.errorOf(id, action) === null) {
       this.#write(suspects.beginTrial(id));
       this.runIds.push(id);
@@ -299,13 +307,16 @@ export class ActionBatch {
     const run = standing === 'guilty' ? guiltyRun(action) : await this.#attempt(id, invocation, facts);
     if (run !== null && standing !== 'trusted') {
       this.#write(suspects.endTrial(id));
-      // An action that blocked the page before this commit would leave the blame on the timer.
+      // Commit the end of the trial first. Otherwise, if the next action blocked the page, this timer would be blamed.
       this.state = 'needs-commits';
     }
     return run;
   }
 
-  /** A call whose commit fails runs again, and a timer must not overtake it. So its receipt becomes a condition. */
+  /**
+   * Makes the batch conditional on the receipts in flight. If an earlier call's commit fails, this batch fails too, so
+   * a timer cannot overtake that call's retry.
+   */
   async #dependOnCallsInFlight(): Promise<void> {
     if (this.#dependsOnCallsInFlight) return;
     this.#dependsOnCallsInFlight = true;
@@ -345,7 +356,7 @@ export class ActionBatch {
       isVoid: () => this.isBroken,
       isExcused: () => reader.isReading && reader.trips - tripsBefore <= EXCUSED_TRIPS,
     });
-    // A read that the action has not awaited still adds a condition.
+    // Wait for any reads that the action did not await, because they also add commit conditions.
     if (reader.isReading) await this.#reads.settled();
     this.#actions += 1;
 
@@ -365,7 +376,9 @@ export class ActionBatch {
     };
   }
 
-  /** The action that has just run builds on no other, so a later batch would have no more room for it. */
+  /**
+   * True if no action precedes this one in the batch or in flight, so a later batch would have no more space for it.
+   */
   get #isActionAlone(): boolean {
     return this.#actions === 1 && this.#inFlight.size === 0;
   }
@@ -378,8 +391,8 @@ export class ActionBatch {
   }
 
   /**
-   * The batch ends, because a later read of the same keys would add no condition. The action fails only if it was
-   * alone.
+   * Handles an action that makes the commit too large: it fails if it ran alone, and is postponed otherwise. The batch
+   * ends in both cases, because the action's conditions are removed, and rereading its keys would not restore them.
    */
   #dropTooLarge({ action }: Invocation, conditionsBefore: number): ActionRun | null {
     if (!this.#isActionAlone) return this.#postpone('needs-commits');

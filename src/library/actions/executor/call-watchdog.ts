@@ -17,7 +17,7 @@ const WATCH_ALL_MS = 30_000;
 export class CallWatchdog {
   /** The number of calls in this batch, by action. */
   readonly #counts = new Map<string, number>();
-  /** Null until this tab knows of an executor. */
+  /** Every call is reported to the worker until this time. Null until this tab knows of an executor. */
   #watchesAllUntil: number | null = null;
   /** Null outside of a watched call. */
   #runId: string | null = null;

@@ -7,7 +7,10 @@ export interface ArrivedCall {
   heardAt: number;
   /** The arrival in cluster time. Null until a batch examines the call, because only a batch is sure of that time. */
   arrivedAt: number | null;
-  /** The call has delayed a timer, and its caller was charged for that. It still precedes the timer when retried. */
+  /**
+   * True once the caller has been charged for the time by which this call delayed a timer. A retry of the call still
+   * runs before the timer.
+   */
   isPaid: boolean;
 }
 
@@ -18,11 +21,11 @@ export interface ArrivedCall {
  * several calls that cannot run yet, choose one of them later, and keep the early time.
  */
 export class CallerQueue {
-  /** From the newest request. `first` never falls, so a late request cannot bring back a call that has ended. */
+  /** The newest request's header. `first` never decreases, so a delayed request cannot revive a finished call. */
   header: RequestHeader;
-  /** The page that has sent that request. For a guest, it is its member's. */
+  /** The page that sent the newest request. For a guest, this is the page of the member that serves it. */
   page: string;
-  /** When that request came, by the monotonic clock. */
+  /** When the newest request arrived, by the monotonic clock. */
   heardAt = 0;
   /** The number of a call that must not run again, or -1. Later calls wait until the caller abandons it. */
   rejected = -1;
@@ -30,8 +33,8 @@ export class CallerQueue {
   isHeld = false;
   readonly #calls = new Map<number, ArrivedCall>();
   /**
-   * The calls up to this number are in a batch, or were executed. Only the receipt is certain, and each batch reads it.
-   * Null: none has read it yet.
+   * The number of the last call that is in a batch or was executed. Each batch corrects it from the receipt. Null until
+   * a batch has read the receipt.
    */
   #takenUpTo: number | null = null;
   /** When `header.first` last rose, by the monotonic clock. */
@@ -79,7 +82,7 @@ export class CallerQueue {
         isPaid: false,
       });
     }
-    // The calls behind a gap have waited for this request.
+    // If this request filled a gap, the later calls could not run until now, so they count as arriving now.
     this.#postponeArrivals(heardAt, lowestAdded);
     this.#noteWithdrawal();
   }
@@ -90,7 +93,7 @@ export class CallerQueue {
     this.#noteWithdrawal();
   }
 
-  /** Batches have been lost, so any call may have to run again. */
+  /** Resets the queue's position after failed batches, because any call may have to run again. */
   rewind(): void {
     this.#takenUpTo = null;
   }

@@ -21,7 +21,10 @@ import { isLasting } from '../common/errors.ts';
 import { deletionOf, receiptIn, writeOf } from '../common/stored-state.ts';
 
 const RETRY_MS = 1000;
-/** How long after its own takeover a leader waits to reclaim the role. The tab that replaced it may not reach it. */
+/**
+ * The minimum time between a leader's takeover and its reclaiming the executor role. The tab that replaced the leader
+ * may be unable to reach it.
+ */
 const REPLACED_MS = 10_000;
 const MAX_STALE_CHARS = 256 * 1024;
 
@@ -63,7 +66,10 @@ export class ExecutorElection {
     this.#silentTicks = 0;
   }
 
-  /** Once the stale receipts are many or large, the executor takes over from itself to delete them. */
+  /**
+   * Deletes stale receipts once they are numerous or large. Deletion is part of a takeover, so the executor takes over
+   * from itself.
+   */
   collectReceipts(page: string): void {
     const stale = this.#staleReceipts();
     const chars = stale.reduce((sum, { value }) => sum + value.length, 0);
@@ -88,7 +94,7 @@ export class ExecutorElection {
     const isLeader = cluster.status.role === 'leader';
     if (!seam.isReachable(executor.page)) return isLeader || this.#silentTicks > 1 ? 'other' : null;
     if (this.#silentTicks * TICK_MS > seam.patienceMs()) return 'blocked';
-    // A takeover while a timer is running would make that timer a suspect for blocking the executor.
+    // Do not take over while a timer may be running, or the timer would be suspected of blocking the executor.
     if (isTimerDue(this.context)) return null;
     return isLeader && seam.clock.now() > this.#tookOverAt + REPLACED_MS ? 'other' : null;
   }
@@ -115,7 +121,7 @@ export class ExecutorElection {
     this.#isTakingOver = false;
   }
 
-  /** Of two tabs that take over at once, only one succeeds. */
+  /** Builds the takeover transaction. If two tabs take over concurrently, its conditions let only one succeed. */
   #instructionsOf(page: string, reason: TakeoverReason): Instruction[] {
     const { context } = this;
     const isUnchanged = (key: string): Instruction => unchangedIn(context.mirror.items, key);

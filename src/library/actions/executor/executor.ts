@@ -68,7 +68,8 @@ export class Executor {
    */
   #claim: Claim | null = null;
   /**
-   * The mirror must have the timers of this commit before the next batch. A node that restarts gets another page id.
+   * The last successful commit. The next batch waits until the mirror reaches it, so that the timers are current.
+   * `page` detects a node restart, which changes the page id and ends this wait.
    */
   #lastCommit: { readonly page: string | null; readonly revision: number } | null = null;
   #isWorking = false;
@@ -119,14 +120,14 @@ export class Executor {
   onNewExecutor(executor: ExecutorRecord | null): void {
     this.#suspects.onNewExecutor();
     this.#watchdog.onNewExecutor();
-    // A member without actions sends its guests' calls to all pages. One of them may be what has blocked the former
-    // executor. Callers that still want theirs send them again.
+    // Discard the queued calls, because one may have blocked the previous executor: a member without the add-on
+    // broadcasts its guests' calls to all pages. Callers resend the calls that are still pending.
     if (executor?.wasBlocked === true) this.#schedule.forgetAll();
   }
 
   /**
-   * The worker keeps the time, because a browser delays the timers of a hidden page. Its next message causes a
-   * `review`.
+   * Asks the worker for a message when the next timer is due, which triggers `review`. The page's own timers are not
+   * used, because browsers throttle them in hidden pages.
    */
   #setAlarm(): void {
     const { timers, mirror } = this.context;
@@ -206,7 +207,7 @@ export class Executor {
     if (!hasEnded || batch.isBroken) this.#interrupt({ state: 'failed' });
     else if (batch.writes.size > 0) this.#commit(batch, fence);
     else if (batch.state === 'open' && batch.rejected.size === 0) return;
-    // Calls may be left.
+    // Run the loop again, because more calls may be waiting.
     this.#isWoken = true;
   }
 

@@ -2,7 +2,10 @@ import type { ClusterError } from '../../addon.ts';
 import type { MemberContext } from '../common/context.ts';
 import { failed } from '../common/errors.ts';
 
-/** Both limits exceed the three attempts that a claim may need to outlast the writes that preceded it. */
+/**
+ * How many failed commits make an action run alone, and how many failures alone make it fail. Both limits exceed three,
+ * because writes that started before a claim can still cause three conflicts.
+ */
 const MAX_SHARED_LOSSES = 4;
 const MAX_OWN_LOSSES = 5;
 /** An action without a failed commit for this long has finished elsewhere, or its caller has abandoned it. */

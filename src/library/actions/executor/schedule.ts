@@ -4,9 +4,9 @@ import type { TimerPlace } from '../common/timers.ts';
 import { CallerQueue, type ArrivedCall } from './caller-queue.ts';
 import type { TimerGate } from './timer-gate.ts';
 
-/** A caller that waits repeats its request each second. One that has been silent for this long is gone. */
+/** A queue is dropped after this long without a request. A waiting caller sends one every second. */
 const SILENT_MS = 5000;
-/** The executor keeps calls for longer, because one that has arrived in time must count. */
+/** The longer limit that applies in the executor, so that a call which arrived in time is still executed. */
 const EXECUTOR_SILENT_MS = 30_000;
 /** The maximum time by which one caller's calls may delay due timers. */
 const MAX_DELAY_MS = 1000;
@@ -132,7 +132,7 @@ export class CallSchedule {
   #arrivalOf({ heardAt }: ArrivedCall, { page, header }: CallerQueue): number {
     const { seam } = this.context;
     const time = Math.floor(seam.clusterTime() - (seam.clock.now() - heardAt));
-    // This page's own calls never wait behind its tasks.
+    // Only remote calls are backdated, because this page's own calls are never delayed in its task queue.
     const isOwn = page === seam.page() && header.grant === undefined;
     return isOwn ? time : Math.min(time, this.gate.latestArrivalOf(heardAt));
   }

@@ -36,7 +36,7 @@ export class TimerSuspects {
   watch(): void {
     const executor = executorOf(this.context);
     if (executor === null) return;
-    // An executor that is there now may begin a timer before the next tick.
+    // Add one tick, because a reachable executor may start a timer before the next check.
     const seenUpTo = this.context.seam.isReachable(executor.page) ? timeOf(this.context) + TICK_MS : 0;
     this.#dueUnderExecutor = Math.max(this.#dueUnderExecutor, executor.since ?? 0, seenUpTo);
   }
@@ -68,14 +68,17 @@ export class TimerSuspects {
     return writeOf(TRIALS_KEY, others);
   }
 
-  /** Call this before a timer's action. If no other member is open, only this browser can know that it has begun. */
+  /**
+   * Records in browser storage that a timer is about to run. If it blocks the page while no other member is open, this
+   * is the only evidence that it started.
+   */
   noteRun(at: number): void {
     if (at <= this.#hintedUpTo) return;
     this.#hintedUpTo = timeOf(this.context);
     this.context.seam.noteTimersBegun(this.#hintedUpTo);
   }
 
-  /** No commit with a trial is in flight while a batch runs, so the mirror is up to date. */
+  /** The open trials. The mirror is current for this key, because no batch runs while a write to it is in flight. */
   get #trials(): readonly string[] {
     return trialsIn(this.context.mirror.items.get(TRIALS_KEY));
   }

@@ -23,9 +23,12 @@ interface Drain {
  * when they arrived, so their calls count as arriving before the timer.
  */
 export class TimerGate {
-  /** The timers up to this cluster time need no further drain. Null: this page was not watching the timers. */
+  /**
+   * The time of the last `look`, on both clocks. Timers due by then have been handled. Null if this page was not
+   * watching the timers.
+   */
   #lastLook: { readonly time: number; readonly monotonic: number } | null = null;
-  /** The oldest is first. */
+  /** The recent drains, oldest first. */
   readonly #drains: Drain[] = [];
   /** The timers from this time on wait for the running drain. Null: none runs. */
   #heldFrom: number | null = null;
@@ -37,7 +40,7 @@ export class TimerGate {
     private readonly onChange: () => void,
   ) {}
 
-  /** When the gate needs its next `look`. A hidden page's own timer would be too late. */
+  /** The delay until `look` must be called again. The worker times it, because a hidden page's timers are throttled. */
   get nextLookInMs(): number {
     return (this.#pause?.until ?? Infinity) - this.context.seam.clock.now();
   }
@@ -56,7 +59,7 @@ export class TimerGate {
     this.#lastLook = isWatching ? { time, monotonic } : null;
     if (last === null || !isWatching) return;
     const hasSlept = time - last.time > monotonic - last.monotonic + SLEEP_MS;
-    // A page that was frozen for long must not accept all that was sent meanwhile.
+    // Look back at most `patienceMs`, so that calls sent during a long freeze are not all treated as on time.
     const timerAt = context.timers.firstAfter(Math.max(last.time, time - seam.patienceMs()));
     if (timerAt !== null && timerAt <= time && !hasSlept) void this.#drain(timerAt);
   }
@@ -85,7 +88,7 @@ export class TimerGate {
     const lateMs = timeOf(this.context) - timerAt;
     // Pause for only half of the delay, so that a series of timers can catch up.
     if (lateMs > LONG_TASK_MS) await this.#pauseFor(Math.min(MAX_PAUSE_MS, lateMs / 2));
-    // A relayed message takes a second task, after its decryption.
+    // Wait once more, because a relayed message is delivered in a second task after it is decrypted.
     await this.#afterWaitingTasks();
 
     drain.until = Math.min(drain.until, seam.clock.now());
@@ -93,7 +96,10 @@ export class TimerGate {
     this.onChange();
   }
 
-  /** The worker's response queues up behind the page's other tasks. So does the timer, in case the worker is slow. */
+  /**
+   * Resolves after the tasks already queued in the page. It waits for a worker response or, if the worker is slow, for
+   * a timer. Both are queued behind those tasks.
+   */
   #afterWaitingTasks(): Promise<unknown> {
     const { seam } = this.context;
     const response = seam.read([EXECUTOR_KEY], { consistency: 'local' }).catch(() => undefined);

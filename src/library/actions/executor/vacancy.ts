@@ -30,7 +30,7 @@ export class ExecutorVacancy {
     this.report();
   }
 
-  /** A page has taken over, or has arrived and may do so. */
+  /** Restarts the wait, because a page has become the executor, or a new page has joined and may become it. */
   reset(): void {
     this.#ticks = 0;
     this.report();

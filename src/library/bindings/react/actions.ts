@@ -8,7 +8,7 @@ import { logIfUnseen } from './unseen-errors.ts';
 export interface ActionState<Arguments extends readonly unknown[], Result> {
   /** Calls the action. A failure also goes to `error`, so a handler may ignore the promise. */
   readonly run: (...args: Arguments) => Promise<Result>;
-  /** A call has not ended yet. */
+  /** True while any call is in flight. */
   readonly pending: boolean;
   /** The last result since `run` was last called. */
   readonly result: Result | undefined;

@@ -2,10 +2,10 @@ import { useMemo, useSyncExternalStore } from 'react';
 import type { Cluster, Json } from '../../index.ts';
 import { useClient } from './context.ts';
 
-/** The cluster's time jumps when it is first known, and after sleep. A hook notices that within this time. */
+/** The maximum interval between clock checks. The cluster time jumps when it is first known, and after sleep. */
 const MAX_WAIT_MS = 250;
 
-/** What a hook returns at one time, and how long that stays true. */
+/** A hook's current value, and how long it remains valid. */
 type Reading<T> = readonly [value: T, lastsMs: number];
 
 /** The cluster's time, rounded down to a multiple of `intervalMs`. It is 0 until the time is known. */

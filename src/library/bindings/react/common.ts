@@ -1,4 +1,4 @@
-/** What `tabraft/react` and `tabraft/guest/react` both export. */
+/** The exports shared by `tabraft/react` and `tabraft/guest/react`. */
 
 export { useAction, useActions, type ActionState } from './actions.ts';
 export { useChannel, type Send } from './channel.ts';

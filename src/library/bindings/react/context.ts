@@ -37,7 +37,7 @@ export function seamOf(client: object): Partial<CommonSeam> {
   return (client as { readonly [SEAM]?: CommonSeam })[SEAM] ?? {};
 }
 
-/** An app's test may give the provider an object without a status. */
+/** Whether the client is a guest. This tolerates a test mock without a `status`. */
 export function isGuest(client: object): client is Pick<Guest, 'status' | 'ready'> {
   return 'invitation' in Object((client as Partial<Guest>).status);
 }

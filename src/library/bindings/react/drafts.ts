@@ -16,7 +16,7 @@ export type SaveText = (text: string) => PromiseLike<unknown>;
 /** Resolves with the text that was really stored. Null: that is not known. */
 export type SaveDraft = (text: string) => Promise<string | null>;
 
-/** The typed text of one field. One write is in flight at a time, and only the newest text waits for it. */
+/** The text typed into one field. Only one write is in flight at a time. When it ends, the latest text is saved. */
 export class FieldDraft {
   readonly #listeners = new Set<() => void>();
   #state: DraftState = { kind: 'none', error: null };
@@ -43,7 +43,7 @@ export class FieldDraft {
     };
   };
 
-  /** A composition has ended with a text that no change has reported yet. */
+  /** Whether an IME composition has produced text that no `change` event has reported yet. */
   isNews(text: string): boolean {
     return this.#isComposing && text !== this.#newest?.text;
   }

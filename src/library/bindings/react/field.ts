@@ -23,11 +23,11 @@ export interface FieldState {
   readonly value: string;
   /** Takes the element's event, or the new text. */
   readonly onChange: (change: FieldEvent | string) => void;
-  /** The text is not stored yet. */
+  /** True while the text is being saved. */
   readonly pending: boolean;
   /** Why the text was not saved, or why the key has no text to show. */
   readonly error: Error | null;
-  /** False: the key may have a text that this tab does not know yet. */
+  /** False until this tab has loaded the key. */
   readonly loaded: boolean;
 }
 
@@ -67,7 +67,7 @@ export function useField(key: string, options: SaveText | FieldOptions = {}): Fi
       }
       const { target, nativeEvent } = change;
       const isComposing = (nativeEvent as Partial<InputEvent> | undefined)?.isComposing === true;
-      // Some browsers report the composed word only after this event.
+      // Also read the text on `compositionend`, because some browsers report the composed word only after that event.
       const onComposed = (): void =>
         draft.isNews(target.value) ? draft.type(target.value, saveDraft, false) : draft.endComposing();
       if (isComposing) target.addEventListener?.('compositionend', onComposed, { once: true });

@@ -27,7 +27,7 @@ export function useOpening(
 ): OpeningState {
   const identity = options && identityOf(options, isNew);
   const [stored, setState] = useState<OpeningState>(OPENING);
-  // The children keep their state when the app passes the link or the id of the cluster that they have.
+  // If the new options refer to the open cluster by link or id, keep it, so that the children keep their state.
   const isNamed =
     identity !== undefined &&
     stored.names?.includes(identity) === true &&
@@ -58,9 +58,10 @@ export function useOpening(
       release();
       forgetClosed();
     };
-    // Apps write their options inline, so only the identity counts.
+    // Depend on the `identity` string, because inline options are a new object on every render.
   }, [identity]);
-  // A hidden Activity ends all other effects, but keeps the children and their cluster.
+  // Hold the cluster open with an insertion effect. A hidden `<Activity>` cleans up all other effects, but its children
+  // stay mounted and keep using the cluster.
   const { cluster, hold } = state;
   useInsertionEffect(() => {
     if (!HAS_ACTIVITY || cluster === undefined) return;
