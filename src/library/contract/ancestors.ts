@@ -3,9 +3,12 @@ import { REVISION_GAP, type BaseContent } from './fingerprint.ts';
 /** A room from which `startAnew()` led to this one. The list is stored under `ANCESTORS_KEY`, oldest first. */
 export interface Ancestor {
   readonly secret: string;
-  /** The replica from which its successor started, as tabs of 0.6.0 and older compare it. Null: it is unknown. */
+  /**
+   * The replica from which this ancestor's successor started, in the form that tabs of 0.6.0 and older compare. Null if
+   * unknown.
+   */
   readonly base: { readonly lastTerm: number; readonly lastIndex: number; readonly checksum: number } | null;
-  /** Absent: a tab of 0.6.0 or older created that successor. */
+  /** The content with which the successor started. Absent if a tab of 0.6.0 or older created the successor. */
   readonly content?: BaseContent;
 }
 

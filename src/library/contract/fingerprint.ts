@@ -19,7 +19,7 @@ export interface BaseContent extends Content {
   readonly id: string;
 }
 
-/** A history has the log of one leader up to `lastIndex`. `term` and `run` are those of the leader's mark. */
+/** States that a history contains one leader's log up to `lastIndex`. `term` and `run` come from that leader's mark. */
 export interface LeaderSpan {
   readonly term: number;
   readonly run: number;

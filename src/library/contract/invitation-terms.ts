@@ -19,7 +19,7 @@ const MAX_BYTES = {
 
 type Right = keyof typeof MAX_BYTES;
 
-/** Null: the name, the label and all rights are present and valid. */
+/** Returns an error message, or null if the name, the label and all rights are present and valid. */
 export function checkTerms(terms: Partial<Record<Right | 'name' | 'label', unknown>>): string | null {
   if (terms.name !== null && checkKey(terms.name, MAX_OWN_NAME_BYTES) !== null)
     return `name: expected a string of 1 to ${MAX_OWN_NAME_BYTES} bytes`;
@@ -43,7 +43,7 @@ function hasPrefixes(right: Right): boolean {
 
 function isNameOf(right: Right, name: unknown): boolean {
   if (typeof name !== 'string') return false;
-  // The keys of a presence start with its name and a slash.
+  // Presence keys start with the presence name and a slash, so reject names that would produce reserved keys.
   if (`${name}/`.startsWith(RESERVED)) return false;
   const isEverything = hasPrefixes(right) && name === '';
   return isEverything || checkKey(name, MAX_BYTES[right]) === null;

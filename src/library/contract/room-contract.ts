@@ -17,9 +17,9 @@ export interface RoomConfig extends NodeConfig {
 }
 
 export interface RoomStatus extends NodeStatus {
-  /** Absent: this node treats its members as servers. */
+  /** The state of voter placement. Absent if the node has no voting policy. */
   readonly voting?: VotingStatus;
-  /** Absent: all linked nodes share this one's history. */
+  /** The result of comparing replicas. Absent if all linked nodes share this node's history. */
   readonly copies?: CopiesStatus;
   /** The closed copies of this browser with writes that this node's history lacks. Absent: there are none. */
   readonly forkedSiblings?: readonly string[];
@@ -49,7 +49,10 @@ export interface CopiesStatus {
   readonly sources: readonly string[];
 }
 
-/** `yield`: the tab closes, or stands in for a closed one. `leave`: it gives up its membership. */
+/**
+ * A tab's plans. With `yield`, it gives up its vote because it is closing or is a stand-in. With `leave`, it gives up
+ * its membership.
+ */
 export const DEPARTURE_INTENTS = ['stay', 'yield', 'leave'] as const;
 export type DepartureIntent = (typeof DEPARTURE_INTENTS)[number];
 

@@ -6,7 +6,7 @@ const VERSION = 1;
 
 interface Schema extends DBSchema {
   index: { key: 'entries'; value: readonly RollbackEntry[] };
-  /** Not blobs, because WebKit cannot store those in a private window. */
+  /** Files are stored as buffers, because WebKit cannot store blobs in a private window. */
   files: { key: string; value: { readonly type: string; readonly bytes: ArrayBuffer } };
 }
 

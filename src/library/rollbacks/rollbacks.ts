@@ -63,8 +63,8 @@ export class Rollbacks {
   }
 
   /**
-   * A browser has a replica for each tab, and they must not push earlier rollbacks out. So a rollback is dropped if
-   * another one contains all of its writes.
+   * Saves a rollback, and drops any rollback whose writes are all contained in another. A browser has one replica per
+   * tab, and their duplicates would otherwise evict earlier rollbacks.
    */
   async add(
     file: RollbackFile,

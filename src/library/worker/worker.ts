@@ -6,7 +6,7 @@ import { expose } from 'comlink';
 
 if ('WorkerGlobalScope' in globalThis) {
   expose(createRoomWorker(BROWSER_ROOM_WORKER));
-  // Without a copy, the page asks for a reload when it needs another worker.
+  // If the script cannot be copied, the page asks the user to reload when it needs another worker.
   if (location.protocol.startsWith('http')) sendCopy().catch(() => undefined);
 }
 

@@ -19,7 +19,10 @@ export class AppliedWrites {
     private readonly raft: Pick<Raft, 'appliedIndex'>,
   ) {}
 
-  /** The write has happened in any case. So a node that was cut off just now responds at the deadline. */
+  /**
+   * Responds once this node has applied the write, or at the deadline. The outcome is already decided, so a node that
+   * has just been cut off still reports it.
+   */
   hold(write: HeldWrite, result: WriteResult): void {
     const { index = 0 } = result;
     if (this.raft.appliedIndex >= index || this.clock.now() >= dueAt(write.deadline))
@@ -31,7 +34,7 @@ export class AppliedWrites {
     if (this.#held.length > 0) for (const [write, result] of this.#held.splice(0)) this.hold(write, result);
   }
 
-  /** The node has stopped. */
+  /** Releases all held results. Called when the node stops. */
   respondToAll(): void {
     for (const [write, result] of this.#held.splice(0)) this.#respond(write, result);
   }

@@ -14,7 +14,7 @@ export interface QueuedCall {
   readonly timeout: Timeout;
   /** Starts the call with the time that it has left. False: it cannot start yet. */
   start(left: Timeout): boolean;
-  /** The call will never start. */
+  /** Called if the call ends without having started. */
   fail?(failure: Failure): void;
 }
 
@@ -64,7 +64,7 @@ export class CallQueue {
     return true;
   }
 
-  /** The first call may be able to start now. */
+  /** Starts the queued calls in order, until one has to wait. */
   resume(): void {
     if (this.#isStarting) return;
     this.#isStarting = true;

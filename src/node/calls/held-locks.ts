@@ -115,7 +115,7 @@ export class HeldLocks {
       const releasing: QueuedCall = { timeout: Infinity, start: () => this.#release(request, done) };
       calls.queue.add(releasing);
       if (request.id !== null) return;
-      // Without a leader, aborted requests would pile up.
+      // Cancel the request and its release if neither has started in time, so that they don't pile up during an outage.
       clock.after(timeoutMs, () => {
         if (calls.queue.cancel(sending) && calls.queue.cancel(releasing)) done();
       });
@@ -206,7 +206,7 @@ export class HeldLocks {
     }
   }
 
-  /** False: the request is in flight, and a release must name its entry. */
+  /** Releases the request. Returns false if it is still in flight, because a release needs the request's log index. */
   #release(request: Request, done: () => void): boolean {
     if (!this.#requests.has(request)) done();
     else if (request.id === null) return false;
@@ -224,7 +224,7 @@ export class HeldLocks {
       progress.timeout(lease.ttlMs / 2),
       () => {
         done?.();
-        // By then, this node has applied the entry, too.
+        // Give this node time to apply the release before checking whether to retry.
         clock.after(RETRY_MS, () => {
           this.#leaving.delete(id);
           if (this.#queueOf(name).some((queued) => queued.id === id)) this.#unlock(name, id);
@@ -233,12 +233,15 @@ export class HeldLocks {
     );
   }
 
-  /** A request whose outcome was unknown may enter the queue later, and would keep others waiting. */
+  /**
+   * Releases this node's queued requests that no client awaits. A request with an unknown outcome may enter the queue
+   * late, and would block other tabs.
+   */
   #releaseStrays(name: string): void {
     const { lease, rules } = this.deps;
     const known = new Set<number | null>();
     for (const request of this.#requests) if (request.name === name) known.add(request.id);
-    // The response to a request in flight will show which one is its own.
+    // A request in flight has no id yet and would look like a stray, so wait for its response.
     if (known.has(null)) return;
     for (const { id, owner } of this.#queueOf(name)) {
       const isOwn = owner === lease.id || (owner === this.#former?.owner && !this.#former.granted.has(id));

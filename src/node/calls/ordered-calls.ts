@@ -93,7 +93,9 @@ export class OrderedCalls {
     return true;
   }
 
-  /** A new cluster enables revisions shortly after it starts, which would renumber any earlier writes. */
+  /**
+   * True while a new cluster has yet to enable revisions. Calls wait, because enabling them renumbers earlier writes.
+   */
   get #isCreating(): boolean {
     const { raft, values } = this.deps;
     if (values.hasRevisions || raft.options.level < COORDINATION_VERSION) return false;
@@ -102,8 +104,8 @@ export class OrderedCalls {
   }
 
   /**
-   * A node that joins has the first cluster version in its log, whatever the tabs run. The log also lags for a moment after
-   * the last older tab has reloaded.
+   * Whether the cluster version in this node's log is current. If not, starts a read to catch up. The version is out of
+   * date while a node joins, and briefly after the last tab of an older release reloads.
    */
   #knowsClusterVersion(): boolean {
     const { clock, request, raft, lease } = this.deps;

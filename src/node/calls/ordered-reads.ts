@@ -5,7 +5,7 @@ import type { Clock } from '../../shared/base/clock.ts';
 import type { Failure } from '../../shared/base/results.ts';
 import type { NodeSession, Request } from '../session/session.ts';
 
-/** Null: the state machine has the state for this read, for the duration of the call. */
+/** The callback of a read. If `failure` is null, the callback must read the state machine before it returns. */
 export type OnRead = (failure: Failure | null) => void;
 
 interface Read {
@@ -80,7 +80,7 @@ export class OrderedReads {
     return true;
   }
 
-  /** Only a snapshot can bring a later command without `beforeCommand`. */
+  /** Ends the read. It fails if a later command has already been applied, which only a snapshot can cause. */
   #respond(read: Read): void {
     this.#end(read, this.#lastApplied > read.after ? OVERTAKEN : null);
   }

@@ -173,9 +173,9 @@ export interface Capabilities {
   readonly level: number;
   readonly frames: number;
   readonly observers?: boolean;
-  /** It reads forwarded batches. */
+  /** True if the node can decode forwarded batches. */
   readonly batches?: boolean;
-  /** It compares copies, so it reads and sends summaries. */
+  /** True if the node exchanges log summaries to compare replicas. */
   readonly copies?: boolean;
   /** The node supports quiescence, so it understands an idle room's pings. */
   readonly rests?: boolean;
@@ -221,11 +221,11 @@ export type OperationCall =
       readonly method: 'transact';
       /** An encoded transaction. */
       readonly command: Uint8Array;
-      /** Null: the node runs it in its own session. */
+      /** The transaction's position in a client session. If null, the node uses its own session. */
       readonly session: SessionPlace | null;
-      /** It sets an ephemeral key. */
+      /** True if the transaction sets an ephemeral key. */
       readonly needsOwner?: boolean;
-      /** It names a revision or a token. Only the page reads this. */
+      /** True if the transaction refers to a revision or a token. Only the page reads this field. */
       readonly comparesRevisions?: boolean;
     }
   /** A read that captures the whole state. Its result names that state for `takeCapture`. */
@@ -336,7 +336,7 @@ export type WatchMessage =
 export type PageRequest =
   /** The page waits for another page, which may be the leader's. So this node must not become idle. */
   | { readonly type: 'wake' }
-  /** The tab of this member waits for what this node has committed. */
+  /** Asks the node to send its committed entries to `member`, whose tab is waiting for them. */
   | { readonly type: 'supply'; readonly member: MemberId }
   /** The worker commits this transaction unless another such request follows soon. Null cancels it. */
   | { readonly type: 'watchdog'; readonly instructions: readonly Instruction[] | null }

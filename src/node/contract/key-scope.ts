@@ -12,7 +12,7 @@ export function startOf(scope: KeyScope): string {
   return 'key' in scope ? scope.key : scope.prefix;
 }
 
-/** Equal for equal scopes. */
+/** Returns a string that uniquely identifies the scope. */
 export function scopeId(scope: KeyScope): string {
   return 'key' in scope ? `=${scope.key}` : `*${scope.prefix}`;
 }

@@ -220,5 +220,5 @@ function readTexts(reader: Reader): string[] {
   return texts;
 }
 
-/** No call has this id. Among the responses, it precedes the index and the term of a `SeenWrite`. */
+/** A reserved call id. In a batch of responses, it is followed by the index and term of a `SeenWrite`. */
 export const SEEN_ID = 0;

@@ -22,7 +22,7 @@ export function checksumOfInvitations(items: ReadonlyMap<string, string>): numbe
   return sum;
 }
 
-/** Null: members can serve guests from these keys. */
+/** Returns a description of the first problem, or null if the keys are valid. */
 export function checkInvitations(items: ReadonlyMap<string, string>, checksum: unknown): string | null {
   if (checksum !== checksumOfInvitations(items)) return 'their checksum is wrong';
   if (items.size > 0 && !items.has(GUEST_KEYS_KEY)) return 'the guests’ key is missing';
@@ -45,7 +45,7 @@ function checkItem(key: string, value: string): string | null {
 }
 
 function checkInvitation(id: string, stored: Fields): string | null {
-  // The terms of 0.3.0 lack two fields.
+  // Release 0.3.0 did not store `name` and `readOwn`, so supply defaults.
   const terms: Fields = { name: null, readOwn: [], ...(Object(stored['terms']) as Fields) };
   if (terms['id'] !== id) return 'id: expected that of the key';
   if (!matches(ID, stored['token'])) return 'token: expected 22 letters, digits, - or _';

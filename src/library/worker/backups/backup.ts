@@ -196,7 +196,7 @@ async function readRecords(file: Blob, take: (record: object) => string | null):
     const problem = take(Object(record) as object);
     if (problem !== null) throw rejection(count === 1 ? problem : `${place}: ${problem}`);
   };
-  /** Null: the file has one object a line. */
+  /** The buffered contents of a file that is one JSON array. Null if the file has one object per line. */
   let array: string[] | null = null;
   for (let offset = 0; offset < file.size; offset += CHUNK_SIZE) {
     const isLast = offset + CHUNK_SIZE >= file.size;

@@ -43,7 +43,8 @@ export class Adoption {
       try {
         await this.replace(own, guard.own);
       } catch (error) {
-        // A needed voter still has a replica, and the next attempt needs this space.
+        // If the old member is a needed voter, it still has its replica. Delete the new member to free space for a
+        // retry.
         if (this.#needed.includes(own)) await stored.delete(newMember);
         throw error;
       }

@@ -43,7 +43,8 @@ export function createCopyCalls(
     storedMembers: (clusterId) => stored.of(clusterId).list(),
     discardOwn: async (terms) => {
       const state = whole();
-      // The leader's response to a write can arrive before its entry. No fingerprint or rollback has that write.
+      // A write can be acknowledged before its log entry arrives. The fingerprint and the rollback then lack that
+      // write, so the replica must not be reported as safely discarded.
       const lacksWrite = core.applied.acknowledgedIndex > state.index;
       const result = await discarder.discard(state, terms);
       if (result !== 'discarded' || !lacksWrite) return result;

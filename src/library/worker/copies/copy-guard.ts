@@ -122,8 +122,8 @@ export class CopyGuard {
     if (this.deps.driver.isRestoring) return true;
     const link = this.#links.get(id);
     if (link === undefined) return false;
-    // A new mark of this node can contradict the other's summary. That node then falls silent, so no message would show
-    // it.
+    // If this node's new mark contradicts the peer's summary, the peer stops sending messages. Schedule a review,
+    // because no incoming message would trigger one.
     if (this.#isInDoubt(link)) this.#cancelReview ??= this.deps.clock.after(0, () => this.#review());
     return link.sendIfMarksChanged(this.isAbandoned);
   }

@@ -24,7 +24,7 @@ export class Fingerprinter {
 
   constructor(private readonly platform: Pick<RoomWorkerPlatform, 'inShortTasks' | 'sha256'>) {}
 
-  /** The state may change once this has returned its promise. */
+  /** Captures the state synchronously, so the caller may change it without awaiting the result. */
   async take(state: ReplicaState): Promise<Fingerprint> {
     const { values } = state;
     // The oldest cluster versions have no revisions, so any entry may be their last write.

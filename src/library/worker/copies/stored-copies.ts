@@ -68,7 +68,10 @@ export class StoredCopies {
     return { ...copy, history: { ...history, commitIndex: index, lastIndex, lastWrite } };
   }
 
-  /** `Siblings` reports an unreadable copy. Throws after a transient error, so that the caller can retry. */
+  /**
+   * Like `read`, but returns a status for a deleted or unreadable copy (`Siblings` notifies the user of the latter).
+   * Transient errors are rethrown so that the caller can retry.
+   */
   async readIfIntact(member: MemberId): Promise<ReadCopy | 'deleted' | 'unreadable'> {
     try {
       return await this.read(member);

@@ -18,6 +18,6 @@ export interface IdleDeps {
   readonly machine: SessionMachine;
   readonly lease: Lease;
   readonly pinger: Pinger;
-  /** A message to this node itself arrives within the call. */
+  /** Sends a ping or pong. A message addressed to this node is delivered synchronously. */
   readonly send: (message: PingMessage) => void;
 }

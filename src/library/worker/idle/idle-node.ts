@@ -3,13 +3,16 @@ import { isSettled } from '../../../core/raft/quiescence.ts';
 import { RENEW_MS, type ConfirmTerm } from '../../../node/session/lease.ts';
 import type { IdleDeps, IdleMessage } from './idle-deps.ts';
 
-/** A member holds its pong back for this long. So a round renews a lease as often as the log would. */
+/** How long a member delays its pong. Rounds therefore renew leases at the same interval as normal renewals. */
 export const ROUND_MS = RENEW_MS;
 /** After its pong, a member waits this long for the next round. That is less than any election timeout. */
 export const GRACE_MS = 600;
 /** The nonce of a ping that only wakes its receiver. No round and no other ping has it. */
 export const WAKE_NONCE = 0;
-/** A follower that wakes up wakes the others after this delay, unless it hears from the leader, which then does so. */
+/**
+ * How long a woken follower waits before waking the other members. A message from the leader cancels the wait, because
+ * the leader wakes them itself.
+ */
 const TELL_MS = 100;
 
 /** What a node knows from its last pong. */
@@ -49,7 +52,7 @@ export class IdleNode {
     } else if (this.mayQuiesce(ping)) this.#quiesce(ping);
     else {
       this.wake();
-      // The leader is quiescent, so no heartbeat would come.
+      // Wake the leader explicitly, because it sends no heartbeats while quiescent.
       this.#sendWake([ping.from]);
       this.#setTimer(TELL_MS, () => this.wakeOthers());
     }
@@ -60,7 +63,7 @@ export class IdleNode {
     return rest.term === raft.term && from === raft.leader;
   }
 
-  /** This node has responded to the round before, and has done nothing since. */
+  /** Whether this node responded to the previous round and has been idle since. */
   mayQuiesce({ nonce, rest }: IdleMessage): boolean {
     const { raft, driver } = this.deps;
     const isNext = this.#responded?.term === rest.term && this.#responded.round + 1 === nonce;
@@ -127,7 +130,10 @@ export class IdleNode {
     this.onWake();
   }
 
-  /** A leader wakes the others with its heartbeats. If it hangs, each voter must be awake for the election. */
+  /**
+   * Wakes all linked members, so that they can hold an election if the leader hangs. A leader skips this, because its
+   * heartbeats wake them.
+   */
   wakeOthers(): void {
     const { raft } = this.deps;
     if (raft.leadership === null) this.#sendWake(raft.membership.linked);

@@ -103,7 +103,10 @@ export class IdleRounds {
     );
   }
 
-  /** A departed tab's lease must expire, which requires log time to advance. */
+  /**
+   * Whether every lease that owns something was reported in this round. If not, the room must stay awake, so that log
+   * time advances and the departed tab's lease expires.
+   */
   hasEachOwnerResponded({ leases }: Round): boolean {
     const responded = new Set(leases.values());
     return [...this.deps.values.owners()].every((lease) => responded.has(lease));

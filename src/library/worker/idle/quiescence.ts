@@ -33,7 +33,7 @@ export class Quiescence {
     this.#rounds.onWork();
   }
 
-  /** Sees each message first. True: no other part of the node may get it. */
+  /** Inspects each incoming message before the rest of the node. Returns true if it consumed the message. */
   receive(message: Message): boolean {
     const { clock, raft, driver, pinger } = this.deps;
     const { type, from } = message;

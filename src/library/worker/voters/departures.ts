@@ -72,7 +72,10 @@ export class Departures {
     return this.#siblings.parted;
   }
 
-  /** A new link to the leader has no ping at first. The last value then stays, because default timeouts follow it. */
+  /**
+   * Returns the round-trip time of writes. Until a new link to the leader has been measured, the value does not
+   * decrease, because default timeouts are derived from it.
+   */
   #measureRoundTrip(): number {
     const { core, pinger } = this.deps;
     const { raft } = core;
@@ -100,7 +103,7 @@ export class Departures {
       this.#roster.onDisconnected(member, hint.page);
     } else {
       if (this.#roster.onGoodbye(member, hint.page) && member === raft.leader) driver.hurry(member);
-      // Each node that knows of the lease writes an entry, so the learners of other browsers leave it to the voters.
+      // Every node that releases the lease appends an entry. To limit duplicates, learners in other browsers skip this.
       if (hint.lease !== null && (hint.isLocal || isOfVoter(raft.id))) this.#leases.add(hint.lease);
       if (hint.isLocal) this.#siblings.refresh();
     }

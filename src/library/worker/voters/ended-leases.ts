@@ -11,7 +11,10 @@ import type { Request } from '../../../node/session/session.ts';
 const MAX_LEASES = 256;
 /** The pause after a release. A follower needs a moment to apply it, and would otherwise request it again. */
 const PAUSE_MS = 500;
-/** A lease that keeps getting new keys is alive: its tab runs in the browser from which this profile was copied. */
+/**
+ * The maximum number of releases per lease. A lease that keeps acquiring keys is still in use by a tab of the browser
+ * from which this profile was copied.
+ */
 const MAX_RELEASES = 2;
 
 interface WatchedLease {

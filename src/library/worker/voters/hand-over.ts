@@ -8,7 +8,7 @@ import { sleep } from '../../../shared/base/clock.ts';
 import { placesVotes, type PlacerDeps, type VotePlacer } from './vote-placer.ts';
 
 const POLL_MS = 10;
-/** A leader rejects a removal while another change is in progress. */
+/** The delay before retrying a removal, which the leader rejects while another change is in progress. */
 const RETRY_MS = 100;
 
 /**

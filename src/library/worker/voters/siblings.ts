@@ -15,7 +15,10 @@ import type { Replica } from '../../../node/replica/replica.ts';
 
 /** The polling interval doubles from `first` up to a limit that depends on whether there is a leader. */
 const POLL_MS = { first: 25, withoutLeader: 1000, withLeader: 10_000 };
-/** A tab that wants a member back waits longer than this for its lock. */
+/**
+ * The timeout for confirming that a copy can be deleted. Its member lock is held meanwhile, so this must be shorter
+ * than the time that a tab waits for that lock.
+ */
 const CONFIRM_MS = 2000;
 const READ_ROUND_TRIPS = 4;
 /** For this long, a closed tab may still count as reachable, and a new member may not have started yet. */
@@ -70,7 +73,7 @@ export class Siblings {
     if (!this.#isChecking) this.#plan();
   }
 
-  /** The comparison needs a leader, and must not wait for the next poll. */
+  /** Schedules pending comparisons as soon as a leader is known, instead of waiting for the next poll. */
   onTurn(): void {
     const hasLeader = this.deps.raft.leader !== null;
     if (hasLeader && !this.#hadLeader && this.#uncompared.length > 0) this.refresh();
@@ -205,7 +208,10 @@ export class Siblings {
     );
   }
 
-  /** After the voters were reverted, a closed copy may be the only one that has an acknowledged write. */
+  /**
+   * Compares the closed copies with this node. If the voters' storage was reverted, a closed copy may be the only one
+   * that has an acknowledged write.
+   */
   async compareClosed(): Promise<void> {
     if (this.#uncompared.length === 0 || !(await this.#catchUp())) return;
     const members = this.#uncompared as readonly MemberId[];
