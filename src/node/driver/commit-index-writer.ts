@@ -2,7 +2,7 @@ import type { Raft } from '../../core/raft/state.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import type { Disk } from './disk.ts';
 
-/** A node is idle after one such period without a write. It notices that within two periods. */
+/** A node counts as idle after this long without a write. Detection can take up to twice as long. */
 const IDLE_MS = 250;
 
 /**
@@ -24,7 +24,7 @@ export class CommitIndexWriter {
   ) {}
 
   onTurn(): void {
-    // An extra write in the lab's nodes would change each simulated run, and so break every shared link to a run.
+    // Skip the lab's nodes: an extra write would change every simulated run, and break the shared links to those runs.
     if (this.raft.options.driverPlacesVotes !== true || this.#cancelTimer !== null || !this.#isBehind) return;
     const { lastSequence } = this.raft.disk;
     this.#cancelTimer = this.clock.after(IDLE_MS, () => {
@@ -34,7 +34,10 @@ export class CommitIndexWriter {
     });
   }
 
-  /** Call it between turns. The disk then has the committed entries, or writes them first. */
+  /**
+   * Writes the commit index if it has advanced. Call it between turns, when the committed entries are already on disk
+   * or queued ahead of this write.
+   */
   store(): void {
     if (!this.#isBehind) return;
     const { commitIndex } = this.raft;
@@ -47,7 +50,7 @@ export class CommitIndexWriter {
     });
   }
 
-  /** Writes nothing until the next turn. */
+  /** Cancels the scheduled write. The next turn schedules it again. */
   cancel(): void {
     this.#cancelTimer?.();
     this.#cancelTimer = null;

@@ -7,7 +7,9 @@ interface Waiting {
   readonly onDurable: () => void;
 }
 
-/** Batches with more bytes of entries are not merged: the node can do nothing else while it hands over a write. */
+/**
+ * The limit on entry bytes in a merged batch. Passing a write to the storage blocks the worker, so it must stay small.
+ */
 const MAX_JOINED_BYTES = 512 * 1024;
 
 /**
@@ -35,7 +37,7 @@ export class Disk {
     await this.#written;
   }
 
-  /** From now on no write is reported as durable. */
+  /** Closes the storage. Pending writes are no longer reported as durable. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.storage.close();
@@ -75,8 +77,8 @@ export class Disk {
 }
 
 /**
- * One batch with the effect of all. It has the newest hard state and snapshot, and no entry that a later batch
- * removes. Its snapshot takes the place of the earlier ones, so it is optional only if all of them are.
+ * Merges batches into one with the same effect: the newest hard state and snapshot, and the entries that no later batch
+ * removes. The snapshot replaces the earlier ones, so it is optional only if all of them were.
  */
 export function mergeBatches(batches: readonly WriteBatch[]): WriteBatch {
   const [only] = batches;

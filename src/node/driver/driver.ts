@@ -77,7 +77,7 @@ const NOT_ADMITTED = {
  * Inputs that come together form one turn.
  */
 export class Driver {
-  /** Also takes the writes of the registers, so that they are merged with Raft's. */
+  /** The write queue. The quorum registers share it, so that their writes are merged with Raft's. */
   readonly disk: Disk;
   /** The core has installed a snapshot in this turn, and the state machine does not have it yet. */
   isRestoring = false;
@@ -92,7 +92,7 @@ export class Driver {
   #stopped: string | null = null;
   #canRestart = false;
   #stopCode: StopCode | null = null;
-  /** The core learns of a change only in its next turn. */
+  /** The last value passed to `setDiskShort`. The core's own copy is not updated until its next turn. */
   #isDiskShort = false;
   readonly #outbox: Outbox<RaftMessage>;
   readonly #requests: PendingRequests<OperationResult>;
@@ -182,12 +182,12 @@ export class Driver {
     this.#feed({ type: 'campaign' });
   }
 
-  /** The node acts as a removed one from now on. */
+  /** Permanently withdraws the node from Raft, as if it had been removed. */
   withdraw(): void {
     this.#feed({ type: 'withdraw' });
   }
 
-  /** An earlier run of this member has applied this entry. */
+  /** Tells the core that an entry is committed, because this member applied it before a restart. */
   noteCommitted(index: number, term: number): void {
     this.#feed({ type: 'committed', index, term });
   }
@@ -198,7 +198,7 @@ export class Driver {
     this.#onTicks(count);
   }
 
-  /** `member` has left. Null: a voter has come back. */
+  /** Requests an early election because `member` has left or, if it is null, because a voter has returned. */
   hurry(member: MemberId | null): void {
     this.#feed({ type: 'hurry', member });
   }
@@ -226,7 +226,7 @@ export class Driver {
     });
     if (withdraw === null) return;
     this.#unadmitted.set(request, withdraw);
-    // Only ticks end a request at its deadline.
+    // Deadlines are checked on ticks, so make sure that the ticker is running.
     this.wake();
     this.#ticker.catchUp();
     this.#schedule();
@@ -255,7 +255,9 @@ export class Driver {
     this.#requests.answer(request, NOT_ADMITTED);
   }
 
-  /** Tells whether this disk or another member's has hardly any space left. The node then rejects what needs more. */
+  /**
+   * Sets whether this node or another member is almost out of disk space. If so, writes that need space are rejected.
+   */
   setDiskShort(isShort: boolean): void {
     if (isShort !== this.#isDiskShort) this.#feed({ type: 'disk', isShort });
     this.#isDiskShort = isShort;
@@ -266,13 +268,15 @@ export class Driver {
     return { ...operation, growth: this.deps.machine.growthBy(operation.command) };
   }
 
-  /** Sends a message that is not the core's. As for all others, its term must be durable first. */
+  /**
+   * Sends a message that did not originate in the core. Like the core's messages, it waits until the term is durable.
+   */
   send(message: RaftMessage): void {
     const { termSequence, durableSequence } = this.raft.disk;
     this.#outbox.send(message, termSequence > durableSequence ? termSequence : 0);
   }
 
-  /** No input waits for its turn, so `raft` shows all that this node knows. */
+  /** True if the node is running and has no queued inputs, so that `raft` is up to date. */
   get isBetweenTurns(): boolean {
     return this.#inputs.length === 0 && !this.#isPaused && this.#stopped === null;
   }
@@ -339,7 +343,7 @@ export class Driver {
     return this.#stopped;
   }
 
-  /** The node has stopped for a reason that may pass. Another node on the same storage may run. */
+  /** True if the node stopped because of a transient error, so a new node may start on the same storage. */
   get canRestart(): boolean {
     return this.#canRestart;
   }
@@ -495,7 +499,8 @@ export class Driver {
 
   async #sendChunk({ message, bytes, awaits }: Extract<Effect, { type: 'sendPart' }>): Promise<void> {
     const { index } = message.metadata;
-    // Reads may end in any order, but the receiver drops a chunk that comes before its turn.
+    // Storage reads can finish out of order, and the receiver drops out-of-order chunks, so wait for the previous
+    // chunk.
     const [chunk] = await Promise.all([
       this.deps.storage.staging?.read(index, message.offset, bytes),
       this.options.reordersChunks ? null : this.#lastChunkSent,

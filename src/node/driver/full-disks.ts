@@ -4,7 +4,7 @@ import type { Clock } from '../../shared/base/clock.ts';
 
 /** A node with a full disk repeats its report this often. */
 const REPORT_MS = 1000;
-/** A report counts for this long, so a tab that has gone blocks no writes. */
+/** A report expires after this long, so that a closed tab cannot keep blocking writes. */
 const VALID_MS = 3 * REPORT_MS;
 
 export interface FullDisksDeps {

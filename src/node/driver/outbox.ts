@@ -11,7 +11,7 @@ export class Outbox<M> {
 
   constructor(private readonly deliver: (message: M) => void) {}
 
-  /** Sends the message once the write `awaits` is durable; 0: at once. */
+  /** Sends the message once the write with sequence number `awaits` is durable, or immediately if `awaits` is 0. */
   send(message: M, awaits: number): void {
     if (awaits > this.#durableSequence) this.#held.push({ message, awaits });
     else this.deliver(message);

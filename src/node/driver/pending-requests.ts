@@ -2,7 +2,7 @@ import { dueAt, type Deadline } from '../../shared/base/deadline.ts';
 import type { RequestId } from '../../core/common/ids.ts';
 import { IntegerMap } from '../../core/common/integer-map.ts';
 
-/** The request seems lost, and stays open. `cancel` ends it before its deadline. */
+/** Called when a request seems lost. The request stays pending until its deadline, unless `cancel` is called. */
 export type OnLost = (cancel: () => void) => void;
 
 interface Pending<R> {

@@ -52,7 +52,7 @@ type OnResult = (result: RegisterResult) => void;
 /** Ticks between two checks whether the replica set must follow the voters. Only a leader checks. */
 const MANAGE_TICKS = 10;
 
-/** Carries out the effects of the registers' core. It runs beside Raft's driver and writes to the same disk. */
+/** Carries out the effects of the registers' core. It runs alongside Raft's driver and writes to the same disk. */
 export class RegisterRouter {
   readonly #outbox: Outbox<RegisterMessage>;
   readonly #ticker: Ticker;

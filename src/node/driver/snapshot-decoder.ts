@@ -3,12 +3,15 @@ import { versionOfSnapshot } from '../../core/common/cluster-version.ts';
 import type { Restoring } from '../../core/session/restoring.ts';
 import type { InShortTasks } from '../../shared/base/clock.ts';
 
-/** The start of a snapshot that has its cluster version. */
+/** How many leading bytes of a snapshot are kept in order to read its cluster version. */
 const HEAD_BYTES = 16;
-/** A new worker's code is not optimized yet, so a whole chunk of small keys would block it for too long. */
+/**
+ * Chunks are decoded in slices of this size. A whole chunk of small keys would block a new worker for too long, because
+ * its code is not optimized yet.
+ */
 const SLICE_BYTES = 16 * 1024;
 
-/** Decodes the chunks of one snapshot into a state beside the current one. */
+/** Decodes the chunks of one snapshot into a new state, leaving the current state untouched. */
 export class SnapshotDecoder {
   #head = new Uint8Array();
   /** The bytes that have arrived, and are not decoded yet. */
@@ -33,7 +36,7 @@ export class SnapshotDecoder {
   end(maxClusterVersion: number): number {
     this.#decodeRest();
     const clusterVersion = versionOfSnapshot(this.#head);
-    // The core stops a node that cannot read the cluster version.
+    // Ignore decoding errors if the cluster version is too new, because the core then stops the node for that reason.
     if (this.#failure !== null && clusterVersion <= maxClusterVersion) throw this.#failure.error;
     return clusterVersion;
   }
@@ -53,7 +56,7 @@ export class SnapshotDecoder {
     try {
       this.restoring.add(slice);
     } catch (error) {
-      // The checksum is not verified yet. If the chunks do not match it, the leader sends them again.
+      // Defer the error until the checksum has been verified. If the chunks are corrupt, the leader resends them.
       this.#failure = { error };
     }
   }

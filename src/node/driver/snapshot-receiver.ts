@@ -6,7 +6,7 @@ import type { InShortTasks } from '../../shared/base/clock.ts';
 import { SnapshotDecoder } from './snapshot-decoder.ts';
 import type { StateMachine } from './state-machine.ts';
 
-/** A database write costs more per record than per byte, but a large record blocks the node while it is handed over. */
+/** The most chunks to merge into one record. Fewer records are cheaper to write, but a large one blocks the worker. */
 const MAX_JOINED_CHUNKS = 4;
 
 export interface SnapshotReceiverDeps {
@@ -44,8 +44,8 @@ interface Batch {
 }
 
 /**
- * Stores the chunks of a large snapshot in order, and decodes them into a state beside the current one. Chunks that
- * arrive during a write go into the next one together (group commit).
+ * Stores the chunks of a large snapshot in order, and decodes them into a separate state. Chunks that arrive during a
+ * write are combined into the next write (group commit).
  */
 export class SnapshotReceiver {
   #lastWrite: Promise<void> = Promise.resolve();
@@ -79,11 +79,14 @@ export class SnapshotReceiver {
     await this.#lastWrite;
   }
 
-  /** All chunks have arrived, and match the snapshot's checksum. Throws `DecodeError`. */
+  /**
+   * Finishes decoding and notifies the core. Call it once all chunks have arrived and match the checksum. Throws
+   * `DecodeError`.
+   */
   load(metadata: SnapshotMetadata): void {
     const { maxClusterVersion, isComing, feed } = this.deps;
     const transfer = this.#transfer;
-    // The core may have acted on a report of the previous transfer. It asks again once this one is stored.
+    // Ignore a request that refers to the previous transfer. The core asks again once the current one is stored.
     if (transfer?.storedBytes !== metadata.bytes || !isComing(metadata)) return;
     feed({ type: 'stateLoaded', metadata, level: transfer.decoder.end(maxClusterVersion) });
   }
@@ -121,7 +124,7 @@ export class SnapshotReceiver {
     // The storage may have discarded a snapshot that the core no longer waits for.
     if (staging === null || !isComing(metadata)) return;
     if (transfer !== this.#transfer || transfer.storedBytes !== offset) return;
-    // The acknowledgement also waits for the decoder, so that the leader's window limits what it has left to do.
+    // Acknowledge only after decoding, so that the leader's send window also bounds the decoder's backlog.
     await Promise.all([
       staging.stage(metadata.index, offset, concatenate(chunks, bytes), true),
       transfer.decoder.decode(inShortTasks),

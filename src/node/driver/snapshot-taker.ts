@@ -99,7 +99,7 @@ export class SnapshotTaker {
   }
 }
 
-/** The next chunks, until they have `wantedBytes`, but at least one if there is one. */
+/** Takes chunks until their total size reaches `wantedBytes`. Always takes one, unless the iterator is exhausted. */
 function takeChunks(
   chunks: Iterator<Uint8Array<ArrayBuffer>>,
   wantedBytes: number,

@@ -39,8 +39,8 @@ export class Download {
   }
 
   /**
-   * Null: the node is not known to lack committed entries. Screen readers announce each change, so the steps are
-   * coarse.
+   * The download's progress, or null if there is no lasting lag. Values are rounded, because screen readers announce
+   * each change.
    */
   get progress(): DownloadProgress | null {
     const { snapshots, log } = this.raft;

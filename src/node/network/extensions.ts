@@ -57,15 +57,18 @@ export interface ExtendedNode {
 /** The node's calls to its extension. */
 export interface ExtensionHooks {
   readonly guard: LinkGuard;
-  /** The extension has withdrawn the node from Raft. The node then reports the role `joining`. */
+  /** True if the extension has withdrawn the node from Raft. The node then reports the role `joining`. */
   readonly isAbandoned: boolean;
-  /** The page is told to replace the replica. Raft treats the node as removed, but its status must not say so. */
+  /** True if the page must replace the replica. Raft treats the node as removed, but its status must not say so. */
   readonly isOutdated: boolean;
   /** Identifies the node's history up to a revision, for resumed watches. */
   markAt(revision: number): number | null | undefined;
-  /** Returns the newest applied write once, so that the page learns of it no later than of its effects. */
+  /**
+   * Returns the newest applied write, unless it was returned before. The page must learn of a write no later than it
+   * sees the write's effects.
+   */
   takeNewWrite(): SeenWrite | null;
-  /** Sees each incoming message first. True: the node ignores it. */
+  /** Inspects each incoming message before the node does. Return true to consume the message. */
   intercept(message: Message): boolean;
   /** Called before the node handles a change of its links, or probes one. */
   onNetworkChange(): void;

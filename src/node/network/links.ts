@@ -69,8 +69,8 @@ export class LinkTable<S = never> {
   /** The capabilities of the nodes at the other ends, by link. A page may learn them before it hands over the link. */
   readonly #capabilities = new Map<string, Capabilities>();
   /**
-   * Join requests that have overtaken their link's capabilities, which pass through two pages. A leader drops such a
-   * request, and its sender would repeat it only half a second later.
+   * Join requests held until their link's capabilities arrive, which takes longer because they pass through both pages.
+   * The leader would drop such a request, delaying the join by half a second.
    */
   readonly #earlyJoins = new Map<string, Received<S>>();
   /** The links that have been silent since they were probed. Each has the function that cancels its report. */
@@ -94,7 +94,7 @@ export class LinkTable<S = never> {
     return this.#sessions.get(link)?.send(message, stamp) === true;
   }
 
-  /** Call this when the guard has set links apart, or has admitted them again. */
+  /** Reselects the link for each member. Call it when the guard has blocked or unblocked links. */
   review(): void {
     for (const [member, link] of this.#byMember) if (this.#isApart(link)) this.#byMember.delete(member);
     for (const [link, { member }] of [...this.#sessions].reverse())
@@ -230,7 +230,10 @@ export class LinkTable<S = never> {
     this.#changed();
   }
 
-  /** Any message counts as a response, because a fault rule may drop pings. */
+  /**
+   * Pings the link's member, and reports the link as silent on timeout. Any message counts as a response, because a
+   * fault rule may drop pings.
+   */
   #probe(link: string): void {
     const member = this.#sessions.get(link)?.member ?? null;
     if (member === null || this.#probed.has(link)) return;

@@ -43,7 +43,7 @@ export interface RunningParts {
   readonly config: NodeConfig;
   readonly storage: Storage;
   readonly links: MessagePort;
-  /** As in `StartOptions`. */
+  /** The log index up to which the tab has shown data. Local reads wait until this replica reaches it. */
   readonly shownIndex?: number;
   /** Something in `status` may have changed. */
   onChange(): void;
@@ -268,7 +268,7 @@ export class NetworkedReplica<S = never> {
     return this.core.machine.bytes;
   }
 
-  /** Returns the new count. */
+  /** Increments a counter and returns its new value. */
   count(what: string): number {
     const count = (this.#counters.get(what) ?? 0) + 1;
     this.#counters.set(what, count);
@@ -332,8 +332,8 @@ export class NetworkedReplica<S = never> {
   }
 
   /**
-   * The leader removes learners that stay away. A node that slept that long was not removed by a user, so it returns as
-   * a new member. Sleep stops the ticks, so this compares the device's clock times.
+   * Detects whether this node was removed for being absent too long, rather than by a user. If so, it rejoins as a new
+   * member. Absence is measured by the device's clock, because ticks stop during sleep.
    */
   #noteAbsence({ type }: Message): void {
     const now = this.parts.platform.clock.deviceNow();
@@ -381,7 +381,7 @@ export class NetworkedReplica<S = never> {
     this.parts.onChange();
   }
 
-  /** An observer forwards its operations to its parent, which has told it who leads. */
+  /** The leader's name. An observer learns the leader from its parent, because its own `raft.leader` is the parent. */
   #leader(): string | null {
     const { leader } = this.core.raft;
     const { parent } = this.core.raft.observers;

@@ -32,7 +32,7 @@ interface WaitingWrite {
   readonly operation: CommandOperation;
   readonly bytes: number;
   readonly admit: () => void;
-  /** Null: it has not started. */
+  /** The progress of sending the write to the members ahead of its log entry. Null until that starts. */
   distribution: Distribution | null;
 }
 
@@ -50,7 +50,7 @@ interface Distribution {
  * it. The writes of one node keep their order. To Raft, all this is only a delay of the request.
  */
 export class WriteAdmission {
-  /** By origin. Only the first write of each is distributed. */
+  /** The waiting writes, by originating member. Only the first write in each queue is preloaded. */
   readonly #queues = new Map<MemberId, Set<WaitingWrite>>();
   #waitingBytes = 0;
   /**
@@ -98,7 +98,10 @@ export class WriteAdmission {
     for (const queue of this.#queues.values()) this.#advance(queue);
   }
 
-  /** A node without flow control would mistake the delay for a loss, and resend the write. */
+  /**
+   * Whether writes from `origin` may be queued. A node without flow control would mistake the delay for a loss, and
+   * resend the write.
+   */
   #mayDelay(origin: MemberId): boolean {
     const { raft } = this.deps;
     if (raft.leadership === null) return false;
@@ -107,7 +110,10 @@ export class WriteAdmission {
     return isMember && this.deps.linkTo(origin)?.hasFlowControl === true;
   }
 
-  /** Without a leader, the writes keep waiting, because this node may be elected again. */
+  /**
+   * Admits the writes that are ready, in order. While there is no leader, they stay queued, because this node may be
+   * re-elected.
+   */
   #advance(queue: Set<WaitingWrite>): void {
     const { leader, id, membership } = this.deps.raft;
     const isDeposed = (leader !== null && leader !== id) || membership.isRemoved;
@@ -120,7 +126,10 @@ export class WriteAdmission {
     }
   }
 
-  /** A write that the core may reject for its size gets that answer at once. */
+  /**
+   * Whether the write can enter the log directly. That includes writes that the core may reject for their size, so that
+   * they fail without delay.
+   */
   #needsNoPreload({ bytes }: WaitingWrite): boolean {
     if (bytes > MAX_COMMAND_BYTES || isSpaceScarce(this.deps.raft)) return true;
     // While another origin's write is distributed, the log has only a share of each link.
@@ -147,7 +156,8 @@ export class WriteAdmission {
       const link = this.deps.linkTo(id);
       if (link?.hasFlowControl !== true || !pinger.isReachable(id)) continue;
       const isOrigin = id === write.origin;
-      // A member that lags must catch up first. The origin needs the preload as a receipt.
+      // Skip lagging members until they catch up. Always include the origin, for which the preload confirms receipt of
+      // its write.
       if (link.preloads.leftBytesOf(preload) === null && (isOrigin || hasRoom(link, 0))) {
         link.preloads.start(preload, isOrigin);
         links.add(link);

@@ -19,9 +19,9 @@ interface BlockedHoldersDeps {
 export class BlockedHolders {
   /** The names of the locks whose holders poll their signals, by request id. */
   readonly polled = new Map<number, string>();
-  /** Every term that was posted to the page has ended by this time. No lock may be revoked earlier. */
+  /** The time by which all lease terms sent to the page have expired. No lock may be revoked earlier. */
   #promisedUntil = -Infinity;
-  /** Null: no receipt is outstanding. */
+  /** Cancels the scheduled revocation. Null unless the worker is waiting for the page to acknowledge a lease term. */
   #cancelRevocation: (() => void) | null = null;
   /** The newest term that was confirmed while a receipt was outstanding. */
   #withheld: { readonly term: LeaseTerm; readonly session: number; readonly at: number } | null = null;
@@ -40,7 +40,7 @@ export class BlockedHolders {
     if (needsReceipt)
       this.#cancelRevocation = clock.after(Math.ceil(this.#promisedUntil - now), () => {
         for (const id of this.#contended()) this.deps.revoke(id);
-        // The page's other locks need the later terms, which it receives after the revocations.
+        // Resume sending lease terms, which the page's remaining locks need. They arrive after the revocations.
         this.resume();
       });
     this.deps.post({ type: 'lease', session, term, ...(needsReceipt && { needsReceipt }) });

@@ -69,7 +69,10 @@ export class NodeOperations implements OperationHandlers {
     else this.deps.calls.read(timeout, onRead);
   }
 
-  /** Writing a backup may take longer than any timeout. So only this step is ordered with the tab's other calls. */
+  /**
+   * Captures the state for a backup. Only the capture is ordered with the tab's other calls, because writing the backup
+   * may outlast any timeout.
+   */
   capture(
     done: Done<OperationResultOf<'capture'>>,
     { consistency }: CallOf<'capture'>,
@@ -97,7 +100,7 @@ export class NodeOperations implements OperationHandlers {
       if (lease.id === null) done(LEFT);
       else
         session.command(encodeTransaction([{ op: 'DISOWN', key: '', owner: lease.id }]), left, () => {
-          // A leader tells the others with its next tick that the entry is committed.
+          // A leader announces the commit on its next tick, so wait for that before letting the tab close.
           clock.after(raft.role === 'leader' ? 2 * raft.options.tickMs : 0, () => done(LEFT));
         });
       return true;

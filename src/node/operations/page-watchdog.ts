@@ -2,7 +2,10 @@ import type { Clock } from '../../shared/base/clock.ts';
 import { encodeTransaction, type Instruction } from '../../core/kv/instruction.ts';
 import type { Replica } from '../replica/replica.ts';
 
-/** Longer than the timer throttling of a hidden page, and shorter than the wait before another executor takes over. */
+/**
+ * How long a page may be silent before it counts as blocked. This is longer than a hidden page's timer throttling, and
+ * shorter than the wait before another executor takes over.
+ */
 const SILENCE_MS = 2000;
 const COMMIT_TIMEOUT_MS = 30_000;
 

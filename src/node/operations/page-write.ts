@@ -7,7 +7,10 @@ import type { Failure, WriteResult } from '../../shared/base/results.ts';
 import type { CallOf, Respond } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
 
-/** `about` is a key, or the transaction that contains it. The returned function takes the result and calls `done`. */
+/**
+ * Starts tracing an operation. `about` is its key or encoded transaction. The returned function takes the result and
+ * calls `done`.
+ */
 export type Follow = <T, R extends { readonly outcome: string }>(
   operation: string,
   about: string | null | Uint8Array,

@@ -81,7 +81,8 @@ export class Subscriptions {
         this.#holders.resume();
         return;
       case 'date':
-        // A withheld term may predate a sleep, and the page trusts the terms that follow this response.
+        // Send any withheld lease term first. It may predate a device sleep, and the page trusts all terms that follow
+        // this response.
         this.#holders.resume();
         this.post({ ...request, date: this.replica.lease.date() });
         return;
@@ -114,7 +115,7 @@ export class Subscriptions {
     return idleMs === 0 ? leftMs : this.replica.progress.timeout(idleMs, leftMs);
   }
 
-  /** Call this after each turn, which may have brought the node its copy. */
+  /** Serves the watches that accept an unconfirmed state, once the node has one. Call it after each turn. */
   showEarlyCopy(): void {
     const { values, driver } = this.replica;
     if (this.#withoutCopy.size === 0 || driver.stoppedReason !== null) return;
@@ -128,7 +129,7 @@ export class Subscriptions {
     this.watches.close();
   }
 
-  /** The page still sends its own `release`, and gets the confirmation then. */
+  /** Takes a lock away from a blocked page. The page still sends its own `release`, which is confirmed as usual. */
   #revoke(id: number): void {
     this.#holders.polled.delete(id);
     this.post({ type: 'lost', id, failure: BLOCKED });
@@ -137,7 +138,8 @@ export class Subscriptions {
 
   #onLock(id: number, message: LockMessage): void {
     const { driver, raft } = this.replica;
-    // The page learns of the stop by a report, and passes its requests to the next node.
+    // A stopped or removed node stays silent. The page learns of that from the status, and moves its requests to the
+    // next node.
     if (driver.stoppedReason === null && !raft.membership.isRemoved) this.post({ ...message, id });
   }
 
@@ -184,7 +186,8 @@ export class Subscriptions {
   }
 
   /**
-   * A reader that is ahead even after a linearizable read has seen another history (docs/decisions/copied-replicas.md).
+   * Confirms the watch with a linearizable read, if needed. A reader that is still ahead of this node afterwards has
+   * seen another history (docs/decisions/copied-replicas.md).
    */
   #confirm(watch: ServedWatch): void {
     const isReading = this.#unconfirmed.size > 0;
@@ -199,7 +202,7 @@ export class Subscriptions {
       watch.tell();
       if (!watch.needsConfirmation) this.#unconfirmed.delete(watch);
     }
-    // A read says nothing about a watch that began after it.
+    // Copy the set, because a read can confirm only the watches that started before it.
     const watches = [...this.#unconfirmed];
     if (watches.length === 0) return;
     driver.request({ kind: 'read' }, CONFIRM_MS, ({ outcome }) => {

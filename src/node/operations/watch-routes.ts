@@ -3,12 +3,12 @@ import type { KeyScope } from '../contract/key-scope.ts';
 import { ScopeIndex } from '../contract/scope-index.ts';
 
 /**
- * The page learns the node's revision when other keys have changed by this much, which is a quarter of the history. So
- * it can resume from the history after a restart, however long its own keys have been quiet.
+ * After this amount of unrelated changes (a quarter of the change history), a watch sends the current revision. The
+ * page can then resume from the history after a restart, even if its keys rarely change.
  */
 const PROGRESS_SIZE = 64 * 1024;
 
-/** In characters, with a fixed amount for the change itself. */
+/** The size of a change in characters, including a fixed overhead. */
 export const sizeOf = ({ key, value, previous }: StoredChange): number =>
   64 + key.length + (value?.length ?? 0) + (previous?.length ?? 0);
 

@@ -37,7 +37,7 @@ export class Watches implements KeyValueListener {
     private readonly markAt: MarkAt = () => undefined,
   ) {}
 
-  /** `standing` is what the node has learnt since the reader asked. */
+  /** Starts a watch. `standing` says how far the replica has been confirmed since the reader requested the watch. */
   add(scope: WatchScope, port: WatchPort, standing?: CopyStanding): ServedWatch {
     const watch = new Watch(scope, port, this.values, this.clock, this.markAt, this.#routes, () => {
       this.#watches.delete(watch);
@@ -77,7 +77,7 @@ export class Watches implements KeyValueListener {
 
 /** Keeps the changes of its own keys until the reader takes them, so writes to other keys cannot displace them. */
 class Watch {
-  /** Null: the reader gets the state next. */
+  /** The changes that have not been sent yet. If null, the next message has the full state instead. */
   #backlog: StoredChange[] | null = [];
   #backlogSize = 0;
   /** See `WatchMessage.changedKeys`. Null: they are not known, or not wanted. */
@@ -90,8 +90,8 @@ class Watch {
   #isReady = true;
   #also: readonly KeyScope[];
   /**
-   * The additional scopes of the last message. The reader keeps their keys until the next one, so the backlog has their
-   * changes, and no others. Null: no message was sent.
+   * The additional scopes as of the last message, or null before the first. The reader keeps their keys until the next
+   * message, so the backlog follows these scopes rather than `#also`.
    */
   #told: readonly KeyScope[] | null = null;
   /** The additional scopes whose keys the reader lacks. Null: it knows the current list. */
@@ -100,7 +100,7 @@ class Watch {
   /** The reader resumes from a revision that this node has yet to reach and compare with its own history. */
   #isUnverified: boolean;
   #isOtherHistory = false;
-  /** `confirmed` also stands for a reader that does not ask. */
+  /** How far the replica has been confirmed. Always `confirmed` if the reader does not track that. */
   #standing: CopyStanding;
 
   constructor(
@@ -135,7 +135,7 @@ class Watch {
     this.tell();
   }
 
-  /** A browser delays the timers of a hidden page, but not those of its worker. */
+  /** Schedules a message. The timer runs in the worker, because browsers throttle the timers of hidden pages. */
   #setAlarm(delayMs: number): void {
     this.#cancelAlarm?.();
     this.#cancelAlarm = this.clock.after(delayMs, () => this.#onResponse('now'));

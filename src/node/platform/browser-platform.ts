@@ -35,7 +35,7 @@ async function acquireLock(name: string, timeoutMs: number): Promise<(() => void
         return new Promise<void>((release) => resolve(() => release()));
       })
       .catch((error: unknown) => {
-        // The error's name differs between browsers.
+        // Check the signal rather than the error, whose name differs between browsers.
         if (options.signal?.aborted === true) resolve(null);
         else reject(error instanceof Error ? error : new Error(String(error)));
       });

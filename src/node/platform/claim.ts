@@ -31,7 +31,7 @@ export function openTabLock(clusterId: string, memberId: string): string {
   return `open-tab/${memberLock(clusterId, memberId)}`;
 }
 
-/** A stand-in holds this lock, too. It shows that the member's lock is released on request. */
+/** The name of an extra lock that a stand-in holds, to signal that it releases the member's lock on request. */
 const standInLock = (lock: string): string => `stand-in/${lock}`;
 
 /**
@@ -88,7 +88,8 @@ export async function claimMember(
     if (claimed !== null) return claimed;
   }
   if (isSameMember) throw ranElsewhere();
-  // Only clearing the site's data deletes all members. A new member would undo what the user has asked for.
+  // If all members are gone, the user has cleared the site's data. Fail instead of storing the data again as a new
+  // member.
   if (wanted.isSameMember && (await list()).length === 0) throw deleted();
   const memberId = platform.createId() as MemberId;
   const release = await acquire(memberId, 0);

@@ -5,7 +5,9 @@ import * as opfs from '../storage/opfs-storage.ts';
 export * from '../storage/opfs-storage.ts';
 
 declare global {
-  /** An app's bundler may turn this file into a classic script, which has no exports. */
+  /**
+   * The module's exports, also published as a global because an app's bundler may turn this file into a classic script.
+   */
   var tabraftOpfs: typeof opfs | undefined;
 }
 

@@ -35,7 +35,7 @@ export interface StoreHandlers {
 
 const NAMES = { indexeddb: 'IndexedDB', opfs: 'private files (OPFS)' } as const;
 
-/** The stored members that this browser can run again. Members in memory are never among them. */
+/** Lists the stored members that this browser can run again. In-memory members are never included. */
 export async function listMembers(clusterId: string, configured: StorageKind): Promise<string[]> {
   if (configured === 'memory') return [];
   return (await Promise.all([listStoredMembers(clusterId), listOpfsMembers(clusterId)])).flat();

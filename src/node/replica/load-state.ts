@@ -13,7 +13,7 @@ import type { StagingStorage, Storage } from '../storage/common/storage.ts';
 import { inShortTasks } from '../storage/common/tasks.ts';
 import { createState, type NodeParts, type NodeState } from './replica.ts';
 
-/** A database takes longer to begin a read than to read a chunk. */
+/** Read many chunks at once, because starting a database read takes longer than reading one chunk. */
 const READ_BYTES = 32 * CHUNK_BYTES;
 
 export type Loaded = Pick<NodeParts, 'stored' | 'ahead'> & { readonly state: NodeState };
@@ -78,7 +78,7 @@ export async function readState(
     if (at === 0) clusterVersion = versionOfSnapshot(concatenate(chunks));
     if (!isWanted(clusterVersion)) break;
     for (const { length } of chunks) at += length;
-    // The storage reads while this decodes.
+    // Prefetch the next chunks while these are decoded.
     if (at < bytes) next = read(at);
     next.catch(() => undefined); // it may fail before the next round waits for it
     await add(chunks);

@@ -37,7 +37,7 @@ export interface OwnCalls {
 export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn: () => void } {
   const { clock, raft, values, machine, request, session } = deps;
   const lease: Lease = new Lease(clock, request, {
-    // A node that is behind does not know yet what its last writes own.
+    // Keep the lease while acknowledged writes are not yet applied here, because they may have given it keys.
     isUsed: (id) => locks.isUsed || values.isOwner(id) || raft.appliedIndex < session.respondedIndex,
     onEnd: (id) => locks.onLeaseEnd(id),
     roundTripMs: deps.roundTripMs,

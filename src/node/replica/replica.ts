@@ -175,7 +175,7 @@ export function createReplica(parts: NodeParts): Replica {
   const registers = parts.registers?.({ ...surroundings, onStep: hooks.onRegisterStep }) ?? null;
   const request: Request = (operation, timeout, onResult, onLost) =>
     driver.request(proposalOf(operation, machine.clusterVersion), timeout, onResult, onLost);
-  // An observer has compressed its commands by itself.
+  // Pass requests straight to the driver, because observers have already compressed their commands.
   const proxy = new ObserverProxy(
     raft,
     (operation, timeout, onResult) => driver.request(operation, timeout, onResult),

@@ -18,15 +18,18 @@ const RECENT = 0.75;
 /** Every member is still pinged once in this many periods, to measure the round trip. */
 const MEASURED_PERIODS = 10;
 /**
- * The typical round trip is the shortest of the last ones. A retransmission or a busy worker makes single round trips
- * long.
+ * How many recent round trips are kept. Their minimum is the typical round trip, because retransmissions and busy
+ * workers inflate single samples.
  */
 const SAMPLES = 3;
 /** A round trip that exceeds the typical one by more than this is measured again in the next period. */
 const SURPRISE_MS = 100;
-/** A member sends something within this many periods. A longer silence that ends may be a sudden rise of the round trip. */
+/**
+ * A member normally sends something within this many periods. A message after a longer silence may mean that the
+ * latency has jumped.
+ */
 const QUIET_PERIODS = 1.8;
-/** After such a rise, the first pong comes within this many times the silence. */
+/** After a latency jump, the first pong is expected within this multiple of the silence. */
 const RISE_SILENCES = 3;
 /** On a slow link, a member may be silent for this many round trips. */
 const SILENT_ROUND_TRIPS = 12;
@@ -43,10 +46,14 @@ interface Peer {
   /** The last round trips, oldest first. */
   samples: number[];
   sampledAt: number;
-  /** A silence has ended. Until `samples` has only later round trips, the round trip may be as long as `ms`. */
+  /**
+   * A suspected latency jump, set when a long silence ends. The round trip may be as long as `ms` until newer samples
+   * replace the old ones.
+   */
   rise: { ms: number; until: number; pongs: number } | null;
   /**
-   * Infinity: the member was reachable when the room became quiescent, and counts as reachable until the room wakes.
+   * When the last message arrived. Infinity if the member was reachable when the room became quiescent, so that it
+   * stays reachable until the room wakes.
    */
   heardAt: number;
   /**
@@ -80,7 +87,7 @@ export class Pinger {
     for (const id of this.#peers.keys()) if (!linked.includes(id)) this.#peers.delete(id);
     for (const id of linked) {
       if (this.#peers.has(id)) continue;
-      // A hello has just crossed the new link in both directions.
+      // Count the member as just heard, because opening the link exchanged a hello in both directions.
       const now = this.clock.now();
       const peer: Peer = {
         sentAt: new Map(),
@@ -131,7 +138,10 @@ export class Pinger {
     this.onEstimate();
   }
 
-  /** The pongs that one stall has delayed arrive together, each quicker than the last. They count as one round trip. */
+  /**
+   * Records a round trip. Pongs delayed by the same stall arrive together with decreasing times, and count as one
+   * sample.
+   */
   #addSample(peer: Peer, roundTripMs: number): void {
     const now = this.clock.now();
     const gainMs = (peer.samples.at(-1) ?? 0) - roundTripMs;
@@ -145,7 +155,7 @@ export class Pinger {
     peer.heardAt = Math.max(peer.heardAt, this.clock.now());
     if (silentMs <= QUIET_PERIODS * this.options.periodMs) return;
     peer.rise = { ms: silentMs, until: peer.heardAt + RISE_SILENCES * silentMs, pongs: 0 };
-    // If the member has only stalled, this shows it at once.
+    // Ping immediately, to distinguish a brief stall from a lasting rise in latency.
     this.#ping(id, peer);
     this.onEstimate();
   }
@@ -255,7 +265,7 @@ export class Pinger {
     peer.pingedAt = this.clock.now();
     sentAt.set(nonce, peer.pingedAt);
     if (sentAt.size <= MAX_PINGS_IN_FLIGHT) return;
-    // Keep this ping itself: its caller starts to wait only after this.
+    // Never evict the ping just sent, because its caller is not registered in `#waiting` yet.
     const oldest = [...sentAt.keys()].find((sent) => sent !== nonce && !this.#waiting.has(sent));
     if (oldest !== undefined) sentAt.delete(oldest);
   }

@@ -7,7 +7,10 @@ import type { Pinger } from './pinger.ts';
 
 type Measured = Pick<Pinger, 'typicalMs' | 'provenMs' | 'cautiousMs' | 'isReachable'>;
 
-/** For the election timeouts. The slowest voter counts: after the loss of another one, the quorum needs it. */
+/**
+ * The round trip on which election timeouts are based. It is that of the slowest voter, which the quorum may need if
+ * another voter fails.
+ */
 export function slowestRoundTripMs(raft: Raft, pinger: Measured): number {
   const peers = [
     ...voters(configurationInForce(raft).configuration),
@@ -17,9 +20,8 @@ export function slowestRoundTripMs(raft: Raft, pinger: Measured): number {
 }
 
 /**
- * For this node's own writes, which take at most two round trips: one to the leader, and one to a majority. The node
- * knows only its own latency to that majority. A slow minority does not count, unless the majority needs it because
- * others are gone.
+ * The round trip on which write timeouts are based. A write takes up to two: one to the leader, and one to a majority,
+ * which this node estimates from its own latencies. Slow voters count only if the majority needs them.
  */
 export function writeRoundTripMs(
   raft: Raft,

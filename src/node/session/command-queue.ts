@@ -1,7 +1,10 @@
 import type { Deadline } from '../../shared/base/deadline.ts';
 import type { OperationResult } from '../../core/raft/message.ts';
 
-/** `revision`: the entry with which the command was applied, if the result's own entry has only repeated it. */
+/**
+ * The result of a command. If its entry was a duplicate, `revision` is the index at which the command was first
+ * applied.
+ */
 export type CommandResult = OperationResult & { readonly revision?: number };
 export type OnResult = (result: CommandResult) => void;
 
@@ -136,7 +139,7 @@ export class CommandQueue {
     if (!this.isToBeSent(batch)) this.cursor = batch;
   }
 
-  /** A new list, so the queue may change while the caller reads it. */
+  /** Returns a copy of the list, so the caller may modify the queue while iterating. */
   all(): Batch[] {
     const batches: Batch[] = [];
     for (let batch = this.first; batch !== null; batch = batch.next) batches.push(batch);

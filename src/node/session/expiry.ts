@@ -15,7 +15,10 @@ const DEFERRED_MS = 500;
 const MIN_DELAY_MS = 100;
 /** A live tab renews its session before it has less time left than this. */
 const OVERDUE_MS = LEASE_TTL_MS - 1.5 * RENEW_MS;
-/** The next leader continues from the time in the log, so a change of the leader loses at most this much log time. */
+/**
+ * While a session is overdue, the leader writes the log time at this interval. A new leader resumes from the time in
+ * the log, so at most this much is lost.
+ */
 const MAX_UNWRITTEN_MS = 1000;
 
 const NOTHING = encodeEnvelope({ kind: 'plain', command: encodeTransaction([]) });
@@ -67,7 +70,7 @@ export class Expiry {
     if (nextEndMs === null) return null;
     const overdueInMs = nextEndMs - OVERDUE_MS - logTimeMs;
     const unwrittenMs = timeMs + MAX_UNWRITTEN_MS - logTimeMs;
-    // The session ends after its time, not at it.
+    // Add 1 ms, because a session expires only once the log time is past its deadline.
     return Math.min(nextEndMs + 1 - logTimeMs, Math.max(overdueInMs, unwrittenMs));
   }
 }

@@ -40,7 +40,10 @@ export interface LeaseTerm {
 interface Held {
   readonly session: ClientSession;
   readonly ttlMs: number;
-  /** The session is certain to last until then. This counts from a request, and the cluster from a later moment. */
+  /**
+   * The time until which the session is guaranteed to last. It is measured from when the request was sent, which is
+   * before the cluster starts counting.
+   */
   endsAt: number;
   /** Cancels the next renewal. Null: a renewal is in flight. */
   cancel: (() => void) | null;
@@ -79,7 +82,7 @@ export class Lease {
       roundTripMs(): number;
       /** Like `roundTripMs`, but a link counts only once several pings have measured it. */
       provenRoundTripMs(): number;
-      /** As in `NodeParts`. */
+      /** Schedules each renewal from the previous response, as releases before 0.7.0 did. */
       readonly renewsFromResponse?: boolean;
     },
   ) {}
@@ -143,7 +146,10 @@ export class Lease {
     if (held !== null) this.#renewIn(held, Math.max(AFTER_REST_MS, this.#dueInMs(held)));
   }
 
-  /** A term counts from its request, so the next renewal does too. Otherwise a slow response would be paid for twice. */
+  /**
+   * The time until the next renewal. Like the lease term, it is measured from the last request, so that a slow response
+   * does not also delay the renewal.
+   */
   #dueInMs({ endsAt, ttlMs }: Held): number {
     const requestedAt = endsAt - CERTAIN_SHARE * ttlMs;
     return Math.max(0, requestedAt + RENEW_MS - this.clock.now());
@@ -153,7 +159,7 @@ export class Lease {
     return this.deps.renewsFromResponse === true ? RENEW_MS : this.#dueInMs(held);
   }
 
-  /** Opening two sessions does no harm: the unused one expires. */
+  /** Opens the lease's session. Retrying is safe, because an unused duplicate simply expires. */
   #open(): void {
     if (this.#isOpening) return;
     const roundTripMs = this.deps.roundTripMs();
@@ -178,13 +184,13 @@ export class Lease {
       const { id } = this;
       if (id !== null) this.#respond({ outcome: 'ok', session: id });
       else if (failure !== null && !isWorthTrying(result)) this.#respond(failure);
-      // A tab that was frozen meanwhile has a session that may end any moment, and needs another one.
+      // If the tab was frozen during the request, the new session may be about to expire, so open another one.
       else if (this.#waiting.size > 0) this.#open();
     });
   }
 
   #opened(result: OperationResult, ttlMs: number, confirm: ConfirmTerm): Failure | null {
-    // Nothing is owned yet, so nothing has happened.
+    // Even an unknown outcome counts as `failed`, because the session would own nothing yet.
     if (result.outcome !== 'ok') return { ...result, outcome: 'failed' };
     const reply = this.#replies.decode(result.value);
     if (reply.kind !== 'opened') {
@@ -208,7 +214,7 @@ export class Lease {
     }
   }
 
-  /** The date by which `LeaseTerm.endsAt` counts. */
+  /** The current time on the clock that `LeaseTerm.endsAt` uses. */
   date(): number {
     return this.clock.deviceNow?.() ?? this.clock.now();
   }

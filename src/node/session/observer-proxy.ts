@@ -10,8 +10,8 @@ import type { Raft } from '../../core/raft/state.ts';
 import type { Request } from './session.ts';
 
 /**
- * This node tries for this many election timeouts, and at least this long. The observer repeats a request that gets no
- * response.
+ * A proxied request times out after this many election timeouts, but no sooner than `MIN_RELAY_MS`. The observer then
+ * retries it.
  */
 const RELAY_TIMEOUTS = 3;
 const MIN_RELAY_MS = 3000;
@@ -32,7 +32,7 @@ export class ObserverProxy {
     private readonly send: (message: RaftMessage) => void,
   ) {}
 
-  /** False: the message is not for the relay. */
+  /** Handles a request from one of this node's observers. Returns false for any other message. */
   receive(message: RaftMessage): boolean {
     if (!this.raft.observers.children.has(message.from)) return false;
     if (message.type === 'forwardRequest') this.#passOn(message);
@@ -50,7 +50,7 @@ export class ObserverProxy {
     const name = `${from} ${request}`;
     const isInFlight = this.#attempts.has(name);
     this.#attempts.set(name, Math.max(attempt, this.#attempts.get(name) ?? 0));
-    // This node repeats a lost command by itself.
+    // Ignore the observer's retry while the command is in flight, because this node does its own retries.
     if (isInFlight) return;
     if (operation.kind !== 'command' && !isFirstCopy(this.#once, `${name} ${attempt}`)) {
       this.#attempts.delete(name);

@@ -7,7 +7,7 @@ const SIZE_AFTER_GAP = 8;
 export const MAX_COPIES = 8;
 const MAX_COPIED_BYTES = 16 * 1024;
 /**
- * When a disk fills up, the commands in flight must fit into half of its smallest regular reserve
+ * The limit on command bytes in flight. If a disk fills up, they must fit into half of its smallest regular reserve
  * (`node/space/space.ts`).
  */
 const MAX_SENT_BYTES = 2 * 1024 * 1024;
@@ -33,22 +33,27 @@ export class SendWindow {
     this.round += 1;
   }
 
-  /** No command is pending. */
+  /** Lifts the limit. Called when no command is pending. */
   onIdle(): void {
     this.#size = Number.POSITIVE_INFINITY;
   }
 
-  /** A request in flight will bring the batch's reply: the batch has taken effect, or no gap was seen since it was sent. */
+  /**
+   * Whether a request in flight is expected to bring the batch's reply, because the batch was applied or no gap has
+   * occurred since it was sent.
+   */
   awaitsReply({ lastSequence, inFlight, round }: Batch): boolean {
     return inFlight > 0 && (lastSequence <= this.#lastApplied || round === this.round);
   }
 
   admits(batch: Batch, lowestPending: number, sentBytes: number): boolean {
     const { lastSequence, previous, isAdmitted, inFlight, bytes } = batch;
-    // Later batches wait for an admitted one, so it must never wait for their bytes.
+    // Exempt resends from the byte limit. Later batches wait for the resent one, so counting their bytes would
+    // deadlock.
     if (!isAdmitted && sentBytes >= MAX_SENT_BYTES) return false;
     if (inFlight >= MAX_COPIES || inFlight * bytes > MAX_COPIED_BYTES) return false;
-    // The state machine would drop a reply that this node still needs.
+    // The state machine caches only `MAX_REPLIES` replies, so sending further ahead would evict one that is still
+    // needed.
     if (lastSequence - lowestPending > MAX_REPLIES) return false;
     return previous === null || previous.lastSequence < this.#lastApplied + this.#size;
   }

@@ -69,12 +69,15 @@ export interface SessionDeps {
  * Only this class sends such a command again. The core reports a lost request, and does not retry it.
  */
 export class NodeSession {
-  /** The session is replaced only after it has expired, because until then a late copy of a command can take effect. */
+  /**
+   * The session's id. It is replaced only after the session expires, because until then a delayed command can take
+   * effect.
+   */
   #id: number | null = null;
   /** The sequence number of the empty command that probes an idle session. Null: no probe is needed. */
   #probe: number | null = null;
   #usedAt = 0;
-  /** The same moment by the device's date, which also advances while the device sleeps. */
+  /** The time of the last use by the device's clock, which also advances while the device sleeps. */
   #usedOn = 0;
   #isOpening = false;
   #isSending = false;
@@ -175,7 +178,7 @@ export class NodeSession {
   }
 
   #sendQueued(): void {
-    // A driver that does not run responds within the call.
+    // Guard against re-entry, because a stopped or paused driver responds synchronously.
     if (this.#isSending) return;
     this.#isSending = true;
     try {
@@ -208,8 +211,8 @@ export class NodeSession {
   }
 
   /**
-   * A linearizable read brings this node's copy up to date first. It may also show that the cluster version has risen.
-   * Below that version, a batch has one command.
+   * Rewrites JSON conditions for a cluster older than `JSON_VERSION`, where each batch has one command. A linearizable
+   * read first updates this replica, and may show that the cluster has been upgraded.
    */
   #replaceJsonConditions(batch: Batch, timeout: Timeout): void {
     const [command] = batch.commands;
@@ -269,7 +272,7 @@ export class NodeSession {
       const isStranded = batch.inFlight === 0 && !this.#queue.isToBeSent(batch);
       if (round === this.#window.round || isStranded) this.#rewind(reply.lastApplied);
     } else if (reply.kind === 'expired') {
-      // The next session would not recognise a command that this one has applied.
+      // End the commands that were already sent. A new session could not deduplicate them, so retrying is unsafe.
       const sent = this.#queue.all().filter(({ attempts }) => attempts > 0);
       this.#id = null;
       this.#end(sent, rejection(reply, 'This node’s'));
@@ -296,7 +299,7 @@ export class NodeSession {
   /** The failure of a second attempt is never definite: the network may still hold a copy of the first. */
   #onFailure(batch: Batch, failure: Exclude<OperationResult, { outcome: 'ok' }>): void {
     if (batch.attempts === 1) this.#onRejected(batch, failure);
-    // The earlier attempts of this session may be the load.
+    // This session's earlier attempts may have caused the overload, so back off instead of failing.
     else if (failure.code === 'overloaded') this.#backOff();
     else if (batch.inFlight === 0)
       this.#onRejected(batch, failure.code === 'no-leader' ? TIMED_OUT : { ...failure, outcome: 'unknown' });
@@ -325,7 +328,7 @@ export class NodeSession {
     });
   }
 
-  /** Only a batch that waits here needs a timer. The driver ends the others. */
+  /** Sets a deadline timer for a batch with no request in flight. The driver times out the other batches. */
   #watchDeadline(batch: Batch): void {
     if (batch.isEnded || batch.inFlight > 0) return;
     const { clock } = this.deps;
@@ -378,7 +381,10 @@ function fits({ bytes, deadline }: Command, batch: Batch, maxBytes: number): boo
   return batch.bytes + bytes.length + count * MAX_ENVELOPE_BYTES <= maxBytes;
 }
 
-/** The oldest pending command waits for no other. Its `lowestPending` keeps all earlier ones from following it. */
+/**
+ * Wraps a batch's commands in session envelopes. The oldest pending command names no predecessor: its `lowestPending`
+ * already prevents earlier commands from being applied after it.
+ */
 function operationOf(batch: Batch, session: number, lowestPending: number): CommandOperation {
   const envelopeOf = ({ bytes: command }: Command, sequence: number, after?: number): Uint8Array =>
     encodeEnvelope(
@@ -400,8 +406,8 @@ const TIMED_OUT = {
 } as const;
 
 /**
- * Whether to ask for a session again. No server rejected the request, and its command may have had less time than
- * those that still wait.
+ * Whether opening a session should be retried. These failures are not rejections, and waiting commands may have later
+ * deadlines than the attempt that failed.
  */
 export function isWorthTrying(opened: OperationResult | Failure): boolean {
   return opened.outcome !== 'ok' && ['timed-out', 'no-leader', 'lost-leadership'].includes(opened.code);

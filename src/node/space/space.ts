@@ -32,11 +32,11 @@ export interface SpaceDeps {
   onQuota(quota: QuotaState): void;
 }
 
-/** A short run needs no reserve, and most short runs are tests. */
+/** The delay before the reserve is first created, so that short-lived nodes, such as those in tests, skip it. */
 const FIRST_CHECK_MS = 10_000;
 const PERIOD_MS = 30_000;
 const SHORT_PERIOD_MS = 10_000;
-/** After deletions, one check starts a snapshot, and the next ones find its effect. */
+/** The number of rapid checks after deletions. The first triggers a snapshot, and the others detect the freed space. */
 const QUICK_CHECKS = 5;
 const QUICK_PERIOD_MS = 1500;
 const LOW_SHARE = 0.8;
@@ -74,14 +74,17 @@ export class Space {
       (isSpent) => {
         if (!isSpent) return;
         this.onShort();
-        // The device may have had space again for days, and all tabs reject writes until the next check.
+        // Check again soon. Space may have been freed long ago, and all tabs reject writes until the next check.
         this.#checkIn(QUICK_PERIOD_MS);
       },
       () => undefined, // the first check finds out
     );
   }
 
-  /** The state may have changed. An app can fill the disk, or free it, long before the next regular check. */
+  /**
+   * Checks early if the state has grown or shrunk a lot. An app can fill or free the disk long before the next regular
+   * check.
+   */
   onState(): void {
     const bytes = this.deps.stateBytes() ?? 0;
     const hasShrunk = bytes < 0.875 * this.#peakBytes;
@@ -128,7 +131,7 @@ export class Space {
     this.#cancel?.();
     this.#cancel = null;
     const bytes = this.deps.stateBytes();
-    // The small reserve of an empty state may fit on a full disk.
+    // Wait until the state is loaded. A reserve sized for an empty state might fit even on a full disk.
     if (bytes === null) {
       this.#checkIn(QUICK_PERIOD_MS);
       return;
@@ -144,7 +147,7 @@ export class Space {
     this.#checkIn(this.#periodMs);
   }
 
-  /** False: the result of a running check is outdated, because a write has found no space meanwhile. */
+  /** Whether a running check is still valid. It becomes outdated if a write runs out of space in the meantime. */
   #isCurrent(check: number): boolean {
     return check === this.#startedChecks && this.#cancel === null && !this.#isClosed;
   }

@@ -46,7 +46,9 @@ export class StoredChunks {
   /** The unfinished snapshots whose chunks were deleted to free space. */
   readonly #discarded = new Set<number>();
 
-  /** `named`: the chunks of the stored snapshot, which is at `index`. `ids`: all chunks in the store. */
+  /**
+   * Initializes the tracker. `named` lists the chunks of the stored snapshot at `index`, and `ids` all stored chunks.
+   */
   load(index: number, named: readonly StoredChunk[], ids: readonly number[]): void {
     if (named.length > 0) this.#snapshots.set(index, { chunks: [...named], bytes: sizeOf(named) });
     this.#storedIndex = index;
@@ -120,7 +122,9 @@ export class StoredChunks {
     return staged.chunks;
   }
 
-  /** Where `length` bytes from `offset` on are, as far as the snapshot at `index` has them. Null: it is not known. */
+  /**
+   * Maps up to `length` bytes at `offset` of the snapshot at `index` to chunk ranges. Null if the snapshot is unknown.
+   */
   find(index: number, offset: number, length: number): readonly ChunkRange[] | null {
     const known = this.#snapshots.get(index);
     if (known === undefined) return null;
@@ -180,8 +184,8 @@ function sizeOf(chunks: readonly StoredChunk[]): number {
 }
 
 /**
- * Identifies the content of a chunk. Other tasks run before it resolves: Chromium digests at once, so a snapshot whose
- * chunks are all stored already would otherwise keep the worker busy from its first chunk to its last.
+ * Hashes a chunk, and yields to other tasks. Chromium hashes synchronously, so a snapshot whose chunks are all stored
+ * already would otherwise block the worker from start to finish.
  */
 export async function digestOf(chunk: Uint8Array<ArrayBuffer>): Promise<string> {
   const digest = new Uint8Array(await crypto.subtle.digest('SHA-256', chunk));

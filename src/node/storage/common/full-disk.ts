@@ -49,7 +49,7 @@ export async function writeWithSpace(
     (await tryToWrite(isLastResort ? smallest : batch)) ? true : null,
   );
   if (written !== null) return;
-  // The last attempt may have stored some chunks of a large snapshot.
+  // Discard any chunks of a large snapshot that the last attempt left behind.
   await space.discard((index) => index !== staged);
   throw noSpace();
 }

@@ -28,7 +28,10 @@ export interface WriteBatch {
    * its index.
    */
   readonly snapshot: HeldSnapshot | null;
-  /** The stored log and `entries` contain all that the snapshot covers, so a full disk may omit it, and `compactTo`. */
+  /**
+   * True if the snapshot and `compactTo` may be skipped on a full disk, because the stored log and `entries` contain
+   * everything that the snapshot covers.
+   */
   readonly isSnapshotOptional?: true;
   /**
    * The batch replaces the log and the snapshot with those of another history, so its snapshot may be older than the
@@ -163,7 +166,10 @@ export class StorageError extends Error {
     return value instanceof Error && value.name === 'StorageError';
   }
 
-  /** Opening the storage again may help, and loses nothing durable. Browsers free deleted data with a delay. */
+  /**
+   * True if reopening the storage may help, without losing durable data. That includes quota errors, because browsers
+   * free deleted data with a delay.
+   */
   get isTransient(): boolean {
     return this.kind === 'lost' || this.kind === 'quota';
   }

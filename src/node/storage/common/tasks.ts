@@ -15,7 +15,7 @@ export class Tasks {
     });
   }
 
-  /** A waiting caller continues at once. */
+  /** Closes the channel, and resolves any pending `next()`. */
   close(): void {
     this.#channel.port1.close();
     this.#begin();
