@@ -23,7 +23,7 @@ const EARLY_SOCKET = 'tabraft/early-socket';
 /** The option `signaling`, if it is written as a path on the page's own server. */
 const SIGNALING_PATH = /\bsignaling: ?["'`](\.?(?:\/[\w.-]+)+)["'`]/;
 
-/** `takeLink` moves the link from the address into a text in `sessionStorage`. */
+/** Script lines that detect a guest link in the URL, or in `sessionStorage`, where `takeLink` moves it. */
 const FIND_ROLE = [
   'let link = location.hash;',
   String.raw`try { if (!/\b[cg]=[\w-]{22}/.test(link)) link = sessionStorage.getItem('tabraft/link'); } catch {}`,
@@ -39,7 +39,7 @@ export function hintsOf(
   const loaded = withImports(entry, bundle);
   const code = loaded.map((chunk) => chunk.code).join('\n');
   if (!code.includes(EARLY_SOCKET)) {
-    // This fills the browser's cache, in which the worker then finds its script.
+    // Preload the worker's script into the browser's cache.
     return workersOf(loaded, bundle).map((file) => ({
       tag: 'link',
       attrs: { rel: 'modulepreload', href: urlOfFile(file) },
@@ -74,7 +74,9 @@ function scriptOf(memberUrls: readonly string[], signalingPath: string | undefin
   return [...FIND_ROLE, ...lines].join('\n');
 }
 
-/** What only a member needs: the worker, and each `import()` of the page's scripts that brings the library. */
+/**
+ * Returns the files that only a member needs: the worker, and the dynamically imported chunks that load the library.
+ */
 function memberFilesOf(loaded: readonly BuiltFile[], bundle: BuiltFiles): string[] {
   const chunks = loaded
     .flatMap(({ dynamicImports = [] }) => dynamicImports)

@@ -10,7 +10,7 @@ export type { BuiltFile, BuiltFiles, HintTag };
 export interface PluginOptions {
   /** The options of the signaling server, which listens at `/signaling` by default, also beneath `base`. False: the app has its own. */
   readonly signaling?: Omit<SignalingOptions, 'server'> | false;
-  /** False: a built page neither loads a member's files nor opens a guest's socket before its scripts run. */
+  /** Set to false to stop built pages from preloading a member's files and opening a guest's socket early. */
   readonly hints?: boolean;
 }
 
@@ -33,7 +33,7 @@ export interface ViteHosts {
   readonly https?: unknown;
 }
 
-/** What Vite says about a page that it builds. `vite dev` gives only the path. */
+/** The context that Vite passes to `transformIndexHtml`. `vite dev` provides only the path. */
 export interface VitePage {
   readonly path: string;
   readonly bundle?: BuiltFiles | undefined;
@@ -55,11 +55,11 @@ export interface TabraftPlugin {
 }
 
 /**
- * Keeps the library beside its worker in `vite dev`, and adds a signaling server to `vite dev` and `vite preview`. A built page
- * gets hints that load a member's files, or open a guest's socket, early.
+ * Keeps the library next to its worker in `vite dev`, and adds a signaling server to `vite dev` and `vite preview`. A
+ * built page gets hints that load a member's files, or open a guest's socket, early.
  */
 export default function tabraft({ signaling = {}, hints = true }: PluginOptions = {}): TabraftPlugin {
-  /** Null: there are no hints, or the app makes the URLs of its files itself. */
+  /** The base URL for preload hints. Null if hints are disabled, or the app builds its URLs with `renderBuiltUrl`. */
   let hintsBase: string | null = null;
   const attach = ({ httpServer: server, config }: ViteServer, hosts: ViteHosts = {}): void => {
     if (signaling === false) return;
@@ -82,11 +82,12 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
     name: 'tabraft',
     config: () => ({
       optimizeDeps: { exclude: ['tabraft'] },
-      // A linked folder may have a React of its own, whose hooks fail in the app's components.
+      // Deduplicate React if this package is linked from another folder. Hooks from a second copy of React would fail.
       resolve: { dedupe: workerFiles().every((file) => file.includes('/node_modules/')) ? [] : ['react'] },
     }),
     configResolved: ({ base, experimental = {}, server }) => {
-      // From outside the workspace, Vite serves only imported files. A list in `config` would replace Vite's default.
+      // Allow the worker's files, because outside the workspace Vite serves only imported files. They are appended
+      // here, because a list returned from `config` would replace Vite's default.
       server?.fs.allow.push(...workerFiles());
       hintsBase = hints && !Reflect.get(experimental, 'renderBuiltUrl') ? base : null;
     },
@@ -100,7 +101,7 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
   };
 }
 
-/** Returns the paths of the worker's files, beside the built plugin. Vite uses forward slashes on every system. */
+/** Returns the paths of the worker's files, next to the built plugin. Vite uses forward slashes on every system. */
 function workerFiles(): string[] {
   // A plugin that is bundled as CommonJS does not know its folder.
   if (!import.meta.url) return [];

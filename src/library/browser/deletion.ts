@@ -16,7 +16,10 @@ export async function hasReplica(clusterId: string): Promise<boolean> {
   return databases.some(({ name }) => name?.startsWith(roomPrefix(clusterId))) || hasOpfsMember(clusterId);
 }
 
-/** The names of a cluster's locks, databases and hints all have one prefix. */
+/**
+ * Waits a few seconds for a cluster's nodes to stop, and then deletes its data from this browser. Its locks, databases
+ * and Web Storage keys are found by their common prefix.
+ */
 export async function erase(clusterId: string): Promise<void> {
   const isOwn = (name = ''): boolean => name.startsWith(roomPrefix(clusterId));
   const isRunning = async (): Promise<boolean> =>

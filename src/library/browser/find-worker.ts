@@ -73,13 +73,14 @@ function workerFrom(source: WorkerSource | null): Worker {
 }
 
 function bundledWorker(): Worker {
-  // Bundlers find the file only in exactly this form. scripts/package/build-library.mjs puts the name of the built file there.
+  // Keep this expression exactly as written, or bundlers will not detect the worker. scripts/package/build-library.mjs
+  // replaces the path with the built file's name.
   return new Worker(new URL('../worker/worker.ts', import.meta.url), { type: 'module', name: 'tabraft' });
 }
 
 /**
- * Changes the arguments of a global constructor while `start` runs. A bundler writes the worker's address only into a
- * call of these globals (docs/decisions/library.md).
+ * Intercepts the arguments of a global constructor while `start` runs. This is the only way to access the worker's URL,
+ * because bundlers insert it directly into `new Worker(new URL(...))` (docs/decisions/library.md).
  */
 function withArguments<N extends 'Worker' | 'URL'>(
   name: N,

@@ -1,21 +1,23 @@
-// Browsers start no worker from another origin, such as a CDN. A script of the page's own origin may load one.
+// Browsers refuse to start a worker from another origin, such as a CDN, so a same-origin script imports it instead.
 
-/** The URLs of scripts, by their code. They last as long as the page, because each restart of a node needs them. */
+/** Blob URLs, keyed by script source. They are never revoked, because every node restart needs them. */
 const scripts = new Map<string, string>();
 
 export function isForeign({ protocol, origin }: URL): boolean {
-  // In a frame without its own URL, only the global `origin` is correct, but an app's variable may overwrite it.
+  // Compare with both origins. `location.origin` is wrong in a frame without its own URL, and an app's variable may
+  // have overwritten the global `origin`.
   return protocol.startsWith('http') && origin !== location.origin && origin !== globalThis.origin;
 }
 
 /** Returns the URL of a script of this origin that loads a worker's file. Some bundlers make it a classic worker. */
 export function loaderOf(file: URL, type: WorkerType = 'classic'): string {
   const href = JSON.stringify(file.href);
-  // Bundler code in the worker resolves other files relative to `location`.
+  // Override `location`, because bundler code in the worker resolves other files relative to it.
   const relocate = `Object.defineProperty(self, 'location', { value: new URL(${href}) });`;
   if (type === 'classic') return urlOf(`${relocate} importScripts(${href});`);
-  // Imports run before statements. With `import()`, the worker would miss the page's first messages.
-  // Firefox reports an import that a policy blocks only if its module has no other import.
+  // Use two statically imported modules. `relocate` needs its own, because imports run before statements, and a dynamic
+  // `import()` would miss the page's first messages. The file's import needs its own too, because Firefox reports a
+  // blocked import only if it is the module's only one.
   const modules = [relocate, `import ${href};`].map(urlOf);
   return urlOf(modules.map((url) => `import ${JSON.stringify(url)};`).join(' '));
 }

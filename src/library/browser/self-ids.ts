@@ -13,7 +13,7 @@ export async function claimSelfId(clusterId: string, id: string): Promise<string
     if (stored === undefined) await store.put(id, clusterId);
     return stored ?? id;
   };
-  // If IndexedDB is full or blocked, the member's node reports that.
+  // Fall back to `id` if IndexedDB is full or blocked. The node reports that problem separately.
   return withStore(IDS, 'readwrite', findOrPut).catch(() => id);
 }
 

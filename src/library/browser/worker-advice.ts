@@ -21,7 +21,7 @@ export function adviceFor(file: URL | null, error?: unknown): string {
 
 function trustedTypesRemedyFor(file: URL): string {
   const remedy = 'The page requires Trusted Types, so createScriptURL of the policy "default" must accept';
-  // A script of the page's own origin loads a foreign file, and replaces the app's TrustedScriptURL.
+  // A cross-origin worker starts from a blob URL instead of the app's TrustedScriptURL, so the policy must allow it.
   if (isForeign(file)) return `${remedy} URLs that start with blob:${location.origin}/.`;
   return `${remedy} that address. Or let a function in the option "worker" start it from a TrustedScriptURL.`;
 }

@@ -4,7 +4,7 @@ import { Id, MAX_PAGES } from '../../tab/mesh/messages/messages.ts';
 import type { PageMesh } from '../../tab/supervisor/platform.ts';
 import type { LogView } from './votes.ts';
 
-/** The most bytes of a state that one message carries. */
+/** The maximum number of bytes of replica state in one message. */
 export const COPY_CHUNK_BYTES = 192 * 1024;
 
 const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
@@ -32,11 +32,14 @@ const StoredPredecessors = v.array(v.object({ secret: Secret, base: Base, until:
  */
 export type ForkKind = 'started-anew' | 'copied-browser' | 'restored-backup' | 'unknown';
 const KINDS: readonly ForkKind[] = ['started-anew', 'copied-browser', 'restored-backup'];
-/** A later release may add kinds. */
+/** Unrecognized kinds are parsed as `unknown`, because a later release may add more. */
 const Kind = v.pipe(v.string(), v.transform(toForkKind));
 const Text = v.pipe(v.string(), v.maxLength(64));
 const CONTENT = { digest: Text, lastWrite: Count };
-/** Absent: a tab of that side runs 0.6.0 or older, and decides by the generations alone which side moves. */
+/**
+ * Summarizes the content of one side of a fork. It is absent if a tab on that side runs 0.6.0 or older, which compares
+ * only generations to decide which side joins the other.
+ */
 const Fingerprint = v.optional(
   v.object({
     ...CONTENT,
@@ -71,9 +74,9 @@ const DepartureSchema = v.variant('type', [
    * page of its browser does.
    */
   v.object({ type: v.literal('goodbye'), page: Id, member: Id, lease: v.nullable(Count) }),
-  /** The sender wants to start anew, and asks what the receiver holds. */
+  /** Asks for the receiver's last log position and quorum state, before the sender creates a successor. */
   v.object({ type: v.literal('survey') }),
-  /** The response to a survey. `isAhead`: the sender starts anew itself, and the receiver must wait for it. */
+  /** The response to a survey. `isAhead` is true if the sender is also running `startAnew` and takes priority. */
   v.object({
     type: v.literal('survivor'),
     ...LOG_END,
@@ -121,7 +124,9 @@ const DepartureSchema = v.variant('type', [
     twin: v.nullable(Secret),
     from: v.optional(v.object({ secret: Secret, generation: Count, fingerprint: Fingerprint })),
   }),
-  /** What the sender knows of this cluster's forks and predecessors (`Lineage`), and what it sees now (`Forks`). */
+  /**
+   * The sender's stored record of forks and predecessors (`Lineage`), and the fork that it currently sees (`Forks`).
+   */
   v.object({
     type: v.literal('lineage'),
     record: v.object({ stamp: Count, kind: Kind, leftMs: Count }),
@@ -129,7 +134,10 @@ const DepartureSchema = v.variant('type', [
       v.array(v.object({ secret: Secret, base: Base, leftMs: Count })),
       v.maxLength(MAX_LISTED),
     ),
-    /** `cluster` is null unless that side has another secret, and has named it. `prevails`: this side should move. */
+    /**
+     * The other side of a fork. `cluster` is set only if that side has announced a different secret. `prevails` is true
+     * if this side should join it.
+     */
     otherSide: v.nullable(
       v.object({
         kind: Kind,
@@ -173,7 +181,7 @@ export function parsePredecessors(json: string | null): v.InferOutput<typeof Sto
   return parseHint(json, (value) => v.parse(StoredPredecessors, value)) ?? [];
 }
 
-/** False: the page is not connected, or runs a release that does not know these messages. */
+/** Sends a message to one page. Returns false if the page is disconnected, or its release cannot read the message. */
 export function tell(mesh: PageMesh, page: string, message: DepartureMessage): boolean {
   const { type } = message;
   return (

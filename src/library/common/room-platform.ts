@@ -1,7 +1,7 @@
 import type { RollbackStore } from '../rollbacks/rollbacks.ts';
 import type { Platform } from '../../tab/supervisor/platform.ts';
 
-/** What the library needs from a page's environment, in addition to what any tab needs. */
+/** Extends `Platform` with the browser services that the library needs. */
 export interface RoomPlatform extends Platform {
   /** The names of the Web Locks that this site's pages and workers hold. */
   heldLocks(): Promise<readonly string[]>;
@@ -11,9 +11,9 @@ export interface RoomPlatform extends Platform {
   claimSelfId(clusterId: string, id: string): Promise<string>;
   /** The browser's estimate of this site's storage. Absent: this platform has none. */
   siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
-  /** False: `browserStorage` is full or blocked, so a hint stays in the page that has set it. */
+  /** Returns false if `browserStorage` is full or blocked, so that other pages cannot see the values written to it. */
   canShareHints(): boolean;
-  /** A service worker controls the page, so a reload may bring the same code again. */
+  /** Whether a service worker controls the page, in which case a reload may serve the same code again. */
   hasServiceWorker(): boolean;
   /** Tells all pages of this browser, this one included, that a cluster or a guest is being deleted. */
   announceDeletion(id: string): void;

@@ -3,7 +3,7 @@ import type { RoomStatus, VotingStatus } from '../contract/room-contract.ts';
 import { whyNotStartAnew } from '../../tab/supervisor/phase.ts';
 import { type Electorates, listedVoters, missingVotesIn } from '../../tab/supervisor/quorum.ts';
 
-/** Counts the votes in a node's status. */
+/** The part of a node's status that is needed to count votes. */
 
 export type VoteStatus = Pick<RoomStatus, 'members' | 'voting'>;
 
@@ -11,7 +11,7 @@ function electoratesOf(status: VoteStatus): Electorates {
   return status.voting?.electorates ?? [listedVoters(status)];
 }
 
-/** While the configuration is joint, these are the old and the new voters. */
+/** Returns all voters. In a joint configuration, that includes both the old and the new ones. */
 export function votersOf(status: VoteStatus): string[] {
   return [...new Set(electoratesOf(status).flat())];
 }
@@ -35,7 +35,7 @@ export function logEndOf(status: RoomStatus | null): ReportedLogEnd {
   return { lastTerm: status?.voting?.lastTerm ?? 0, lastIndex: status?.lastIndex ?? 0 };
 }
 
-/** What a member's log says about the next election. */
+/** A member's last log position, and the voters according to that log. */
 export interface LogView extends ReportedLogEnd {
   readonly member: string;
   readonly ballot: VotingStatus['ballot'];

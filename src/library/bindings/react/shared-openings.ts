@@ -26,12 +26,15 @@ interface Opening {
   timer?: ReturnType<typeof setTimeout>;
 }
 
-/** StrictMode and hot reload unmount a component and mount it again. The cluster stays open for this long. */
+/** How long a cluster stays open after its last user, because StrictMode and hot reload remount components. */
 const LINGER_MS = 1000;
-/** Long enough for the default timeouts of a field's write in flight, and of the text that waits for it. */
+/**
+ * How long closing waits for pending saves. It covers two default timeouts: one for a field's write in flight, and one
+ * for the text queued behind it.
+ */
 const MAX_SAVING_MS = 60_000;
 
-/** Hot reload may evaluate this module again, so the page keeps the openings. */
+/** The open clusters are stored on `globalThis`, because hot reload may evaluate this module again. */
 const page = globalThis as Record<symbol, Map<string, Opening> | undefined>;
 const OPENINGS = Symbol.for('tabraft/openings');
 
@@ -68,7 +71,7 @@ export function acquire(
   const open = (): Opening => {
     const opened = start(options, isNew);
     opened.then((cluster) => {
-      // An app that has opened a cluster often puts its id into the address next.
+      // Also register the cluster under its link and id, because apps often pass one of them in their next options.
       for (const name of namesOf(options, cluster))
         if (openings.get(identity) === opening && !openings.has(name)) openings.set(name, opening);
       cluster.addEventListener('change', () => cluster.status.phase === 'closed' && forget());
@@ -105,7 +108,7 @@ export function acquire(
   return [opening.opened, hold(), hold];
 }
 
-/** No caller awaits this, so pending writes can be given more time than `close` allows. */
+/** Closes the client once its pending writes finish. No caller awaits this, so it can wait longer than `close` does. */
 async function closeWhenSaved(client: Client<unknown>): Promise<void> {
   await seamOf(client).openWrites?.untilIdle(MAX_SAVING_MS);
   await client.close();

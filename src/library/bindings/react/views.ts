@@ -14,7 +14,7 @@ import { useRefusal } from './refusal.ts';
 
 export interface KeyState<V> {
   readonly loaded: boolean;
-  /** The value comes from a copy that no majority has confirmed yet. It may be there before `loaded`. */
+  /** True if no majority has confirmed the value yet. A stale value may be available before `loaded` is true. */
   readonly stale: boolean;
   /** Undefined: the key does not exist, or this tab has no copy of it yet. */
   readonly value: V | undefined;
@@ -111,7 +111,7 @@ export function usePresence<V = Json>(name: string, value?: V): PresenceState<V>
       );
   };
   useEffect(() => (isPresent ? () => set(null) : undefined), [cluster, name, isPresent]);
-  // Apps write their value inline, so only its content counts.
+  // Depend on the value's JSON, because an inline value is a new object on every render.
   useEffect(() => (isPresent ? set(value) : undefined), [cluster, name, JSON.stringify(value)]);
   const key = withPresence(cluster, name, (presence) => presence.key);
   return useMemo(() => ({ ...snapshot, error: snapshot.error ?? refusal, key }), [snapshot, refusal, key]);

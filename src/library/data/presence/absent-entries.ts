@@ -9,12 +9,11 @@ const CLEAN_UP_MS = 5000;
 export type QuorumState = 'present' | 'lost' | 'unknown';
 
 /**
- * Finds the entries of a presence whose tabs are absent. Only a quorum can delete them, so a tab without one relies on
- * the tabs that it reaches. It hides such an entry until its tab returns, or until the cluster has had time to delete
- * it.
+ * Hides the presence entries of unreachable tabs, which cannot be deleted while there is no quorum. An entry stays
+ * hidden until its tab returns, or until the cluster has had time to delete it.
  */
 export class AbsentEntries {
-  /** The revision of each hidden key. A newer one shows that its tab is present. */
+  /** The revision of each hidden key. If the key is written again, its tab must have returned. */
   #revisions = new Map<string, number>();
   #cancelTimer: (() => void) | null = null;
 

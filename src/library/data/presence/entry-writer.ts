@@ -6,11 +6,13 @@ const RETRY_MS = 1000;
 export interface EntryStore {
   /** Stores the newest value. */
   write(): Promise<void>;
-  /** `isReported`: the calls that wait for this write reject. `isRepeated`: the write is made again after a pause. */
+  /**
+   * Decides how to handle a failed write: `isReported` rejects the waiting calls, and `isRepeated` retries the write.
+   */
   judgeFailure(error: unknown): { readonly isReported: boolean; readonly isRepeated: boolean };
-  /** The entry is set, and the view does not show it. */
+  /** Whether this tab has set an entry that is missing from the view. */
   isMissing(): boolean;
-  /** No write can succeed now. */
+  /** Whether the store has stopped accepting writes. */
   isStopped(): boolean;
   /** Called when nothing is left to write. */
   onIdle(): void;
@@ -25,7 +27,7 @@ interface WaitingCall {
 export class EntryWriter {
   /** The calls whose value has not been sent yet, oldest first. */
   readonly #waiting: WaitingCall[] = [];
-  /** The stored entry may differ from the newest value, even after the write in flight. */
+  /** True if another write is needed after the one in flight, if any. */
   #isDirty = false;
   #isWriting = false;
 
@@ -54,7 +56,10 @@ export class EntryWriter {
     if (!this.#isWriting) void this.#writeUntilClean();
   }
 
-  /** Writes the entry if it is lost, or if the store had stopped before a write. A write in flight checks that when it ends. */
+  /**
+   * Starts a write if the entry is missing or has an unwritten change. Does nothing during a write, because the write
+   * loop makes the same check.
+   */
   resume(): void {
     if (!this.#isWriting && (this.#isDirty || this.store.isMissing())) this.markDirty();
   }

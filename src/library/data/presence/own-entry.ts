@@ -33,7 +33,7 @@ export class OwnEntry<V> {
   ) {
     this.#writer = new EntryWriter(deps.data.deps.platform.clock, {
       write: () => this.#write(),
-      // `set` has checked the value, so the cause is transient.
+      // Always retry. `set` has already validated the value, so any failure is transient.
       judgeFailure: (error) => ({
         isReported: error instanceof ClusterError && error.code === 'too-slow',
         isRepeated: true,

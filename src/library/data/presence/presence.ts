@@ -17,13 +17,14 @@ export interface PresenceDeps<V> {
 }
 
 /**
- * The presences of one opening. Each has one ephemeral key for each tab, named after its member. A reloaded tab has the
- * same member and replaces its former entry. A duplicated tab has another one.
+ * The presences of one open cluster. Each presence has one ephemeral key per tab, named after the tab's member. A
+ * reloaded tab keeps its member, so it replaces its old entry. A duplicated tab gets a new member and entry.
  */
 export class Presences<V> {
   readonly #held = new Map<string, HeldPresence<V>>();
   /**
-   * An entry outlives its presence until it is removed. So the writes of the next presence cannot overtake the removal.
+   * This tab's entries, by presence name. An entry is kept after its presence closes until its deletion completes, so
+   * that the writes of a reopened presence are ordered after the deletion.
    */
   readonly #entries = new Map<string, OwnEntry<V>>();
 
@@ -45,7 +46,7 @@ export class Presences<V> {
     return held.presence;
   }
 
-  /** This tab's member, its quorum or the tabs that it reaches may have changed. */
+  /** Call this when this tab's member, its quorum or the reachable tabs may have changed. */
   onChange(): void {
     for (const held of this.#held.values()) held.refresh();
   }
@@ -123,7 +124,7 @@ class HeldPresence<V> {
   async #set(value: V | null): Promise<void> {
     if (this.#isClosed) throw invalid('This presence was closed.');
     const stored = this.entry.set(value);
-    // Without a quorum, nothing else would show or hide the tab's stored entry.
+    // Refresh explicitly, because without a quorum no commit arrives to show or hide this tab's entry.
     this.deps.data.deps.platform.clock.soon(() => this.refresh());
     await stored;
   }

@@ -1,9 +1,9 @@
 /**
- * How many microtasks the code that awaits a read gets to reach its next call. Each nested async function needs up to
- * three. A timer would be throttled in a hidden tab, and would be too late for a prediction.
+ * How many microtasks to wait after a read, so that the code awaiting it can make its next `tx` call. Each nested async
+ * function needs up to three. A timer would be throttled in a hidden tab, and too slow for a prediction.
  */
 const MICROTASKS_AFTER_LATE_READ = 1000;
-/** The limit for reads that ended before the callback returned. It is lower because correct callbacks wait for it too. */
+/** The number of microtasks to wait if no read is pending. It is lower, because correct callbacks pay this cost too. */
 const MICROTASKS_AFTER_RETURN = 16;
 
 /** The reads of a callback, which may return without awaiting them. */
@@ -12,7 +12,7 @@ export class PendingReads {
   count = 0;
   readonly #pending = new Set<Promise<unknown>>();
 
-  /** Resolves like `reading`. */
+  /** Tracks a read, and returns the same promise. */
   add<T>(reading: Promise<T>): Promise<T> {
     this.count += 1;
     this.#pending.add(reading);

@@ -79,7 +79,7 @@ export class ReadSet implements Source {
   }
 }
 
-/** A read that has reached its limit does not depend on the keys beyond its last one. */
+/** Returns the bounds that a range read depends on. If the read reached its limit, they end at its last key. */
 function coveredBy({ from, to, limit, isReversed }: KeyRange, items: readonly ItemView[]): Bounds {
   const last = items[limit - 1]?.key;
   if (last === undefined) return { from, to };

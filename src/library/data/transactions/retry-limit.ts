@@ -89,8 +89,8 @@ export class RetryLimit {
 }
 
 /**
- * Whether the node rejected a call without any effect. After a switch to another history, callers treat that as a
- * conflict.
+ * Whether a call failed with `not-running` and had no effect. Callers retry it as a conflict if the tab has meanwhile
+ * switched to a different log history.
  */
 export function isRefusal(error: unknown): boolean {
   return error instanceof ClusterError && error.code === 'not-running' && error.outcome === 'failed';

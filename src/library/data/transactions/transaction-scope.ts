@@ -10,25 +10,31 @@ import { PendingReads } from './pending-reads.ts';
 import { WriteOverlay, type Source, type Write } from './write-overlay.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 
-/** A callback that reads in an endless loop would never yield to a timer. */
+/** Stops a callback that reads in an endless loop. A timeout cannot, because such a loop may never yield to a timer. */
 const MAX_READS = 100_000;
 
 const MISSING_AWAIT = 'Is an `await` missing? For example, `forEach` does not await an async function.';
 
 /** One run of a callback. Its writes stay in the page until it has returned. */
 export interface OpenScope<V> {
-  /** What the callback gets. */
+  /** The argument passed to the callback. */
   readonly tx: TransactionScope<V>;
   readonly writes: Map<string, Write>;
   /** Throws if the scope has ended. */
   readonly write: (write: Write) => void;
-  /** Completes `writes` once the callback has returned `result`, and ends the scope. Rejects if the callback still writes. */
+  /**
+   * Completes `writes` once the callback has returned `result`, and ends the scope. Rejects if the callback writes
+   * after returning.
+   */
   readonly finish: (result: unknown) => Promise<void>;
   /** Later calls of `tx` throw. */
   readonly end: () => void;
 }
 
-/** The actions add-on of 0.7.0 does not call `finish`, so each of its writes has to be complete at once. */
+/**
+ * Creates the `tx` for one run of a callback. Unless `callsFinish` is set, each `put` restores unknown properties
+ * immediately, because the actions add-on of 0.7.0 never calls `finish`.
+ */
 export function openScope<V>(
   data: ReadableData<V>,
   source: Source,

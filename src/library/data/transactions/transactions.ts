@@ -16,7 +16,10 @@ import { UpdateQueue } from './update-queue.ts';
 
 /** Runs callbacks as optimistic transactions: the commit has a condition for each key and range that they read. */
 export class Transactions<V> {
-  /** The end of the last call in each lane. Calls of this tab that would conflict with each other take turns. */
+  /**
+   * Per-key queues ("lanes") that serialize this tab's conflicting transactions. Each promise resolves when the last
+   * transaction in its lane ends.
+   */
   readonly #lanes = new Map<string, Promise<unknown>>();
   readonly #updates = new Map<string, UpdateQueue<V>>();
 
@@ -35,7 +38,9 @@ export class Transactions<V> {
     return queue.add(call);
   }
 
-  /** The first attempt starts at once. Retries use the lane of the first key that it read. */
+  /**
+   * Runs a transaction. The first attempt starts immediately. Retries queue in the lane of the first key that it read.
+   */
   async run<T>(callback: (scope: TransactionScope<V>) => T, options?: RetryOptions): Promise<Awaited<T>> {
     if (typeof callback !== 'function') throw invalid('runTransaction: expected a function');
     const limit = new RetryLimit(this.data, options);
@@ -77,13 +82,13 @@ export class Transactions<V> {
 }
 
 /**
- * One run of the callback, on the tab's own copy. That copy may be stale, which the conditions reveal. A retry first brings
- * it up to date.
+ * One run of the callback on the local replica. If the replica is stale, the commit's conditions fail. A retry
+ * therefore begins with a linearizable read.
  */
 class Attempt<V> {
   /** The conditions and changes, once the callback has ended. */
   instructions: readonly Instruction[] = [];
-  /** A retry has a claim, for which earlier calls of this tab may be waiting. */
+  /** Retries go to the front of the tab's call queue, because earlier calls may be blocked by the retry's own claim. */
   readonly #place: QueuePlace;
   /** The linearizable read with which a retry begins. */
   #firstRead: Promise<unknown> | null = null;
@@ -158,7 +163,8 @@ class Attempt<V> {
     if (conditions.length <= Number(isFresh)) return true;
     const keys = conditions.filter((condition) => condition.op === 'ASSERT_REVISION');
     if (keys.length < conditions.length) {
-      // Only the state machine compares ranges. Conditions change nothing, so their outcome is never unknown.
+      // Range conditions can only be checked by a commit. This one writes nothing, so its errors are reported as
+      // `failed` rather than `unknown`.
       const checked = data
         .commit(conditions, limit.options().timeout, this.#place)
         .catch((error: unknown) => {

@@ -5,7 +5,7 @@ import { Edit } from '../unknown-properties/edit.ts';
 import type { Write } from './write-overlay.ts';
 import type { RetryLimit } from './retry-limit.ts';
 
-/** One run of an update's function on the text `before`. A null text means that the key does not exist. */
+/** One run of an update's function. `before` and `after` are encoded values, or null if the key does not exist. */
 export type UpdateRun<V> =
   | { readonly before: string | null; readonly after: string | null; readonly value: V | null }
   | { readonly before: string | null; readonly after?: undefined; readonly error: unknown };
@@ -74,7 +74,8 @@ export class UpdateCall<V> {
   #predict(before: string | null, stored: PredictedText): PredictedText {
     const sent = this.pending.isOvertaken ? null : this.#sent;
     if (before === sent?.before) this.#last = sent;
-    // The stored text may include the commit before the call has its result. The change must not count twice.
+    // Keep the last prediction. The stored value may already include this call's commit, so running the function on it
+    // could apply the change twice.
     else if (sent !== null && stored !== undefined && stored !== sent.before) this.#last ??= sent;
     else if (before !== this.#last?.before) {
       const run = this.run(before);

@@ -110,7 +110,7 @@ export class UpdateQueue<V> {
   }
 
   async #read({ limit }: UpdateCall<V>, consistency: Consistency): Promise<ItemView | undefined> {
-    // Earlier calls of this tab may be waiting for the claim of a retry.
+    // A retry goes to the front of the queue, because earlier calls may be blocked by its claim.
     const place = limit.conflicts > 0 ? 'first' : undefined;
     const options = { ...limit.options(), consistency, withOwners: true };
     const [item] = await limit.race(this.data.items([this.key], options, place));
@@ -119,14 +119,16 @@ export class UpdateQueue<V> {
 
   async #runCalls(first: UpdateCall<V>, stored: string | null): Promise<Batch<V>> {
     const { calls, deps } = this.data;
-    // A retry overtakes the writes that a claim holds back. An update that was called after such a write must not.
+    // A retry overtakes the writes that a claim is delaying. Keep new updates out of its batch, so that they stay
+    // behind those writes.
     const isOvertaking = first.limit.conflicts > 0 && calls.isHolding;
     const batch: Batch<V> = new Map();
     let text = stored;
     for (const call of [...this.#calls.keys()].slice(0, MAX_BATCH_CALLS)) {
       if (isOvertaking && call.limit.conflicts === 0) break;
       const running = call.run(text);
-      // A slow function may even await an earlier update. It is left for the next batch, and runs again there.
+      // Defer a slow function to the next batch, where it runs again. Waiting for it could deadlock, because it may be
+      // awaiting an earlier update in this batch.
       const untilLate = (): Promise<void> =>
         call === first ? first.limit.stopped : sleep(deps.platform.clock, 0);
       const run = running instanceof Promise ? await Promise.race([running, untilLate()]) : running;
@@ -151,7 +153,10 @@ export class UpdateQueue<V> {
     }
   }
 
-  /** All functions have thrown. Their errors count only if the value that they saw was current during their calls. */
+  /**
+   * Handles a batch in which every function threw. Reports the errors if the value read was current, and retries
+   * otherwise.
+   */
   async #confirmErrors(first: UpdateCall<V>, batch: Batch<V>, item: ItemView | undefined): Promise<void> {
     const isCurrent =
       [...batch.keys()].every(({ limit }) => limit.conflicts > 0) ||
@@ -160,7 +165,9 @@ export class UpdateQueue<V> {
     else this.#onConflict(batch.keys());
   }
 
-  /** The commit lasts until the latest deadline. A call with an earlier one then ends as `unknown`. */
+  /**
+   * Commits the batch, using its latest deadline. A call whose own deadline passes earlier is rejected as `unknown`.
+   */
   async #commit(first: UpdateCall<V>, batch: Batch<V>, instructions: readonly Instruction[]): Promise<void> {
     const { platform, errorOf } = this.data.deps;
     const now = platform.clock.now();
@@ -212,7 +219,10 @@ export class UpdateQueue<V> {
   }
 }
 
-/** An ephemeral key keeps its owner, which may be another tab. An update after a deletion creates a persistent key. */
+/**
+ * Returns the key's owner after the batch. An ephemeral key keeps its owner, which may be another tab, unless the batch
+ * deletes it. A recreated key is persistent.
+ */
 function ownerAfter<V>(batch: Batch<V>, item: ItemView | undefined): number | undefined {
   return [...batch.values()].some(({ after }) => after === null) ? undefined : item?.owner;
 }

@@ -2,7 +2,7 @@ import type { Instruction } from '../../../core/kv/instruction.ts';
 import { isWithin, type KeyRange } from '../../../core/kv/range.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 
-/** Where a transaction reads. */
+/** The data source for a transaction's reads. */
 export interface Source {
   item(key: string): Promise<ItemView | undefined>;
   range(range: KeyRange): Promise<readonly ItemView[]>;

@@ -31,7 +31,10 @@ export class Edit<V> {
   readonly #reads: StoredValue[] = [];
   readonly #lastReads = new Map<string, StoredValue>();
   readonly #readById = new Map<string | undefined, StoredObject[]>();
-  /** Each key's last write, until the callback reads it back. A further write of the key cancels it. */
+  /**
+   * Each key's last write, so that its object counts can be undone if the key is written again. It is removed once the
+   * callback reads the write back.
+   */
   readonly #lastWrites = new Map<string, WrittenValue<V>>();
   readonly #unrestored = new Map<string, WrittenValue<V>>();
   readonly #newObjects = new Set<WrittenObject>();
@@ -64,7 +67,7 @@ export class Edit<V> {
     const root = data.deps.codec.decode(write.val);
     const parts = partsOf(root);
     const inputs = inputsOf(parts, value, () => validate(data.schemas ?? {}, key, value));
-    // Deleting a key before writing it is the way to remove its unknown properties.
+    // Ignore objects from a deleted value of this key: apps delete and rewrite a key to drop its unknown properties.
     const originsOf = (input: unknown): StoredObject[] =>
       (origins.get(input) ?? []).filter(({ owner }) => owner.key !== key || owner.fate !== 'deleted');
     const traced = new Set<unknown>(inputs.values());
@@ -151,7 +154,7 @@ export class Edit<V> {
     return write;
   }
 
-  /** Records the objects of a write, or cancels them. */
+  /** Adds a write's objects to the usage counts (`step` 1), or removes them (`step` -1). */
   #count(objects: readonly WrittenObject[], step: 1 | -1): void {
     for (const object of objects) {
       for (const origin of object.origins) origin.uses += step;

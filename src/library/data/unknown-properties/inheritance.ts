@@ -1,4 +1,7 @@
-/** Decides what a new object inherits, and when the app is warned (docs/decisions/views.md). */
+/**
+ * Decides whether a new object inherits the unknown properties of the one that it replaces, and when to warn the app
+ * (docs/decisions/views.md).
+ */
 
 import { isEqual, type Part } from './parts.ts';
 import type { StoredObject } from './stored-value.ts';
@@ -22,7 +25,10 @@ interface Verdict {
   readonly warning: keyof typeof WARNINGS | null;
 }
 
-/** Judges a new object that rewrites `former`. `sameId` has all objects that were read with its id, or with none. */
+/**
+ * Decides whether `object` inherits the unknown properties of `former`. `sameId` lists the objects that were read with
+ * the same id or, if `object` has no id, those without one.
+ */
 export function judgeRewrite(
   object: WrittenObject,
   former: StoredObject,
@@ -35,7 +41,8 @@ export function judgeRewrite(
     (other.owner === former.owner || other.owner.key !== former.owner.key) &&
     hasPropertiesOf(object, other.part);
   const hasMoved = former.uses > 0;
-  // The objects have changed places. Spreading one without unknown properties leaves no mark.
+  // Treat this as a swap, and inherit nothing. `former` has moved elsewhere, and the new object may be a copy of a
+  // rival without unknown properties, which has no mark to trace it by.
   if (hasMoved && sameId.some((other) => other.mark === null && isReleased(other) && isRival(other)))
     return { inherits: false, warning: null };
   if (id === undefined) return { inherits: !hasMoved, warning: hasMoved ? 'dropped' : 'assumed' };
@@ -48,7 +55,7 @@ export function judgeRewrite(
   return { inherits: true, warning: isDoubtful ? 'assumed' : null };
 }
 
-/** Its key has changed, and no write is known to contain it. */
+/** Whether the object's key was overwritten or deleted, and no write is known to contain the object. */
 function isReleased({ owner, uses }: StoredObject): boolean {
   return owner.fate !== 'kept' && uses === 0;
 }
@@ -57,7 +64,9 @@ export function isMissing(stored: StoredObject): boolean {
   return isReleased(stored) && stored.rewrites === 0;
 }
 
-/** Whether a new object might stand for a missing one. If none does, the app has simply removed that object. */
+/**
+ * Whether a new object might be a rebuilt copy of a missing one. If none is, the app has simply removed that object.
+ */
 export function mayStandFor(object: WrittenObject, missing: StoredObject): boolean {
   const { key, part, replaced, isRewrite } = object;
   if (missing.owner.fate === 'deleted' && missing.owner.key === key) return false;

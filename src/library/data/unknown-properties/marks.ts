@@ -45,7 +45,7 @@ export class Marks {
     return top[''];
   }
 
-  /** Leaves `value` as it is, because the callback may write it again. */
+  /** Returns a copy of `value` without marks. The original keeps them, because the callback may write it again. */
   detach(value: unknown): Unmarked {
     const top = { value };
     const copies = new Map<Container, Container>([[top, top]]);
@@ -88,7 +88,7 @@ export class Marks {
   }
 }
 
-/** Returns a class instance itself, because a copy would lack its private fields. */
+/** Copies an array or a plain object. A class instance is returned as is, because a copy would lose private fields. */
 function shallowCopy(object: Container): Container {
   if (Array.isArray(object)) return object.slice() as unknown as Container;
   const prototype = Object.getPrototypeOf(object) as object | null;

@@ -67,7 +67,7 @@ export function isEqual(one: unknown, other: unknown): boolean {
 
 function compare(whole: unknown, subset: unknown, allowsMissing: boolean): boolean {
   const pairs = [[whole, subset]];
-  // An app's own codec may support cycles.
+  // Track visited objects, because a custom codec may produce cycles.
   const seen = new Set<Container>();
   for (const [one, other] of pairs) {
     if (one === other || (allowsMissing && one === undefined)) continue;

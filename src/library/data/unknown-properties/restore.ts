@@ -1,7 +1,10 @@
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 import { contains, groupBy, type Container } from './parts.ts';
 
-/** If the unknown properties do not all fit, at most this many names are tried separately. Each try parses the value. */
+/**
+ * If restoring all unknown properties together fails, they are tried one name at a time, up to this many names. Each
+ * attempt parses the whole value.
+ */
 const MAX_TRIED_NAMES = 32;
 
 /** An unknown property, and the written object that should keep it. */
@@ -28,7 +31,7 @@ export function encodeWith<V>(
     try {
       const text = parse();
       if (text === expected) return true;
-      // An object may have moved to a key whose schema knows the property.
+      // Also accept an output that includes the additions: an object may have moved to a key whose schema knows them.
       const parsed = codec.decode(text);
       return contains(parsed, codec.decode(expected)) && contains(root, parsed);
     } catch {

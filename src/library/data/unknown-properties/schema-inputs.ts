@@ -14,13 +14,13 @@ import {
   type Part,
 } from './parts.ts';
 
-/** Each probe parses the whole value. */
+/** The maximum number of `keepsOrder` checks, each of which parses the whole value. */
 const MAX_PROBES = 32;
-/** Tracing by content takes quadratic time. */
+/** Limits the matching of array elements by content, which takes quadratic time. */
 const MAX_COMPARISONS = 250_000;
 
 /**
- * Returns the object of `input` from which the schema made each part. A part without such evidence has no entry.
+ * Maps each part of a schema's output to the object in `input` that it came from. Untraceable parts are omitted.
  * `parseAgain` runs the schema on `input`.
  */
 export function inputsOf(
@@ -53,7 +53,7 @@ export function inputsOf(
   return inputs;
 }
 
-/** A schema that only changes each element returns the reversed output for the reversed input. One that sorts does not. */
+/** Whether the schema preserves an array's order. If so, parsing the reversed input yields the reversed output. */
 function keepsOrder(part: Part, source: unknown[], parseAgain: () => unknown): boolean {
   if (Object.isFrozen(source)) return false;
   const path: string[] = [];

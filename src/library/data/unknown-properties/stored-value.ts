@@ -9,9 +9,9 @@ type Property = readonly [name: string, value: unknown];
 export interface StoredValue {
   readonly key: string;
   readonly text: string;
-  /** Parents come first. */
+  /** The value's objects and arrays, parents first. */
   readonly objects: Map<Part, StoredObject>;
-  /** The schema changed or omitted stored data other than unknown properties, as a fallback does. */
+  /** True if the schema changed or omitted stored data other than unknown properties, for example with a fallback. */
   readonly isLossy: boolean;
   /** What the callback has since done with the key. */
   fate: 'kept' | 'overwritten' | 'deleted';
@@ -22,11 +22,11 @@ export interface StoredObject {
   readonly part: Part;
   /** The stored properties that the schema strips. */
   readonly unknown: readonly Property[];
-  /** Null: it has no unknown properties. */
+  /** The symbol that identifies this object in spread copies. Null if it has no unknown properties. */
   readonly mark: symbol | null;
   /** How many written objects are this object, or have its mark. */
   uses: number;
-  /** How many new objects evidently rewrite it. */
+  /** How many written objects are recognized as new versions of this one. */
   rewrites: number;
 }
 
@@ -39,7 +39,7 @@ export function storedValueOf<V>(data: ReadableData<V>, key: string, text: strin
   try {
     if (!isComplete) known = codec.decode(codec.encode(parsed));
   } catch {
-    // The callback may still read an output that the codec cannot encode.
+    // The codec cannot encode the schema's output. Allow the read, but treat the value as lossy.
     return { key, text, objects: new Map(), isLossy: true, fate: 'kept' };
   }
   const parts = partsOf(known);
@@ -58,7 +58,7 @@ export function storedValueOf<V>(data: ReadableData<V>, key: string, text: strin
   return owner;
 }
 
-/** Ignores the children that were traced, because each gets its own check. */
+/** Whether the schema changed or dropped data in this part. Children in `inputs` are checked separately. */
 function losesData(part: Part, input: Container, inputs: ReadonlyMap<Part, Container>): boolean {
   if ((lengthOf(input) ?? 0) > (lengthOf(part.value) ?? 0)) return true;
   const kept = new Set<unknown>([...part.children.values()].map((child) => inputs.get(child)));

@@ -7,11 +7,11 @@ export interface WrittenObject {
   readonly part: Part;
   /** The properties that the callback set to `undefined`. */
   readonly removed: readonly string[];
-  /** The stored objects that it is, or was spread from. Empty: it is a new object. */
+  /** The stored objects that this object is identical to, or was spread from. Empty for a new object. */
   readonly origins: readonly StoredObject[];
   /** The stored object whose place a new object takes. */
   readonly replaced: StoredObject | undefined;
-  /** It is evidently a new version of `replaced`. */
+  /** True if this object's id or property names identify it as a new version of `replaced`. */
   readonly isRewrite: boolean;
 }
 
@@ -48,7 +48,10 @@ export function hasPropertiesOf(
   return Object.keys(stored.value).every((name) => Object.hasOwn(part.value, name) || removed.includes(name));
 }
 
-/** Pairs the children of two versions of one parent. An index identifies nothing, unless the whole array is unchanged. */
+/**
+ * Maps the children of a written object to those of its stored version, by id or property name. Array indexes are used
+ * only if the whole array is unchanged.
+ */
 function placesIn(stored: Part, written: Part): Map<Part, Part> {
   const places = new Map<Part, Part>();
   const hasNames = !written.isArray || isEqual(stored.value, written.value);
@@ -56,7 +59,7 @@ function placesIn(stored: Part, written: Part): Map<Part, Part> {
   for (const [id, children] of groupBy(written.children.values(), (child) => child.id)) {
     const sameId = id !== undefined && children.length === 1 ? onlyOne(storedById.get(id)) : undefined;
     for (const part of children) {
-      // Different properties may hold different types, such as user 1 and team 1.
+      // Outside arrays, require matching properties too, because different types can share an id (user 1 and team 1).
       const isSame =
         sameId !== undefined && (written.isArray || hasPropertiesOf({ part, removed: [] }, sameId));
       const sameName = hasNames ? stored.children.get(part.name) : undefined;

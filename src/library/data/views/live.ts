@@ -50,7 +50,8 @@ function createView<V>(
         for (const key of mirror.changed.keys()) changedKeys.add(key);
         const last = getSnapshot();
         const stale = mirror.standing !== 'confirmed';
-        // The cache may be ahead of the member's copy. A confirmed state replaces it even then, because the room may have been restored.
+        // Keep showing cached entries while they are newer than the member's unconfirmed state. A confirmed state
+        // always replaces them, because the room may have been restored from a backup.
         if (cache !== null && stale && !last.loaded && mirror.revision < last.revision) return;
         const loaded = mirror.standing !== 'early';
         if (loaded) cache?.save(scope, mirror.stateOf(scope));

@@ -23,7 +23,10 @@ export interface MirrorTable {
 
 export interface MirrorListener {
   readonly table?: MirrorTable;
-  /** `hasChanged` is false if only the revision has advanced. A promise resolves once the views show the message. */
+  /**
+   * `hasChanged` is false if only the revision has advanced. The returned promise, if any, must resolve once the views
+   * show the message.
+   */
   onMessage(hasChanged: boolean): Promise<void> | undefined;
   /** Null: the mirror or the cluster was closed. */
   onEnd(error: ClusterError | null): void;
@@ -35,14 +38,17 @@ export class Mirror {
   readonly items = new Map<string, ItemView>();
   /** The keys of `items` that the last message may have changed, each with its former item. Undefined: it had none. */
   readonly changed = new Map<string, ItemView | undefined>();
-  /** The scopes whose keys are all here. It is empty before the first message. */
+  /** The scopes that are fully mirrored. Empty before the first message. */
   scopes: readonly KeyScope[] = [];
   /** An index of `scopes`. It is empty until a message reports additional scopes. */
   index = ScopeIndex.of([]);
   /** `changedKeys` of the last message. */
   changedInRoom: readonly string[] | undefined;
   revision = 0;
-  /** Starts as `early`. Only a scope that sets `standing` receives messages that are not `confirmed`. */
+  /**
+   * How current the mirror is known to be. It starts as `early`. Unconfirmed messages arrive only if the watch's scope
+   * sets `standing`.
+   */
   standing: CopyStanding = 'early';
   readonly watch: Pick<Watch<WatchMessage>, 'ask' | 'reach' | 'watchAlso' | 'return'>;
   /** Null until the first range read. */
@@ -129,7 +135,7 @@ export class Mirror {
     this.standing = standing;
     this.changed.clear();
     this.changedInRoom = message.changedKeys;
-    // A node that has restarted may be behind the keys that are here.
+    // Only a full state may lower the revision, because a restarted node can be behind this mirror.
     this.revision = message.type === 'state' ? message.revision : Math.max(this.revision, message.revision);
     if (message.type === 'state') {
       this.listener.table?.clear();
@@ -151,8 +157,8 @@ export class Mirror {
   }
 
   /**
-   * Also deletes the keys that no scope covers. The current message may contain such keys, if a scope was added and
-   * then removed.
+   * Replaces the scopes, and deletes the keys outside them. Even the current message may contain such keys, if a scope
+   * was added and then removed.
    */
   #setScopes(scopes: readonly KeyScope[]): void {
     const { views } = this.data;

@@ -3,18 +3,18 @@ import { covers, type KeyScope } from '../../../node/contract/key-scope.ts';
 
 type ShownItem = ItemView & { readonly pending?: true };
 
-/** The text that a key will probably have. Null: it will be deleted. Undefined: no pending call writes it. */
+/** Returns a key's predicted value: null if it will be deleted, or undefined if no pending call writes it. */
 type Predict = (key: string, stored: string | null) => string | null | undefined;
 
 /** The items of a view that predicts: the stored ones, with the writes of this tab's pending calls on top. */
 export class PredictedItems {
-  /** An item that has not changed stays the same object, and so does its entry. */
+  /** The items to display. An unchanged item keeps its object identity, and so does its decoded entry. */
   readonly shown = new Map<string, ShownItem>();
   readonly #predictedKeys = new Set<string>();
   /** The keys in which `shown` may be outdated. */
   readonly #dirtyKeys = new Set<string>();
 
-  /** A prediction sets or deletes a key. */
+  /** True if any prediction sets or deletes a key in the view. */
   get isPending(): boolean {
     return this.#predictedKeys.size > 0;
   }
@@ -23,7 +23,7 @@ export class PredictedItems {
     return this.#dirtyKeys.size > 0;
   }
 
-  /** The stored items or the predictions have changed within the scope. */
+  /** Marks the scope's keys for the next `update`, because their stored or predicted values have changed. */
   touch(scope: KeyScope): void {
     if ('key' in scope) this.#dirtyKeys.add(scope.key);
     else

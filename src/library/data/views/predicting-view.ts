@@ -55,7 +55,7 @@ export function createPredictingView<V>(data: SharedData<V>, scope: KeyScope): P
     invalidate(show, isNew);
   });
   const close = (): void => {
-    // The last snapshot includes the writes so far.
+    // Apply any deferred refresh, so that the final snapshot includes all writes so far.
     store.getSnapshot();
     stopListening();
     void mirror.watch.return();

@@ -33,7 +33,7 @@ export class SortedList<T> {
     const found: T[] = [];
     for (let step = 0; step < end - start && found.length < range.limit; step += 1) {
       const element = this.#elements[range.isReversed ? end - 1 - step : start + step];
-      // A range hides the reserved keys between its bounds.
+      // Check each key, because a range excludes reserved keys even if they lie within its bounds.
       if (element !== undefined && isWithin(range, this.keyOf(element))) found.push(element);
     }
     return found;

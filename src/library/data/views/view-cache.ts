@@ -9,7 +9,7 @@ export interface CachedView {
 
 /** Keeps the entries of views for a later page. */
 export interface ViewCache {
-  /** Null: it has no view of this scope. */
+  /** Returns the cached view of this scope, or null. */
   load(scope: KeyScope): CachedView | null;
   save(scope: KeyScope, view: CachedView): void;
 }

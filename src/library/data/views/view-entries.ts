@@ -21,7 +21,7 @@ export class ViewEntries<V> {
 
   constructor(private readonly data: ReadableData<V>) {}
 
-  /** `items` has the view's items. It differs from the last time only in the `changed` keys. */
+  /** Decodes the `changed` keys, and returns all entries. The rest of `items` must be unchanged since the last call. */
   update(
     items: ReadonlyMap<string, ItemView>,
     changed: Iterable<string>,
@@ -56,8 +56,8 @@ export class ViewEntries<V> {
   }
 
   /**
-   * Parses the view's items again, after the schemas were replaced. Null: nothing has changed. That matters because inline
-   * schemas are replaced in each render.
+   * Parses the items again after the schemas were replaced. Returns null if no entry changed, so that inline schemas,
+   * which are replaced on every render, do not cause another render.
    */
   reparse(items: ReadonlyMap<string, ItemView>): Pick<Snapshot<V>, 'entries' | 'error'> | null {
     const former = this.#known;
@@ -71,7 +71,7 @@ export class ViewEntries<V> {
     return changed.length === 0 ? null : this.update(items, changed);
   }
 
-  /** An undefined `entry` stands for an undecodable item. */
+  /** Whether the item still parses to `entry` or, if `entry` is undefined, still fails to parse. */
   #parsesAs({ key, value }: ItemView, entry: Entry<V> | undefined): boolean {
     const { codec } = this.data.deps;
     try {
@@ -89,7 +89,7 @@ export class ViewEntries<V> {
   }
 }
 
-/** Freezes arrays and plain objects deeply. Instances of classes may need to change. */
+/** Deeply freezes arrays and plain objects. Class instances are skipped, because they may need to mutate themselves. */
 function frozen<T>(value: T): T {
   const isPlain = Array.isArray(value) || (value instanceof Object && value.constructor === Object);
   if (isPlain && !Object.isFrozen(value)) Object.values(Object.freeze(value) as object).forEach(frozen);

@@ -4,7 +4,10 @@ import { notifyAll } from '../../../shared/base/notify.ts';
 import type { ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { Snapshot } from '../../../tab/api/types.ts';
 
-/** A controlled input needs its new value within its event handler. So the first writes of a burst notify synchronously. */
+/**
+ * How many writes in a burst notify listeners synchronously. A controlled input needs its new value before its event
+ * handler returns.
+ */
 const MAX_URGENT_NOTIFICATIONS = 4;
 
 export const LOADING: Snapshot<never> = Object.freeze({
@@ -51,7 +54,7 @@ export function createStore<T extends object>(clock: Clock, first: T): SnapshotS
   /** Null: no microtask is scheduled. */
   let burst: { urgentCount: number } | null = null;
 
-  /** It calls no listener, because React reads snapshots while it renders. */
+  /** Must not call listeners, because React reads snapshots during rendering. */
   function getSnapshot(): T {
     const refresh = dueRefresh;
     if (refresh === null || isRefreshing) return snapshot;

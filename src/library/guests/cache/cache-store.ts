@@ -36,7 +36,7 @@ export interface CacheStoreDeps {
 /** The record of one invitation, which all tabs of a browser share. No method throws. */
 export class CacheStore {
   readonly #key: BrowserKey;
-  /** A page opens many views at once, and each reads the record. */
+  /** Caches the decoded record, because a page opens many views at once and each reads it. */
   #lastRead: { readonly text: string; readonly record: CacheRecord | null } = { text: '', record: null };
   #hasWarned = false;
 
@@ -44,7 +44,7 @@ export class CacheStore {
     this.#key = STORAGE_KEYS.guestCache.key(deps.grant.invitation);
   }
 
-  /** Null: there is none, or it is damaged, or it belongs to another guest. */
+  /** Returns the record, or null if it is missing, corrupt or belongs to another guest. */
   read(): CacheRecord | null {
     return this.#attempt((storage) => {
       const text = storage.getItem(this.#key) ?? '';
@@ -122,12 +122,15 @@ export class CacheStore {
   }
 }
 
-/** Leaves out the views that do not fit. A part of a view would be a state that the cluster never had. */
+/**
+ * Omits the views that exceed the size limit. Views are never truncated, because that would show a state that the
+ * cluster never had.
+ */
 function withinLimit(record: CacheRecord): CacheRecord {
   const views: StoredView[] = [];
   let freeChars = MAX_RECORD_CHARS - CHECKSUM_CHARS - JSON.stringify({ ...record, views }).length;
   for (const view of record.views) {
-    // A view of many megabytes is rejected without the cost of its JSON.
+    // Check a lower bound first, to avoid serializing a view that is far too large.
     const leastChars = view.items.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
     const chars = leastChars > freeChars ? leastChars : `${JSON.stringify(view)},`.length;
     if (chars > freeChars) continue;

@@ -44,7 +44,7 @@ export class GuestCache implements ViewCache {
     this.store.write({ terms, expiresOn, views: this.store.read()?.views ?? [] });
   }
 
-  /** Writes now. The views of other tabs stay. */
+  /** Writes the pending views now, and preserves the other views in the record. */
   flush(): void {
     if (this.#cancelWrite === null) return;
     this.#cancelWrite();

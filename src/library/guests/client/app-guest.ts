@@ -45,7 +45,7 @@ export interface GuestSetup<V> extends ReadDeps<V> {
   readonly secret: string;
   readonly cache?: boolean;
   readonly cacheStore: CacheStore;
-  /** The key under which the browser keeps `secret`. It names the guest in all tabs. */
+  /** The storage key of `secret`. It also identifies the guest in sign-out notices between tabs. */
   readonly secretKey: string;
   /** Erases `secret`, and the link that this tab has taken. */
   forgetSecret(): void;
@@ -82,7 +82,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   readonly #welcomeListeners = new Set<(isOtherOrigin: boolean) => void>();
   readonly #setup: GuestSetup<V>;
   readonly #stopListening: () => void;
-  /** A revoked guest still shows its last entries, so it listens until it is closed. */
+  /** Stops listening for sign-outs. A revoked guest listens until it is closed, because it still shows its entries. */
   readonly #stopAwaitingSignOut: () => void;
 
   constructor(setup: GuestSetup<V>) {
@@ -267,7 +267,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   #onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown> {
     const { terms, grantsOwnKeys, history, origin, time, problems = [] } = welcome;
     const last = this.#lastWelcome ?? welcome;
-    // A member of 0.4.0 names no origin, even in a restored cluster.
+    // Require the history to differ too, because a 0.4.0 member omits `origin` even in a restored cluster.
     const isOtherOrigin = history !== last.history && origin !== last.origin;
     this.#lastWelcome = welcome;
     this.#problems = problems;

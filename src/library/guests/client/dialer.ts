@@ -28,7 +28,10 @@ const SERVED_FACTOR = 8;
 const STABLE_MS = 10_000;
 /** The maximum random delay before moving to a preferred member, so that guests do not all move at once. */
 const REBALANCE_MS = 8000;
-/** A member that was no better is tried again after this time, because it may have been busy. The pause doubles each time. */
+/**
+ * The delay before retrying a member that was no better than the serving one, since it may only have been busy. It
+ * doubles each time.
+ */
 const RECONSIDER_MS = 30_000;
 /** After a network change, the member must respond within this time or its admission time, whichever is longer. */
 const PROBE_MS = 1500;
@@ -44,7 +47,7 @@ interface Candidate extends MeasuredMember {
   failures: number;
   /** How often the guest has preferred another member after this one's welcome. */
   rejections: number;
-  /** Why it did not serve the guest the last time. Null: it gave no reason. */
+  /** The reason for this member's last refusal, or null if it gave none. */
   refusal: RefusalReason | null;
 }
 
@@ -63,7 +66,7 @@ interface DialerDeps {
   onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown>;
   /** Receives the serving member's messages after its `welcome`. */
   onMessage(message: DataMessage | TopicDelivery): void;
-  /** A long message is still arriving. */
+  /** Called while a long message is arriving. */
   onProgress(): void;
   onLockedOut(how: 'revoked' | 'removed'): void;
   /** Called after any change, and each second. */
@@ -79,7 +82,7 @@ export class Dialer {
   readonly #candidates = new Map<string, Candidate>();
   /** The member that serves this guest, or null. Its stream is always set. */
   #serving: Candidate | null = null;
-  /** From the last welcome. Null: no member has served the guest yet. */
+  /** The history id from the last `welcome`. Null until a member has served the guest. */
   #history: string | null = null;
   /**
    * The stream to the previous member, whose messages are ignored. That member deletes the guest's presences when the
@@ -120,12 +123,12 @@ export class Dialer {
     return [...this.#candidates.values()].flatMap(({ refusal }) => refusal ?? []);
   }
 
-  /** A member is being dialled that has not failed before. */
+  /** True while the guest is dialling a member that has no recent failures. */
   get hasFreshAttempt(): boolean {
     return this.#attempts.some(({ failures }) => failures === 0);
   }
 
-  /** The serving member has reported a new round trip to its cluster. */
+  /** Called when the serving member reports a new round-trip time to its cluster. */
   onClusterTrip(tripMs: number): void {
     const serving = this.#serving;
     if (serving === null) return;
@@ -227,7 +230,7 @@ export class Dialer {
     const retryMs = failures === 0 ? 0 : backoffMs(RETRY_MS, failures - 1);
     if (this.#serving === null) return retryMs;
     if (!mayBeBetter(candidate, this.#serving)) return Infinity;
-    // The low digits of the rank are random, even for the best one.
+    // Derive a random delay from the rank's low digits, which are evenly distributed even for the lowest rank.
     const spreadMs = Math.abs(rank * 1e9) % REBALANCE_MS;
     const reconsiderMs = rejections === 0 ? 0 : RECONSIDER_MS * 2 ** (rejections - 1);
     return retryMs * SERVED_FACTOR + reconsiderMs + TICK_MS + spreadMs;
@@ -268,7 +271,7 @@ export class Dialer {
   }
 
   #onWelcome(candidate: Candidate, welcome: Welcome, early: readonly EarlyRequest[]): void {
-    // Both sides of a fork use the same history id, even after they have diverged.
+    // Check for a fork explicitly, because both of its sides may report the same history id.
     const isForked = welcome.problems?.includes('forked') === true;
     const mayDiffer = isForked || welcome.history !== this.#history;
     // Never switch to the other side of a fork just to balance the load.
@@ -295,7 +298,7 @@ export class Dialer {
 
   #onLost(candidate: Candidate, refusal: RefusalReason | null): void {
     const hasWorked = candidate === this.#serving && this.deps.clock.now() - candidate.changedAt > STABLE_MS;
-    // The member is not to blame for a change of the network, and is dialled again at once.
+    // An unanswered probe follows a network change, which is not the member's fault, so redial without a backoff.
     if (candidate.stream?.hasUnansweredProbe === true) candidate.failures = 0;
     else candidate.failures = hasWorked ? 1 : candidate.failures + 1;
     candidate.refusal = refusal;

@@ -55,12 +55,14 @@ export interface MemberConnection {
   roundTripMs(): number;
 }
 
-/** A guest's reads and watches. They wait while no member serves it, and go to the next one if theirs is lost. */
+/**
+ * A guest's reads and watches. They wait until a member serves the guest, and are resent if that member is replaced.
+ */
 export class GuestData<V> extends ReadableData<V> {
   failure: ClusterError | null = null;
   /** Null: no member has told the guest its rights yet. */
   permit: Permit | null = null;
-  /** Requests and watches share their ids. A watch gets a new one whenever it starts again, so it ignores earlier messages. */
+  /** The id counter for requests and watches. A restarted watch gets a new id, so its old messages are ignored. */
   #lastId = 0;
   readonly #pending = new Map<number, PendingRequest>();
   readonly #fed = new Map<number, FedWatch>();
@@ -84,7 +86,7 @@ export class GuestData<V> extends ReadableData<V> {
     return this.connection.roundTripMs();
   }
 
-  /** A guest reads one key at a time, so only the first of a list counts. */
+  /** Reads a range or a single key. Guests never read several keys at once, so only a list's first key is used. */
   async items(
     of: readonly string[] | KeyRange,
     options: ReadOptions | undefined,
@@ -96,7 +98,7 @@ export class GuestData<V> extends ReadableData<V> {
     return items;
   }
 
-  /** The request is sent to each member that serves the guest, until one responds. Null: it has no timeout. */
+  /** Sends a request, and resends it to each new serving member until one responds. A null `timeout` waits forever. */
   request(request: SingleRequest, timeout: Timeout | null): Promise<ResultResponse> {
     const { config, platform } = this.deps;
     const id = this.#nextId();
@@ -137,7 +139,7 @@ export class GuestData<V> extends ReadableData<V> {
     for (const { type, id } of early)
       if (type === 'watch' && !this.#fed.has(id)) this.connection.send(feedRequestOf(id, 'end'));
     for (const [id, pending] of this.#pending) if (!sent.has(id)) this.#send(id, pending);
-    // The member rejects the whole watch if any additional scope is forbidden.
+    // An early watch must restart if any additional scope is forbidden, because the member then rejects all of it.
     const isServed = ({ request: { id, also = [] }, hasMovedOn }: FedWatch): boolean =>
       sent.has(id) && !hasMovedOn && also.every((scope) => permit.allows(scope));
     const isStartedAnew = this.#history !== null && this.#history !== history;
@@ -166,7 +168,7 @@ export class GuestData<V> extends ReadableData<V> {
     }
   }
 
-  /** Null: the guest is closed, so its watches end without an error. */
+  /** Ends all requests and watches. A null `error` means that the guest was closed, so watches end normally. */
   override end(error: ClusterError | null): void {
     this.failure = error ?? closed();
     for (const { reject } of this.#pending.values()) reject(this.failure);
@@ -197,7 +199,7 @@ export class GuestData<V> extends ReadableData<V> {
         scope: keyScopeOf(scope),
         from: scope.from,
         mark: scope.mark,
-        // The former member may have granted more than this one.
+        // Drop forbidden scopes, because this member may grant fewer permissions than the previous one.
         also: scope.also?.filter((each) => this.permit?.allows(each) ?? true),
       };
       this.#fed.set(id, { watch, port, request, hasMovedOn: false });

@@ -10,7 +10,7 @@ import { MAX_NAME_BYTES } from '../../contract/invitation-terms.ts';
 import { MAX_PRESENCE_BYTES, PRESENCE_INTERVAL_MS } from '../protocol/messages.ts';
 import type { GuestData } from './guest-data.ts';
 
-/** What the holders of a presence share, from the first `presence(name)` to the last `close()`. */
+/** The state that the holders of a presence share, from the first `presence(name)` to the last `close()`. */
 interface Holding<V> {
   readonly view: LiveView<V>;
   readonly presence: Presence<V>;
@@ -81,7 +81,7 @@ export class GuestPresence<V> {
     if (holding.holders !== 0) return;
     this.#holding = null;
     holding.view.close();
-    // If the removal fails, the guest has ended, and its member removes the entry.
+    // Ignore errors. If the guest has ended, its member deletes the entry anyway.
     if (this.#text !== null) this.#set(null).catch(() => undefined);
     else this.#reportIfUnused();
   }
@@ -101,7 +101,7 @@ export class GuestPresence<V> {
     return this.#writer.write().finally(this.data.waits.begin('cluster'));
   }
 
-  /** Throws for a value that is too long, or that the view would leave out. */
+  /** Encodes a value. Throws if it is too long, or if the codec or a schema rejects it. */
   #encode(value: V): string | null {
     const { codec, config } = this.data.deps;
     const [write] = instructionsOfChange(
@@ -123,14 +123,14 @@ export class GuestPresence<V> {
       const { revision = 0 } = await data.request({ type: 'presence', name, text }, null);
       await data.untilShown([{ key: this.#key }], revision);
     } catch (error) {
-      // A rejected value must not be written again. A newer one stays.
+      // Forget the rejected value so that it is not rewritten, unless a newer value has already replaced it.
       if (this.#text === text && !isFull(error)) this.#text = null;
       throw error;
     }
   }
 }
 
-/** The cluster may have free space later, so such a write is retried. */
+/** Whether a write failed because the cluster is full. Such writes are retried, since space may be freed. */
 function isFull(error: unknown): boolean {
   return error instanceof ClusterError && error.code === 'too-large';
 }

@@ -81,9 +81,9 @@ interface GuestFacts {
   readonly now: number;
   /** Null: the guest has not ended. */
   readonly ending: GuestEnding | null;
-  /** A call has been waiting for a long time. */
+  /** True if a call has been waiting for a long time. */
   readonly isSlow: boolean;
-  /** What the member that serves the guest has reported. */
+  /** The problems reported by the serving member. */
   readonly problems: readonly RoomProblem[];
   /** Null: the guest's actions are not outdated. */
   readonly outdated: Remedy | null;
@@ -119,7 +119,7 @@ function problemOf(code: GuestCode, dialer: Dialer): (typeof PROBLEMS)[GuestCode
   return isLocalOnly ? { ...PROBLEMS[code], message: NO_SIGNALING } : PROBLEMS[code];
 }
 
-/** Null: the problem has nothing to do with versions. */
+/** Returns the advice for a version mismatch, or null for any other state. */
 function remedyOf(state: string, facts: GuestFacts): Remedy | null {
   if (state === 'version') return facts.dialer.stream === null ? facts.remedyForProtocol() : facts.outdated;
   return state === 'older-tabs' ? remedyForHosts(facts.problems.includes('needs-deploy')) : null;

@@ -5,19 +5,21 @@
  * follower, which needs three round trips instead of two.
  */
 const SLOWER_FACTOR = 1.5;
-/** A smaller difference may be noise. */
+/** The smallest latency difference that is considered significant. */
 const CLEAR_MS = 500;
 
-/** What a guest knows about a member before it dials. */
+/** The information about a member that is available before dialling it. */
 export interface RankedMember {
   readonly member: { readonly isLocal: boolean };
-  /** The lowest is preferred. It is random, so the guests spread evenly. A member in this browser has a rank below 0. */
+  /**
+   * Guests prefer the lowest rank. Ranks are random, to spread guests evenly, and negative for members in this browser.
+   */
   readonly rank: number;
 }
 
-/** What a guest knows about a member after its `welcome`. */
+/** A member with the latencies that are known after its `welcome`. */
 export interface MeasuredMember extends RankedMember {
-  /** From the dial to the welcome: two round trips to the member, and its linearizable read. */
+  /** The time from dialling to the `welcome`. It covers two round trips to the member, and one linearizable read. */
   admissionMs: number;
   /** The round trip to the cluster, as reported by the member. A burst of joining guests does not inflate it. */
   clusterTripMs: number;
@@ -33,7 +35,7 @@ export function isSlow({ clusterTripMs, member }: MeasuredMember): boolean {
   return clusterTripMs >= CLEAR_MS && !member.isLocal;
 }
 
-/** The rank decides only among members that are about equally quick. */
+/** Whether the guest should switch to `other`. Local and clearly faster members win, and the rank breaks ties. */
 export function isBetter(other: MeasuredMember, serving: MeasuredMember): boolean {
   if (other.member.isLocal) return true;
   if (other.admissionMs > SLOWER_FACTOR * serving.admissionMs + CLEAR_MS) return false;

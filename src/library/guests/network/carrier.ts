@@ -1,9 +1,9 @@
 import type { Bytes } from './noise.ts';
 
-/** Carries the payloads of wires between the pages in a guests' room, in order. It is not trusted. */
+/** An ordered but untrusted transport for the payloads of wires between guests and members. */
 export interface PayloadCarrier {
   readonly kind: 'server' | 'local';
-  /** False: the carrier is only for a wire's first texts and its signals. */
+  /** False if the carrier may be used only for admission and WebRTC signaling. */
   readonly allowsData: boolean;
   /** Returns false if the payload was dropped because this peer's queue is full. */
   send(peer: string, payload: Bytes): boolean;
@@ -12,12 +12,12 @@ export interface PayloadCarrier {
 
 export interface CarrierHandlers {
   onPayload(carrier: PayloadCarrier, peer: string, payload: Bytes): void;
-  /** Payloads from or to the peer may be lost. */
+  /** Called when payloads to or from the peer may have been lost. */
   onLost(carrier: PayloadCarrier, peer: string): void;
-  /** The peer has a new socket to the server. */
+  /** Called when the peer opens a new socket to the server. */
   onJoined(peer: string): void;
   onAllLost(carrier: PayloadCarrier): void;
-  /** The members or the state of the carrier have changed. */
+  /** Called when the carrier's members or state change. */
   onChange(): void;
 }
 

@@ -25,8 +25,8 @@ export interface DirectHandlers {
 }
 
 /**
- * A WebRTC connection with one data channel. DTLS protects its texts, because the fingerprints in the signals travel
- * inside the wire. A binary message is a goodbye.
+ * A WebRTC connection with one data channel. DTLS is enough to protect its messages, because the certificate
+ * fingerprints are exchanged over the encrypted wire. A binary message is a goodbye.
  */
 export class DirectPath {
   /** Both are null until the ICE servers are known. */
@@ -68,7 +68,7 @@ export class DirectPath {
     }
   }
 
-  /** False: the text is lost. */
+  /** Returns false if the message could not be sent. */
   send(text: string | Uint8Array<ArrayBuffer>): boolean {
     const channel = this.#channel;
     if (channel?.readyState !== 'open' || channel.bufferedAmount > MAX_WAITING_BYTES) return false;
@@ -81,7 +81,7 @@ export class DirectPath {
     }
   }
 
-  /** The other end closes the connection when it gets the goodbye, so the texts before it arrive. */
+  /** Sends a goodbye and lets the other end close the connection, so that earlier messages are still delivered. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;

@@ -21,7 +21,7 @@ export class JobLimiter {
     this.#advance();
   }
 
-  /** Also removes a job that still waits. */
+  /** Marks a running job as finished, or cancels a waiting one. */
   end(job: () => void): void {
     this.#waiting.delete(job);
     this.#running.delete(job);

@@ -21,14 +21,14 @@ export const MAX_STRANGERS = 512;
  */
 const CONNECTIONS = { atOnce: 128, perSecond: 2, burst: 128 };
 
-/** What a member derives from the cluster's `GuestKeys`. */
+/** The keys and signaling room that a member derives from the cluster's `GuestKeys`. */
 interface ListeningKeys {
   readonly room: string;
   readonly roomKey: string;
   readonly keyPair: KeyPair;
 }
 
-/** The member's half of the network. In a browser without X25519, the page does not listen, so no guest dials it in vain. */
+/** Listens for guests. Without X25519 support it calls `onFailure` instead, so that guests do not dial this page. */
 export function listen(
   web: Web,
   keys: GuestKeys,
@@ -122,7 +122,7 @@ class WireAcceptor {
   }
 
   async #shakeHands(wire: MemberWire, message: Bytes): Promise<void> {
-    // A forged or corrupt message rejects.
+    // `#respondTo` rejects if the message is forged or corrupt.
     const response = await this.#respondTo(message, wire.route).catch(() => null);
     if (response === null || wire.isClosed || !sendPayload(wire.route, PayloadType.more, response.answer)) {
       wire.close();

@@ -22,7 +22,7 @@ export class LocalCarrier implements PayloadCarrier {
   readonly kind = 'local';
   readonly allowsData = true;
   readonly members = new Set<string>();
-  /** The channels of the pages whose locks this page waits for. */
+  /** The channel to each known peer. This page waits for each peer's Web Lock to detect when it closes. */
   readonly #peers = new Map<string, BroadcastChannel>();
   readonly #closing = new AbortController();
 

@@ -17,7 +17,7 @@ interface MemberWireHandlers {
 /** The member's end of a wire. */
 export class MemberWire extends SecureWire {
   protected override maxWaitingBytes = MAX_STRANGER_BYTES;
-  /** Until the handshake is done, the guest offers nothing. */
+  /** The paths that the guest accepts. None are accepted until the handshake completes. */
   #offers: GuestOffers = { dataOnCarrier: false, webRtc: false };
   /** Null: `admit` has not been called. */
   #admission: Promise<boolean> | null = null;
@@ -61,7 +61,7 @@ export class MemberWire extends SecureWire {
     if (mayGoDirect) this.connections.add(this.#startWebRtc);
   }
 
-  /** Only the member starts WebRTC, so a stranger cannot make it create a peer connection. */
+  /** Rejects signals until this member has started WebRTC, so an unadmitted guest cannot create a peer connection. */
   protected onSignal(signal: string): void {
     if (this.direct === null) this.fail();
     else this.direct.signal(signal);

@@ -20,7 +20,7 @@ export interface GuestNetwork {
   search(address: string, options: GuestNetworkOptions, onChange: () => void): MemberSearch;
 }
 
-/** What a guest uses. Its bundle leaves out the code with which a member listens. */
+/** The subset that a guest uses, so that its bundle can omit the listening code. */
 export type GuestSide = Pick<GuestNetwork, 'digest' | 'search'>;
 
 export interface WireListener {
@@ -35,15 +35,15 @@ export interface GuestNetworkOptions extends Omit<PageNetworkOptions, 'channel'>
 
 /** The keys by which guests find the members of a cluster, and know that they are members. */
 export interface GuestKeys {
-  /** It is in every guest's link: `ADDRESS_LENGTH` characters of base64url. */
+  /** The public address in every guest link: `ADDRESS_LENGTH` characters of base64url. */
   readonly address: string;
-  /** Only members have it. */
+  /** The private key, which only members have. */
   readonly secret: string;
 }
 
 export const ADDRESS_LENGTH = 65;
 
-/** A longer text may close the wire. */
+/** The maximum length of a string sent on a wire. A longer one may close the wire. */
 export const MAX_WIRE_CHARS = 10_000;
 
 /** A page that claims to listen. Only a handshake proves that. `isLocal`: it is in this browser. */
@@ -55,7 +55,9 @@ export interface ListeningMember {
 export interface MemberSearch {
   readonly members: readonly ListeningMember[];
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
-  /** Texts that are sent before the handshake is done wait for it. A failed handshake closes the wire. */
+  /**
+   * Opens a wire to a member. Messages are queued until the handshake completes. A failed handshake closes the wire.
+   */
   dial(member: ListeningMember): Wire;
   /** Also closes the wires. */
   close(): void;
@@ -70,17 +72,17 @@ export interface MemberSearch {
  */
 export interface Wire {
   readonly path: PathKind;
-  /** The wire ended because a socket to the server closed. The other end may reconnect soon. */
+  /** True if the wire ended because a socket to the server closed. The other end may reconnect soon. */
   readonly wasCut: boolean;
   onText: (text: string) => void;
-  /** `path` has changed. */
+  /** Called when `path` changes. */
   onPath: () => void;
   /**
    * Called at the guest's end after the handshake, if requests may be sent before admission. Not called if the member
    * runs 0.4.0 or older, or if either end forbids data on this path.
    */
   onEarlyData: () => void;
-  /** An end may have changed its network, so the path may be dead. */
+  /** Called when either end may have switched networks, which may have broken the path. */
   onDisturbed: () => void;
   /** Called once, unless this end has called `close`. */
   onClose: () => void;
@@ -91,6 +93,6 @@ export interface Wire {
    * Resolves with true as soon as both ends allow data on the wire's path. False: `relay` is off, and there is no other path.
    */
   admit(): Promise<boolean>;
-  /** Texts that were sent before still arrive, if the path works. */
+  /** Closes the wire. Messages already sent are still delivered if the path works. */
   close(): void;
 }

@@ -45,7 +45,7 @@ export function search(
 
 /** The guest's end of a wire. */
 class GuestWire extends SecureWire {
-  /** Null: the wire does not wait for the member's part of the handshake. */
+  /** Receives the member's handshake response. Null when no response is expected. */
   #onAnswer: ((answer: Bytes) => void) | null = null;
 
   async shakeHands(address: string, app: string): Promise<void> {
@@ -86,7 +86,7 @@ class GuestWire extends SecureWire {
     this.#onAnswer = null;
   }
 
-  /** Only a member admits. */
+  /** Always resolves to false, because only the member's end can admit a wire. */
   admit(): Promise<boolean> {
     return Promise.resolve(false);
   }

@@ -15,9 +15,9 @@ export const PayloadType = { open: 0, more: 1, close: 2 } as const;
 /** The wire number is one byte. */
 export const WIRE_NUMBERS = 256;
 
-/** The paths that a guest accepts. It says so in its handshake. */
+/** The paths that a guest accepts, as declared in its handshake. */
 export interface GuestOffers {
-  /** The carrier may carry all texts, and not only the first ones. */
+  /** True if the carrier may also be used for data after admission. */
   readonly dataOnCarrier: boolean;
   readonly webRtc: boolean;
 }
@@ -36,7 +36,7 @@ export function decodeOffers([bits = 0]: Bytes): GuestOffers {
 /** Set in the member's handshake if it buffers requests that arrive on the carrier before admission. */
 export const EARLY_DATA_BIT = 1;
 
-/** The first character of a record. After `moved`, the sender's texts take the data channel. */
+/** The first character of a record. After `moved`, the sender uses only the data channel. */
 const RecordType = { text: 't', signal: 's', moved: 'm' } as const;
 /** The fixed cost added to each queued record or text. This bounds a flood of empty ones. */
 const OVERHEAD_BYTES = 64;
@@ -65,8 +65,8 @@ export function decodePayload(payload: Bytes): { type: number; number: number; b
 }
 
 /**
- * What both ends of a wire have in common. Records are the transport messages of Noise. The wire closes at the first
- * one that is missing, repeated, altered or out of order. It uses no timer, so it works at full speed in a hidden page.
+ * The base class for both ends of a wire. Records are the transport messages of Noise. The wire closes at the first one
+ * that is missing, repeated, altered or out of order. It uses no timer, so it works at full speed in a hidden page.
  */
 export abstract class SecureWire implements Wire {
   onText: (text: string) => void = () => undefined;
@@ -77,25 +77,28 @@ export abstract class SecureWire implements Wire {
   path: PathKind;
   isClosed = false;
   wasCut = false;
-  /** Resolves once the records so far are with the carrier. WebCrypto is asynchronous, so this keeps them in order. */
+  /**
+   * Resolves once all records so far have been passed to the carrier. The chain keeps them in order, because encryption
+   * is asynchronous.
+   */
   sending: Promise<unknown> = Promise.resolve();
 
   /** Null: WebRTC has not been attempted. A wire makes only one attempt. */
   protected direct: DirectPath | null = null;
   protected maxWaitingBytes = MAX_WAITING_BYTES;
   #resolveCiphers: (ciphers: TransportCiphers | null) => void = () => undefined;
-  /** Null: the wire has closed before the end of its handshake. */
+  /** Resolves after the handshake, or with null if the wire closes first. */
   readonly #ciphers = new Promise<TransportCiphers | null>((resolve) => (this.#resolveCiphers = resolve));
   #receiving: Promise<unknown> = Promise.resolve();
-  /** The records that wait to be decrypted, and the early texts. */
+  /** The total size of the records awaiting decryption and the messages in `#early`. */
   #waitingBytes = 0;
-  /** Where each end sends. Each moves to the data channel once, and never back. */
+  /** The transport on which each end sends. Each end switches to the data channel at most once. */
   #sendsBy: Way = 'carrier';
   #otherSendsBy: Way = 'carrier';
   /** Null: the data channel has not opened. */
   #openKind: PathKind | null = null;
   #hasDirectEnded = false;
-  /** Texts from the data channel wait until both ends have moved. */
+  /** Messages from the data channel, buffered until both ends have switched to it. */
   readonly #early: string[] = [];
 
   constructor(
@@ -111,10 +114,10 @@ export abstract class SecureWire implements Wire {
 
   abstract admit(): Promise<boolean>;
   protected abstract onSignal(signal: string): void;
-  /** The wire has moved to its data channel, or the attempt has ended. */
+  /** Called with true when the wire switches to its data channel, and with false when the WebRTC attempt ends. */
   protected onDirect?(isOpen: boolean): void;
 
-  /** The handshake is done. */
+  /** Call this when the handshake completes. */
   begin(ciphers: TransportCiphers): void {
     this.#resolveCiphers(ciphers);
   }
@@ -126,7 +129,8 @@ export abstract class SecureWire implements Wire {
       return;
     }
     if (this.direct?.send(text) === true) return;
-    // A text is lost, so no later one may follow. The owner does not expect `onClose` within its own call.
+    // The message was lost, so close the path before a later one can follow. Report the failure asynchronously, because
+    // the owner does not expect `onClose` during `send`.
     this.direct?.close();
     this.web.clock.soon(this.fail);
   }
@@ -194,8 +198,8 @@ export abstract class SecureWire implements Wire {
   }
 
   /**
-   * The offerer moves first. It also times out first, and it may have given up while the channel opened at the other
-   * end. This is called again when ICE chooses other candidates.
+   * Switches to the data channel if it is open. The answerer waits for the offerer to switch, because the offerer times
+   * out first and may already have given up. This also runs when ICE selects other candidates.
    */
   #moveIfOpen(): void {
     const kind = this.#openKind;
@@ -213,7 +217,7 @@ export abstract class SecureWire implements Wire {
 
   #onRecord(record: string): void {
     const body = record.slice(1);
-    // No record follows `moved`.
+    // A record after `moved`, or an oversized one, violates the protocol.
     if (this.#otherSendsBy === 'direct' || body.length > MAX_WIRE_CHARS) {
       this.fail();
     } else if (record.startsWith(RecordType.text)) {
@@ -229,9 +233,12 @@ export abstract class SecureWire implements Wire {
     }
   }
 
-  /** A goodbye on the data channel may overtake the other end's `moved`. The wire then ends after that record. */
+  /**
+   * Delivers the messages buffered from the data channel. If a goodbye on that channel overtakes the other end's
+   * `moved` record, the wire stays open until the record arrives.
+   */
   #flush(): void {
-    // The other end's texts on the carrier come first, and `moved` is its last record there.
+    // Messages on the carrier must be delivered first. They have all arrived once `moved` has.
     const hasAllRecords = this.#otherSendsBy === 'direct';
     const isDirectSettled = this.#sendsBy === 'direct' || this.#hasDirectEnded;
     if (!hasAllRecords || !isDirectSettled) return;

@@ -8,7 +8,7 @@ import type { Bytes } from './noise.ts';
 import { SocketBacklog } from './socket-backlog.ts';
 import { JobLimiter } from './job-limiter.ts';
 
-/** Below the server's default limits for text messages. It closes a connection that exceeds them. */
+/** Keeps text messages below the server's default rate limits. The server closes connections that exceed them. */
 const TEXT_RATE = { atOnce: 1, perSecond: 40, burst: 400 };
 const MAX_WAITING_TEXTS = 64;
 /** Exceeds the maximum number of peers in a room. */
@@ -38,7 +38,8 @@ export class ServerCarrier implements PayloadCarrier {
       if (payload !== null && payload.length > 0) handlers.onPayload(this, peer, payload);
       else this.#lose(peer);
     };
-    // A page with `relay: false` also uses frames, because the other end cannot know that before the handshake.
+    // Request the relay even with `relay: false`. The other end learns of that option only during the handshake, which
+    // already uses relay frames.
     this.#client = new SignalingClient(
       web,
       { ...place, reconnectMs: options.reconnectMs, relay: true },
@@ -66,7 +67,7 @@ export class ServerCarrier implements PayloadCarrier {
           try {
             options.iceServers.offer(servers);
           } catch {
-            // The previous servers stay.
+            // Ignore an invalid list, and keep the previous ICE servers.
           }
         },
         onRejected: () => undefined,
@@ -88,7 +89,7 @@ export class ServerCarrier implements PayloadCarrier {
     this.#client.close();
   }
 
-  /** A peer that joins again has a new socket, so both events end its wires. */
+  /** Reports the peer's payloads as lost for both events, because a peer that rejoins has a new socket. */
   #onPeerChange(peer: string, change: 'joined' | 'left'): void {
     const isMember = peer.startsWith(HOST_PREFIX);
     if (isMember && change === 'joined') this.members.add(peer);

@@ -27,7 +27,7 @@ export class WireRouter {
   readonly #wires = new Set<SecureWire>();
   /** The newest wire to each peer. */
   readonly #routed = { server: new Map<string, SecureWire>(), local: new Map<string, SecureWire>() };
-  /** What closed wires still have to send. */
+  /** The pending sends of closed wires. The carriers stay open until these finish. */
   readonly #lastSends = new Set<Promise<unknown>>();
   readonly #stopListening: readonly (() => void)[];
   #isClosed = false;
@@ -39,7 +39,7 @@ export class WireRouter {
   ) {
     const { room, prefix, key } = own;
     const peer = prefix + createId(web.crypto);
-    // A carrier reports its first state while it is being constructed.
+    // Suppresses the `onChange` that a carrier fires from its constructor.
     let isStarted = false;
     const handlers: CarrierHandlers = {
       onPayload: (...received) => this.#onPayload(...received),
@@ -59,7 +59,7 @@ export class WireRouter {
     this.#stopListening = [web.listen('pagehide', this.#onPageHide), web.listen('online', this.#onOnline)];
   }
 
-  /** An older wire to the same peer loses its carrier. */
+  /** Registers a wire. It replaces any older wire to the same peer on that carrier. */
   add(wire: SecureWire): void {
     const wires = this.#routed[wire.route.carrier.kind];
     const older = wires.get(wire.route.peer);

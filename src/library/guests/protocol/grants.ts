@@ -53,7 +53,7 @@ export function keysOfGrant(grant: Grant): string[] {
   return [invitationKeyOf(grant.invitation), removalKeyOf(grant)];
 }
 
-/** An item stays the same object until its key changes, so each value is parsed once. */
+/** Caches parsed invitations. An item keeps its identity until its key is written again. */
 const parsed = new WeakMap<ItemView, StoredInvitation>();
 
 export function invitationIn(item: ItemView): StoredInvitation {
@@ -67,7 +67,7 @@ function parse(value: string): StoredInvitation {
   return { terms: completeTerms(terms), token };
 }
 
-/** The terms of 0.3.0 lack two fields. */
+/** Fills in `name` and `readOwn`, which are missing from invitations created by 0.3.0. */
 export function completeTerms(
   terms: Omit<InvitationTerms, 'name' | 'readOwn'> & Partial<InvitationTerms>,
 ): InvitationTerms {
@@ -103,7 +103,7 @@ export function guestIdOf(digest: string): string {
   return `guest-${digest}`;
 }
 
-/** Names one tab of a guest: in channels, in presences, and as the opening of its actions. */
+/** Returns the id of a guest's tab, which is used in channels, presences and action calls. */
 export function tabOf({ invitation, guest }: Grant, tab: string): string {
   return `${guest}.${invitation}.${tab}`;
 }
@@ -112,7 +112,7 @@ export function guestOfTab(tab: string): string {
   return tab.slice(0, tab.indexOf('.'));
 }
 
-/** Null: the opening is a member's. */
+/** Extracts the grant from a guest's tab id. Returns null if the id belongs to a member. */
 export function grantOfTab(opening: string): Grant | null {
   const invitation = invitationOfOpening(opening);
   return invitation === null ? null : { invitation, guest: guestOfTab(opening) };

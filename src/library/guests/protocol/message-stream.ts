@@ -9,13 +9,13 @@ import {
 import type { Wire } from '../network/network.ts';
 
 /**
- * The first character of a text on the wire. A message is any number of `part`s and a `last`. An `ackRequest` asks for
- * an `ack` once all before it has been handled.
+ * The first character of each string on the wire. A message consists of any number of `part`s and one `last`. An
+ * `ackRequest` asks for an `ack` once everything before it has been handled.
  */
 const Kind = { part: '+', last: '.', ackRequest: '?', ack: '!', ping: 'p', pong: 'q' } as const;
 const MAX_PART_CHARS = 8192;
 const MIN_SHARED_WINDOW_BYTES = 1024;
-/** A text counts as this much longer, so the window also limits the number of short ones. */
+/** A fixed overhead added to each string's size, so that the window also limits the number of short strings. */
 const TEXT_COST = 64;
 /** A peer that respects its credit window never queues this much. */
 const MAX_INBOX_COST = 2 * MAX_WINDOW_BYTES;
@@ -26,15 +26,18 @@ const PINGS = { perSecond: 4, burst: 20 };
 export const TICK_MS = 1000;
 const PING_TICKS = 2;
 const SILENT_TICKS = 6;
-/** The first text gets a longer timeout, because it follows the handshake and the round-trip time is unknown. */
+/**
+ * The timeout for the peer's first message. It is longer, because it includes the handshake and the round-trip time is
+ * unknown.
+ */
 const FIRST_TICKS = 20;
 
 export interface StreamOwner {
-  /** It may throw, which ends the stream. */
+  /** Handles a message. Throwing ends the stream. */
   onMessage(message: unknown): void;
-  /** The wire has closed, or the peer is silent or has broken a rule. Not called after `close`. */
+  /** Called when the wire closes, or the peer times out or violates the protocol. Not called after `close`. */
   onEnd(): void;
-  /** Messages wait while this is true. The owner then has to call `resume`. */
+  /** Delivery pauses while this returns true. The owner must call `resume` when it is no longer busy. */
   isBusy?(): boolean;
   /** Called at each tick at which an incomplete message has grown. */
   onProgress?(): void;
@@ -49,7 +52,10 @@ export interface SharedUplink {
 export interface StreamLimits {
   /** The longest message that the peer may send. */
   messageChars: number;
-  /** Messages wait while these are in debt. The stream charges both for characters, and the owner may charge more. */
+  /**
+   * Rate limits for each direction. Messages wait while a budget is overdrawn. The stream charges per character, and
+   * the owner may add its own charges.
+   */
   readonly input: Budget;
   readonly output: Budget;
   readonly uplink: SharedUplink;
@@ -69,9 +75,7 @@ export class MessageStream {
   /** Messages as JSON. The first one lacks the parts that have been sent. */
   #outbox: string[] = [];
   readonly #window: CreditWindow;
-  /**
-   * The size of the text before each outstanding ack request. A peer that sends an unrequested ack has broken a rule.
-   */
+  /** The size of the part sent before each outstanding ack request. An unrequested ack violates the protocol. */
   readonly #dueAcks: number[] = [];
   readonly #uplink: SharedUplink;
   readonly #onDrained: (() => void)[] = [];
@@ -87,7 +91,10 @@ export class MessageStream {
   // Failure detection
   #silentTicks = 0;
   #maxSilentTicks = FIRST_TICKS;
-  /** Ticks since this side has sent anything. On a slow link, the peer would hear the response to its ping too late. */
+  /**
+   * Ticks since this side last sent anything. An idle side pings on its own, because on a slow link its response to the
+   * peer's ping could arrive too late.
+   */
   #idleTicks = 0;
   readonly #pings: Budget;
   /** Null: the peer has sent something since the last `probe`. */
@@ -105,7 +112,8 @@ export class MessageStream {
   ) {
     this.#uplink = limits?.uplink ?? { unacknowledgedBytes: 0 };
     const initialBytes = (): number => INITIAL_BURST_BYTES - this.#uplink.unacknowledgedBytes;
-    // A guest has no heartbeats to protect, and a member that throttles it delays its acks.
+    // A guest (no `limits`) uses a larger minimum window. It has no Raft heartbeats to protect from queuing, and late
+    // acks may only mean that the member is throttling it.
     this.#window = new CreditWindow(
       clock,
       limits === undefined
@@ -114,7 +122,7 @@ export class MessageStream {
     );
     this.#pings = new Budget(clock, PINGS.perSecond, PINGS.burst);
     clock.watchCounters?.(() => ({
-      // The other streams share this counter, so it must also be right after this one has closed.
+      // Report this counter even after the stream closes, because other streams share it.
       uplinkBytes: this.#uplink.unacknowledgedBytes,
       ...(!this.isClosed && {
         outboxChars: this.queuedChars,
@@ -198,7 +206,7 @@ export class MessageStream {
     else this.#end();
   }
 
-  /** Acks, pings and pongs never wait in the inbox. False: the peer has broken a rule. */
+  /** Handles acks, pings and pongs immediately, and queues everything else. Returns false on a protocol violation. */
   #accept(text: string): boolean {
     switch (text) {
       case Kind.ack:
@@ -218,14 +226,14 @@ export class MessageStream {
   }
 
   #read(): void {
-    // The owner may call `resume` while it handles a message.
+    // Prevent reentry, because the owner may call `resume` while it handles a message.
     if (this.#isReading) return;
     this.#isReading = true;
     try {
       while (this.#canRead()) this.#handle(this.#inbox.shift() ?? '');
     } catch (error) {
       this.#end();
-      // With a trusted peer, this is a bug, which the page reports.
+      // If the peer is trusted, the error indicates a bug, so rethrow it as an uncaught error.
       if (this.limits === undefined)
         this.clock.soon(() => {
           throw error;
@@ -276,8 +284,7 @@ export class MessageStream {
   }
 
   /**
-   * Takes the next part of the first message. None ends within a surrogate pair, because a wire encodes each text
-   * alone.
+   * Takes the next part of the first message. Surrogate pairs are never split, because each part is encoded separately.
    */
   #takeText(): string {
     const json = this.#outbox.shift() ?? '';
@@ -298,7 +305,7 @@ export class MessageStream {
     for (const resolve of this.#onDrained.splice(0)) resolve();
   }
 
-  /** If the budget is in debt, the stream resumes once that is paid. */
+  /** Returns false if the budget is overdrawn, and schedules `resume` for when it has refilled. */
   #canAfford(budget: Budget | undefined): boolean {
     const debtMs = budget?.debtMs ?? 0;
     if (debtMs === 0) return true;

@@ -19,7 +19,7 @@ export type Want =
   | { readonly presence: string };
 
 /**
- * What one tab of a guest may do. The member that serves it checks each request and each key that it sends. The guest
+ * The permissions of one guest tab. The member that serves it checks each request and each key that it sends. The guest
  * checks too, but only to report errors at once.
  */
 export class Permit {
@@ -48,7 +48,9 @@ export class Permit {
     return 'key' in want ? this.#allowsKey(want.key) : this.#allowsPrefix(want.prefix);
   }
 
-  /** Null: the guest may do this. The error names only what the guest has asked for. */
+  /**
+   * Returns a `forbidden` error, or null if the request is allowed. The error reveals only what the guest asked for.
+   */
   refusal(want: Want): ClusterError | null {
     if (this.allows(want)) return null;
     return new ClusterError('forbidden', 'failed', `The invitation does not cover ${describe(want)}.`);

@@ -55,7 +55,7 @@ export class CallRouter<V> {
     this.#doGuestsWait = false;
   }
 
-  /** Guests do not monitor the executor's liveness, so they need only the responses about their own calls. */
+  /** Forwards only the responses that reject or acknowledge a call. Guests do not monitor the executor's liveness. */
   #onResponse(response: ExecutorResponse): void {
     if (response.error === undefined && response.received === undefined) return;
     void this.sessions.get(response.opening)?.send({ type: 'topic', topic: RESPONSE_TOPIC, body: response });

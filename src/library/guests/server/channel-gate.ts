@@ -1,10 +1,10 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 import type { ChannelPacket } from '../../topics/channel-packet.ts';
 
-/** Channels are lossy, so a member that stays behind drops the oldest values. */
+/** Limits on the values held while the mirror lags. The oldest are dropped, which channels allow. */
 const MAX_HELD_VALUES = 1024;
 const MAX_HOLD_MS = 10_000;
-/** A watch reports a revision that changes none of its keys only on request. */
+/** How often to poll for the mirror's revision. A watch does not report new revisions unless its keys change. */
 const POLL_MS = 50;
 
 interface ChannelGateDeps {
@@ -32,14 +32,14 @@ export class ChannelGate {
 
   constructor(private readonly deps: ChannelGateDeps) {}
 
-  /** This tab knows of the revocations up to this revision. */
+  /** Returns the revision up to which this tab knows of all revocations. */
   grantsRevision(): number {
     const own = this.#revocation;
     const isPending = own !== null && own.clusterId === this.deps.clusterId();
     return isPending ? own.revision : this.#changedRevision;
   }
 
-  /** `revoke` can resolve before a lagging replica has applied it. */
+  /** Records this tab's own revocation, because `revoke` can resolve before the local replica has applied it. */
   onRevoked(revision: number): void {
     if (revision > Math.max(this.#mirrorRevision, this.grantsRevision()))
       this.#revocation = { clusterId: this.deps.clusterId(), revision };
@@ -55,7 +55,10 @@ export class ChannelGate {
     for (const { packet } of ready) this.#forward(packet);
   }
 
-  /** A sender's revision does not fall, so its values stay in order. */
+  /**
+   * Forwards a value, or holds it until the mirror catches up. Each sender's values stay in order, because its revision
+   * never decreases.
+   */
   add(packet: ChannelPacket): void {
     if (this.#isReady(packet)) {
       this.#forward(packet);
@@ -70,7 +73,7 @@ export class ChannelGate {
     return grantsRevision <= this.#mirrorRevision;
   }
 
-  /** Guests must not learn when other invitations change. */
+  /** Strips `grantsRevision`, because guests must not learn when other invitations change. */
   #forward(packet: ChannelPacket): void {
     this.deps.forward({ ...packet, grantsRevision: undefined });
   }

@@ -162,7 +162,7 @@ export class GuestAdmission<V> {
 
   #onHello(stranger: Stranger<V>, message: unknown): void {
     if (isOriginQuestion(message)) {
-      // The other member hangs up once it has the answer.
+      // Leave the stream open after answering. The other member closes it.
       this.deps.answer(message).then(
         (answer) => stranger.stream.send(answer),
         () => this.#turnAway(stranger),
@@ -173,7 +173,7 @@ export class GuestAdmission<V> {
       this.#turnAway(stranger, 'version');
       return;
     }
-    // The check fails if the cluster does not respond.
+    // `#admit` rejects if the cluster does not respond.
     this.#admit(stranger, parseHello(message)).catch(() => this.#turnAway(stranger, 'no-quorum'));
   }
 
@@ -196,7 +196,7 @@ export class GuestAdmission<V> {
     ]);
     const grant = { invitation, guest: guestIdOf(guestDigest) };
     const terms = await member.data.withOwnTimeout((timeout) => readTerms(member, grant, timeout));
-    // The other side of a fork may have made an invitation that this one lacks.
+    // During a fork, do not report a missing invitation as revoked, because the other side may have created it.
     if (terms === 'revoked' && deps.problems().includes('forked'))
       return { kind: 'refused', reason: 'other-copy' };
     if (typeof terms === 'string') return { kind: 'refused', reason: terms };
