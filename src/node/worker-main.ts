@@ -29,7 +29,7 @@ import type { Subscriptions } from './operations/subscriptions.ts';
 const REPORT_PERIOD_MS = 100;
 /** How often the worker of a hidden page checks for changes that the page must know. */
 const HIDDEN_PERIOD_MS = 200;
-/** The stopped node may still be reading a former member's replica, under its lock. */
+/** How long to wait for a former member's lock, which the stopped node may still hold while reading that replica. */
 const FORMER_LOCK_MS = 1000;
 
 /** The interface of the node that a host runs. */
@@ -101,7 +101,7 @@ export class WorkerMain<
   #statusKey = '';
   #reports = 0;
 
-  /** `isPageVisible`: the page is visible and shows numbers as they grow. */
+  /** If `isPageVisible` is true, the page displays live counters, so it gets more frequent reports. */
   constructor(
     private readonly platform: P,
     private readonly kind: NodeKind<N, S, C, P>,
@@ -245,7 +245,7 @@ export class WorkerMain<
   #watchSpace(): WatchedSpace {
     const space = this.platform.watchSpace({
       stateBytes: () => this.#node?.stateBytes ?? null,
-      // A storage that has failed cannot do this, and the node still waits for space.
+      // Ignore errors: a failed storage cannot reclaim space, but the checks for free space must continue.
       reclaim: async () => this.#storage?.reclaim?.().catch(() => undefined),
       onQuota: (quota) => this.#node?.setQuota(quota),
     });

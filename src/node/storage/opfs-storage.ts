@@ -43,7 +43,7 @@ export async function openOpfsStorage(
   }
 }
 
-/** Null: the files are in their directory. */
+/** Returns an error if the log files are gone or inaccessible, and null otherwise. */
 async function whyLost(directory: FileSystemDirectoryHandle): Promise<StorageError | null> {
   try {
     return (await isPrivateFileThere(directory, FILES[0])) ? null : deleted();

@@ -11,7 +11,7 @@ export async function listOpfsMembers(clusterId: string): Promise<string[]> {
   return explained(() => privateEntries(ROOT, clusterId));
 }
 
-/** A page may call this, whereas `listOpfsMembers` finds nothing outside a worker. */
+/** Whether the cluster has a member in OPFS. Unlike `listOpfsMembers`, this also works outside a worker. */
 export async function hasOpfsMember(clusterId: string): Promise<boolean> {
   return hasPrivateEntry(ROOT, clusterId);
 }

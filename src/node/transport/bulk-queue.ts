@@ -10,7 +10,7 @@ const MAX_AHEAD_BYTES = 512 * 1024;
 const PERIOD_MS = 10;
 /** A frame up to this size does not noticeably delay other frames. */
 export const SMALL_FRAME_BYTES = 4096;
-/** Leaves room for the header of any part. */
+/** The maximum payload of a part, leaving room in the frame for its header. */
 const MAX_PART_BYTES = MAX_FRAME_BYTES - 32;
 
 /** One writer for all parts: a carrier no longer needs a frame once `send` returns. */
@@ -36,7 +36,10 @@ export class BulkData {
  * and overtake it. Messages form one ordered lane, which gets every second turn. Preloads share the other turns.
  */
 export class BulkQueue {
-  /** Null: the other side sends no acks, so only the carrier's buffer limits the data in flight. */
+  /**
+   * The flow control window. Null if the peer sends no acks, so that only the carrier's buffer limits the data in
+   * flight.
+   */
   window: CreditWindow | null = null;
   /** The bytes that wait in the ordered lane. */
   backlogBytes = 0;
@@ -88,7 +91,7 @@ export class BulkQueue {
     this.#drain();
   }
 
-  /** Returns whether a part of it was still waiting. */
+  /** Removes a preload from the queue. Returns true if it was not completely sent. */
   removePreload(data: BulkData): boolean {
     return this.#preloads.delete(data);
   }

@@ -1,12 +1,12 @@
 import type { Clock } from '../../shared/base/clock.ts';
 
 export const MAX_WINDOW_BYTES = 512 * 1024;
-/** What a sender may have in flight before it has measured the line's rate. That takes 0.35 s at 0.75 Mbit/s. */
+/** How many bytes may be in flight before the bandwidth is measured. Sending them takes 0.35 s at 0.75 Mbit/s. */
 export const INITIAL_BURST_BYTES = 32 * 1024;
 /**
- * How long data may wait in a queue. The target falls with the square root of the window, from `maxMs` at `windowBytes`.
- * Where paths share a line, the one with the larger window therefore yields first, and none starves. A long path may
- * queue for one round trip, up to `maxMs`, because a burst of one window takes that long.
+ * The target queuing delay. It is `maxMs` for a window of `windowBytes`, and falls with the square root of the window.
+ * When paths share a bottleneck, the one with the larger window therefore backs off first, and none starves. A
+ * high-latency path may queue for one round trip, up to `maxMs`, because sending a full window takes that long.
  */
 const TARGET = { maxMs: 200, minMs: 80, windowBytes: 20 * 1024 };
 /** A sender that needs acks this often is using its window, even if they return at once. */
@@ -31,7 +31,10 @@ export interface WindowLimits {
 interface DueAck {
   readonly bytes: number;
   readonly requestedAt: number;
-  /** The sender was using the window. An unused window must not grow, because nothing shows that the path can carry it. */
+  /**
+   * True if the sender was using the window. Only then may it grow, because an unused window says nothing about
+   * capacity.
+   */
   readonly isBusy: boolean;
 }
 
@@ -84,7 +87,10 @@ export class CreditWindow {
     return this.#dueAcks.length === 0 || this.#unacknowledgedBytes + this.#unrequestedBytes < this.#limit;
   }
 
-  /** An ack for a small message now would measure the base delay, before a transfer of another path inflates it. */
+  /**
+   * Whether to request an ack even for a small message, to measure the base delay before a transfer on another path
+   * inflates it.
+   */
   get needsSample(): boolean {
     return this.clock.now() - this.#requestedAt > MEMORY_MS;
   }
@@ -108,8 +114,8 @@ export class CreditWindow {
   }
 
   /**
-   * `receivedAt`: when the receiver got the request, by its own clock. With it, a queue on the way back does not shrink the
-   * window. The offset between the clocks cancels out against the base delay.
+   * Adjusts the window after an ack. `receivedAt` is when the request arrived, by the receiver's clock. Using this
+   * one-way delay ignores queuing on the return path. Subtracting the base delay cancels the clock offset.
    */
   onAck(receivedAt = this.clock.now()): void {
     const due = this.#dueAcks.shift();

@@ -17,7 +17,7 @@ export class DataChannelCarrier implements Carrier {
     channel.binaryType = 'arraybuffer';
     channel.onopen = () => this.onOpen();
     channel.onmessage = ({ data }: MessageEvent<unknown>) => {
-      // Text is not a frame. It counts as an empty frame, which is rejected like every unreadable one.
+      // Pass a text message on as an empty frame, so that it is rejected like any other malformed frame.
       this.onFrame(data instanceof ArrayBuffer ? new Uint8Array(data) : new Uint8Array());
     };
     channel.onclose = () => this.#close();

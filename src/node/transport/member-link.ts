@@ -48,7 +48,10 @@ export interface MemberLinkHandlers<S> {
   onOpen(member: MemberId): void;
   /** `stamp`: null if the sender attached none. */
   onMessage(message: Message, stamp: S | null): void;
-  /** May throw `DecodeError`. Absent: this node compares no replicas, so it accepts no link to a copy of itself. */
+  /**
+   * Receives the peer's log summary, and may throw `DecodeError`. Without this handler, links to another node of the
+   * same member are rejected.
+   */
   onSummary?(summary: Uint8Array): void;
   /** Bulk data has been queued, received in part, or acknowledged. */
   onTransfer?(): void;
@@ -137,7 +140,9 @@ export class MemberLink<S = never> {
     return this.#bulk.window !== null;
   }
 
-  /** What the link carries in about one round trip. Without flow control, it is unlimited unless the link is paused. */
+  /**
+   * How many bytes the link carries in about one round trip. Unlimited without flow control, unless the link is paused.
+   */
   get windowBytes(): number {
     return this.#bulk.window?.limit ?? (this.#bulk.isPaused ? SMALL_FRAME_BYTES : Infinity);
   }
@@ -147,7 +152,10 @@ export class MemberLink<S = never> {
     return this.#bulk.backlogBytes;
   }
 
-  /** Messages of this node still wait here, or the other node is distributing their commands. They must not be resent. */
+  /**
+   * True while outgoing messages are queued, or the peer is distributing commands that this node forwarded. They are
+   * not lost, so they must not be resent.
+   */
   get isDelivering(): boolean {
     return this.backlogBytes > 0 || this.#receivedPreloads.hasOwn;
   }
@@ -194,7 +202,7 @@ export class MemberLink<S = never> {
     );
   }
 
-  /** No later message overtakes a summary. False: it was not sent. */
+  /** Sends a log summary ahead of all later messages. Returns false if it was not sent. */
   sendSummary(summary: Uint8Array): boolean {
     const frame = encoded((writer) => {
       beginFrame(writer, FrameKind.summary, this.#version);
@@ -207,7 +215,7 @@ export class MemberLink<S = never> {
     this.carrier.close();
   }
 
-  /** Sends a message that others may overtake, so its stamp depends on no other. */
+  /** Queues a bulk message. Other messages may overtake it, so its stamp is written in self-contained form. */
   #enqueue(message: Message, stamp: S | null, references?: readonly Reference[]): true {
     const version = this.#version;
     const number = (this.#nextMessage += 1);
@@ -224,7 +232,7 @@ export class MemberLink<S = never> {
           writePartHeader(writer, number, position);
         });
         this.#bulk.addInOrder(data);
-        // The bytes are only lent, so a message that has to wait needs a copy.
+        // The buffer is reused after this callback, so copy it if part of the message is still queued.
         if (data.leftBytes > 0) data.bytes = bytes.slice();
       },
     );
@@ -251,7 +259,7 @@ export class MemberLink<S = never> {
   #onFrame(frame: Uint8Array): void {
     if (this.#isClosed) return;
     this.handlers.onFrame?.(frame.length);
-    // A missing ack would block the sender's window for good.
+    // Close the link if the ack cannot be sent, because the sender's window would otherwise stay blocked forever.
     if (wantsAck(frame) && !this.#sendAck()) {
       this.close();
       return;

@@ -17,7 +17,10 @@ import { beginFrame, FLOW_CONTROL_VERSION, FrameKind } from './framing.ts';
 
 /** The most that the receiver holds for one link. */
 const MAX_PRELOADED_BYTES = 64 * 1024 * 1024;
-/** A command that no append has used this long after its admission was rejected, or reaches this member in a snapshot. */
+/**
+ * A preload is discarded if no append uses it within this time of its admission. Its command was then rejected, or will
+ * reach the member in a snapshot.
+ */
 const UNUSED_MS = 10_000;
 
 /** The command of the entry at `position` in an append is a range of the preload `id`. */
@@ -33,7 +36,7 @@ export const REFERENCES = list(
   2 ** 20,
 );
 
-/** The commands of one operation. All links share the object, and so the joined bytes. */
+/** The commands of one operation. All links share this object, so the commands are concatenated only once. */
 export class Preload {
   readonly bytes: Uint8Array;
 
@@ -53,7 +56,7 @@ interface Sent {
 export class SentPreloads {
   readonly #sent = new Map<Preload, Sent>();
   readonly #places = new Map<Uint8Array, { readonly sent: Sent; readonly offset: number }>();
-  /** Includes preloads whose `discard` still waits in the queue. */
+  /** The total size of the preloads, including those whose `discard` frame is still queued. */
   #bytes = 0;
   readonly #discards: { readonly frame: BulkData; readonly bytes: number }[] = [];
   #lastId = 0;
@@ -63,18 +66,21 @@ export class SentPreloads {
     private readonly clock: Pick<Clock, 'after'>,
   ) {}
 
-  /** How much the receiver may still hold. */
+  /** An upper bound on the preloaded bytes that the receiver currently holds. */
   get heldBytes(): number {
     while (this.#discards[0]?.frame.leftBytes === 0) this.#bytes -= this.#discards.shift()?.bytes ?? 0;
     return this.#bytes;
   }
 
-  /** Null: the preload has not started on this link. */
+  /** How many bytes of the preload remain to be sent. Null if it has not started on this link. */
   leftBytesOf(preload: Preload): number | null {
     return this.#sent.get(preload)?.data.leftBytes ?? null;
   }
 
-  /** Does nothing while the receiver has no room. `isOrigin`: the receiver has forwarded these commands. */
+  /**
+   * Starts sending a preload, unless the receiver has no space. `isOrigin` is true if the commands came from the
+   * receiver.
+   */
   start(preload: Preload, isOrigin: boolean): void {
     const { bytes, commands } = preload;
     if (this.heldBytes + bytes.length > MAX_PRELOADED_BYTES) return;
@@ -97,7 +103,7 @@ export class SentPreloads {
     this.queue.addPreload(data);
   }
 
-  /** The leader is about to append the commands. */
+  /** Starts the preload's expiry timer. Call it when the leader is about to append the commands. */
   onAdmitted(preload: Preload): void {
     const sent = this.#sent.get(preload);
     if (sent !== undefined) sent.cancelExpiry = this.clock.after(UNUSED_MS, () => this.discard(preload));

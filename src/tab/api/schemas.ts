@@ -35,7 +35,7 @@ export type PrefixesOf<K extends string, P> = P extends string
     : never
   : never;
 
-/** Those of the prefixes `P` that no other one extends. */
+/** The prefixes in `P` that are not a prefix of another one. */
 export type LongestPrefix<P extends string, All extends string = P> = P extends unknown
   ? [Extract<Exclude<All, P>, `${P}${string}`>] extends [never]
     ? P

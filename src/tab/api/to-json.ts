@@ -11,7 +11,7 @@ interface Step {
   readonly level: number;
 }
 
-/** Gets the path of a class instance's property that readers will not find. */
+/** Called with the path of a class instance's property that JSON encoding omits. */
 export type OnGarbled = (path: string) => void;
 
 /**
@@ -50,7 +50,7 @@ function nameIfLost(value: unknown): string | null {
   return isHeldByFields(value) ? null : value.constructor.name || 'object';
 }
 
-/** The content of these classes is not in their fields, even if they have some. */
+/** Classes whose content JSON would lose, even if an instance has enumerable fields. */
 const CONTAINERS = new Set(['Map', 'Set', 'Error', 'Blob', 'File', 'FileList', 'ArrayBuffer', 'Promise']);
 
 /** Whether the object is an array or has no class. It may come from another realm, such as an iframe. */
@@ -59,7 +59,7 @@ function isPlain(value: object): boolean {
   return Array.isArray(value) || prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Whether the instance's enumerable fields can be its content. */
+/** Whether the instance's enumerable fields can represent its content. */
 function isHeldByFields(value: object): boolean {
   const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
   if (tag === 'String' || tag === 'Boolean') return true;
@@ -79,7 +79,10 @@ function omittedState(instance: object): string | null {
   return null;
 }
 
-/** An object that inherits from the instance has all of its properties, but none of its private fields. */
+/**
+ * Whether the getter reads a private field. It is called on a derived object, which inherits all properties but no
+ * private fields, so such a getter throws.
+ */
 function needsPrivateField(instance: object, getter: string): boolean {
   try {
     Reflect.get(Object.create(instance) as object, getter);

@@ -113,17 +113,17 @@ export interface WatchOptions {
   /** Also reports the value before each change. */
   readonly previous?: boolean;
   /**
-   * Called if the reader was too slow, or asked for changes that the cluster no longer has. The next changes lead to
-   * the state at `revision`. `keys` are the watched keys that exist at that revision. All others are gone.
+   * Called if changes were skipped, because the reader was too slow or the cluster no longer has them. The next changes
+   * bring the reader to the state at `revision`. `keys` lists all watched keys that exist at that revision.
    */
   readonly onMissed?: (revision: number, keys: readonly string[]) => void;
 }
 
-/** What a watch with `batch: true` yields. After each batch, a mirror has the state at `revision`. */
+/** An item yielded by a watch with `batch: true`. Applying it brings a local copy of the keys to `revision`. */
 export interface WatchBatch<V, K extends string = string> {
   /**
-   * `state`: `changes` has all watched keys that exist, and replaces what the reader knew. `changes`: it has the
-   * changes of one transaction.
+   * For `state`, the `changes` array lists all existing watched keys, and replaces the reader's state. For `changes`,
+   * it lists the changes of one transaction.
    */
   readonly type: 'state' | 'changes';
   readonly revision: number;
@@ -184,7 +184,7 @@ export interface RetryOptions {
 }
 
 export interface Updated<V> extends Written {
-  /** What the callback returned. Null: the key was deleted. */
+  /** The value that the callback returned, or null if the key was deleted. */
   readonly value: V | null;
 }
 
@@ -206,7 +206,7 @@ export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
 
 /** A view's entries at one revision. The snapshot and its plain values are frozen. */
 export interface Snapshot<V, K extends string = string> {
-  /** False: the first state has not arrived yet, so there may be keys that `entries` lacks. */
+  /** True once the initial state has arrived. Until then, `entries` may be incomplete. */
   readonly loaded: boolean;
   /**
    * The entries come from a copy that no majority has confirmed since the view opened. A view shows this tab's own copy even
@@ -214,7 +214,7 @@ export interface Snapshot<V, K extends string = string> {
    */
   readonly stale: boolean;
   readonly revision: number;
-  /** In the order of their keys. An entry that has not changed is the same object as in the previous snapshot. */
+  /** The entries, sorted by key. An unchanged entry is the same object as in the previous snapshot. */
   readonly entries: readonly Entry<V, K>[];
   /** Set if an entry was omitted as `undecodable`, or if the view has ended because the node stopped. */
   readonly error: ClusterError | null;
@@ -237,7 +237,7 @@ export interface PredictedEntry<V, K extends string = string> extends Entry<V, K
 
 export interface PredictedSnapshot<V, K extends string = string> extends Snapshot<V, K> {
   readonly entries: readonly PredictedEntry<V, K>[];
-  /** A pending call of this tab sets or deletes a key of this view. */
+  /** True if a pending call in this tab sets or deletes a key of this view. */
   readonly pending: boolean;
 }
 
@@ -253,7 +253,9 @@ export interface PredictingView<V, K extends string = string> {
 
 /** A view with one entry for each open tab that has set a value. */
 export interface Presence<V> extends LiveView<V> {
-  /** The key of this tab's entry. A member's key survives reloads. A guest's starts with `name/` and its `self.id`. */
+  /**
+   * The key of this tab's entry. A member's key survives reloads. A guest's key starts with `name/` and its `self.id`.
+   */
   readonly key: string;
   /**
    * Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is
@@ -267,14 +269,17 @@ export interface Presence<V> extends LiveView<V> {
 export interface ChannelMessage<T> {
   /** The `self.id` of the sender's browser. */
   readonly from: string;
-  /** Differs between the tabs of one browser. A reload changes it. */
+  /** Identifies the sending tab within its browser. It changes on reload. */
   readonly tab: string;
   readonly value: T;
 }
 
 /** Carries small JSON values to the other tabs that are present. Nothing is stored. Its functions need no `this`. */
 export interface Channel<T> {
-  /** False: the value was dropped, because this tab exceeds its rate, or its node does not run. True does not mean that it arrives. */
+  /**
+   * Sends a value, without guaranteeing delivery. Returns false if it was dropped because this tab exceeded its rate
+   * limit or its node is not running.
+   */
   readonly send: (value: Writable<T>) => boolean;
   /** Returns a function that unsubscribes. */
   readonly subscribe: (listener: (message: ChannelMessage<T>) => void) => () => void;
@@ -295,7 +300,10 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>, options?: PutOptions): Promise<Written>;
   /** Deletes one key, or atomically all keys with a prefix. Succeeds even if there is none. */
   delete(key: string | { readonly prefix: string }, options?: CallOptions): Promise<Written>;
-  /** Atomically makes the changes in `then` if all conditions in `if` hold, and otherwise those in `else`. At most 128 in all. */
+  /**
+   * Atomically applies `then` if all conditions in `if` hold, and otherwise `else`. A transaction may have at most 128
+   * conditions and changes in total.
+   */
   transact(
     transaction: Transaction<Writable<ValueAt<V, S, string>>>,
     options?: CallOptions,

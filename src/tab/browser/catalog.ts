@@ -19,7 +19,7 @@ export class ClusterCatalog implements Catalog {
     await this.#write((store) => touch(store, secret));
   }
 
-  /** On a full disk the cluster stays known, but does not become the most recent one. */
+  /** Marks the cluster as the most recently used, if it is in the catalog. Does nothing on a full disk. */
   async rememberKnown(secret: string): Promise<void> {
     if ((await withStore(this.#address, 'readonly', (store) => entryIn(store, secret))) === undefined) return;
     await this.remember(secret).catch((error: unknown) => {

@@ -8,7 +8,7 @@ const CONSEQUENCES = {
   sessionStorage: 'a reload may give this tab another member, with older data for local reads',
 };
 
-/** This is enough for the last applied writes of dozens of members. */
+/** The size of the write that tests for free space. It is enough for the last applied writes of dozens of members. */
 const PROBE_CHARS = 4096;
 
 interface OwnHint {

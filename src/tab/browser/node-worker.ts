@@ -6,7 +6,10 @@ export function isLoadFailure(message: string | undefined): boolean {
   return !message || message.includes('NetworkError');
 }
 
-/** `whenMissing`: the advice if the script cannot be loaded. The browser itself gives no reason. */
+/**
+ * Watches a worker for errors. `whenMissing` is the advice shown if its script fails to load, because the browser gives
+ * no reason.
+ */
 export function watchWorker(worker: Worker, whenMissing = RELOAD): NodeWorker {
   const failure = new Promise<WorkerFailure>((resolve) => {
     worker.addEventListener('error', ({ message }) =>

@@ -14,7 +14,10 @@ export const usedKeys: UsedKeys = {
   delete: (key) => tables().forEach((table) => table.delete(key)),
 };
 
-/** A frame in a shadow root is not among the frames of its parent. So the search starts at each ancestor. */
+/**
+ * Collects the tables of all same-origin frames in the tab. The search goes both up and down from this window, because
+ * a frame in a shadow root is not listed by its parent.
+ */
 function tables(): Table[] {
   const windows = new Set<Window>([window]);
   for (const each of windows) {

@@ -22,7 +22,7 @@ function inNextTask(callback: () => void): void {
 
 export const browserWeb: Web = {
   clock: pageClock,
-  // Node 18 has no such global, and may load this module to render a page.
+  // Read lazily, because Node 18 has no global `crypto` and may load this module for server-side rendering.
   get crypto() {
     return crypto;
   },

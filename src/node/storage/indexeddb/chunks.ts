@@ -39,10 +39,10 @@ export class DatabaseChunks {
     return stored.checksum;
   }
 
-  /** See `SpaceSources.discard`. */
+  /** Deletes the chunks of the chosen unfinished snapshots, and any chunks that belong to no snapshot. */
   async discard(db: ChunkDatabase, isChosen: (index: number) => boolean): Promise<void> {
     const ids = this.known.discard(isChosen);
-    // A database of an earlier version has no store for chunks.
+    // Open no transaction unless needed, because a database of an earlier version has no store for chunks.
     if (ids.length === 0) return;
     const { store, done } = db.transaction('pieces', 'readwrite');
     await Promise.all([...ids.map((id) => store.delete(id)), done]);
@@ -86,13 +86,16 @@ export class DatabaseChunks {
     if (this.#newest?.id === id) return this.#newest.bytes;
     const bytes = (await store.get(id)) as Uint8Array<ArrayBuffer> | undefined;
     if (bytes === undefined) throw missingChunk();
-    // Comparing the digest would take several times as long as reading.
+    // Verify the checksum rather than the digest, which would take several times as long as the read.
     if (checksum !== crc32(bytes)) throw corruptChunk();
     this.#newest = { id, bytes };
     return bytes;
   }
 
-  /** `ids`: all chunks in the database. Throws a `StorageError` if some of the snapshot's own are missing. */
+  /**
+   * Validates and registers a stored snapshot. `ids` lists all chunks in the database. Throws a `StorageError` if any
+   * of the snapshot's chunks is missing.
+   */
   load({ metadata: bytes, pieces }: ChunkedSnapshot, ids: readonly number[]): HeldSnapshot {
     const metadata = decodeMetadata(bytes);
     checkChunks(metadata, pieces);

@@ -77,7 +77,7 @@ export async function openDatabase(
   try {
     const db = await openOldest(openVersion);
     await checkIdentity(db, identity);
-    // A deletion does not call `blocking` while the database is closed for an upgrade.
+    // Never recreate the database from now on. It could be deleted unnoticed while it is closed for an upgrade.
     isExpected = true;
     return [db, (version) => openVersion(version).catch(fail)];
   } catch (error) {

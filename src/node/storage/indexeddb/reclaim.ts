@@ -1,9 +1,9 @@
 import { deleteDB, openDB } from 'idb';
 import type { NodeDatabase } from './member-database.ts';
 
-/** LevelDB compacts a file after at most 128 reads that had to look beyond it. */
+/** The number of reads used to trigger a compaction. LevelDB compacts a file after at most 128 reads have missed it. */
 const READS = 500;
-/** The browser compacts in the background. */
+/** How long to wait for the browser's background compaction. */
 const PAUSE_MS = 400;
 
 const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));

@@ -15,7 +15,7 @@ export interface FilePlace {
 
 export interface LiveRun {
   readonly first: number;
-  /** Lower than `written` if later entries were truncated. */
+  /** The index of the last valid entry. It is lower than `written` if later entries were truncated. */
   readonly last: number;
   /** The last entry in the bytes at `place`. */
   readonly written: number;
@@ -40,7 +40,7 @@ export class Live {
   hardState: HardState | null = null;
   replica: ReplicaState = NO_REGISTERS.state;
   snapshot: LiveSnapshot | null = null;
-  /** Contiguous. */
+  /** The groups of log entries, in order and without gaps. */
   readonly runs: LiveRun[] = [];
   readonly registers = new Map<string, FilePlace>();
   /** The chunks of large snapshots, by their id, in the order in which they were written. */
@@ -90,7 +90,7 @@ export class Live {
     }
   }
 
-  /** No snapshot needs these chunks any longer. */
+  /** Forgets chunks that no snapshot needs. */
   removeChunks(ids: Iterable<number>): void {
     for (const id of ids) {
       this.#replace([this.chunks.get(id)?.place], []);

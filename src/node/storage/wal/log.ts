@@ -36,7 +36,7 @@ export interface LogOptions {
 
 export type LogFiles = readonly [LogFile, LogFile];
 
-/** Copying this much takes a few milliseconds. */
+/** The default for `copiedBytes`. Copying this much takes a few milliseconds. */
 const COPIED_BYTES = 262_144;
 
 /**
@@ -53,7 +53,7 @@ export class WriteAheadLog {
   /** The position of the next record. */
   #end: number;
   readonly #chunks = new StoredChunks();
-  /** The log is moving to the other file. */
+  /** The rewrite of the log into the spare file, or null if none is in progress. */
   #rewriting: Rewriting | null = null;
   /** The log is not rewritten until it reaches this position, because the last rewrite found no space. */
   #rewriteFrom = 0;
@@ -101,15 +101,16 @@ export class WriteAheadLog {
       applyTo(this.#live, payload, at);
     });
     if (this.#end < source.size) current.truncate(this.#end);
-    // The worker that wrote the last record may have ended before it was flushed. The node relies on what it reads.
+    // Flush before the node relies on the data, because the previous worker may have ended without flushing its last
+    // record.
     current.flush();
-    // The spare file holds an incomplete rewrite, or the log that a rewrite has replaced.
+    // Discard anything in the spare file: it is an incomplete rewrite, or the log that a rewrite replaced.
     if (spare.getSize() > 0) empty(spare);
     const { snapshot, chunks } = this.#live;
     const named = snapshot?.chunks ?? [];
     const ids = [...chunks.keys()];
     this.#chunks.load(snapshot?.index ?? 0, named, ids);
-    // The rest belongs to snapshots that were never complete.
+    // Drop the chunks that the stored snapshot does not use. They belong to unfinished snapshots.
     const kept = new Set(named.map(({ id }) => id));
     this.#live.removeChunks(ids.filter((id) => !kept.has(id)));
   }
@@ -161,7 +162,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * See `SpaceSources.discard`. Chunks at the end of the file free their space now, and others with the next rewrite.
+   * Deletes the chunks of the chosen unfinished snapshots. Those at the end of the file free their space immediately,
+   * and the others at the next rewrite.
    */
   discard(isChosen: (index: number) => boolean): void {
     this.#live.removeChunks(this.#chunks.discard(isChosen));
@@ -195,14 +197,14 @@ export class WriteAheadLog {
     try {
       return write();
     } catch (error) {
-      // A record that was complete may be in the file, so it cannot be written again.
+      // If the end has moved, a complete record may already be in the file, so the write must not be retried.
       if (!isFull(error) || this.#end !== end) throw error;
       this.current.truncate(end);
       return null;
     }
   }
 
-  /** Returns how much was written. */
+  /** Appends and flushes a record. Returns its size in bytes. */
   #write(content: RecordContent): number {
     const length = writeRecord(content, this.current, this.#end, this.#generation, this.#live);
     if (content.chunk === null) this.#lastChunks.length = 0;
@@ -267,7 +269,7 @@ export class WriteAheadLog {
   }
 }
 
-/** The data of a large snapshot stays in its chunks. */
+/** Decodes the stored snapshot. For a chunked snapshot, only the metadata is read. */
 function snapshotOf({ metadata: place, data, chunks }: LiveSnapshot, source: FileReader): HeldSnapshot {
   const bytes = source.readPlace(place);
   if (data !== null) return decodeSnapshot({ metadata: bytes, data: source.readPlace(data) });

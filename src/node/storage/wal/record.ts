@@ -46,7 +46,7 @@ export const NO_CONTENT: RecordContent = {
   registers: [],
 };
 
-/** `chunks`: the chunks of the batch's snapshot, if it has no data. */
+/** Converts a batch into a record. If the batch's snapshot has no inline data, `chunks` lists its chunks. */
 export function contentOf(batch: WriteBatch, chunks: readonly StoredChunk[]): RecordContent {
   const { hardState, snapshot, truncateFrom, compactTo, entries, registers = [], replica = null } = batch;
   const [first] = entries;
@@ -77,10 +77,10 @@ function snapshotContent(
   return { snapshot: null, chunked: { metadata, ids: chunks.map(({ id }) => id) } };
 }
 
-/** Enough for everything but a snapshot, in most cases. */
+/** The initial buffer size for a record, not counting snapshot data. */
 const SMALL_PARTS_BYTES = 1024;
 
-/** The parts that follow, as bits of one byte. */
+/** The bit flags in a payload's first byte, which indicate the parts that are present. */
 const PARTS = {
   hardState: 1,
   replica: 2,

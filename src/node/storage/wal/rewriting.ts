@@ -75,7 +75,7 @@ export function writeRecord(
   return record.length;
 }
 
-/** `at`: the position of the payload in its file. */
+/** Decodes a record's payload and applies it to `live`. `at` is the payload's offset in the file. */
 export function applyTo(live: Live, payload: Uint8Array, at: number): void {
   const placeOf = ({ byteOffset, length }: Uint8Array): FilePlace => ({
     at: at + byteOffset - payload.byteOffset,

@@ -15,7 +15,7 @@ import type { LogFile } from './file.ts';
 import { WriteAheadLog, type LogFiles, type LogOptions } from './log.ts';
 
 export interface LogHost {
-  /** The storage was closed, or has failed. */
+  /** Called when the storage is closed or fails. */
   readonly onEnd: () => void;
   readonly freeSpace: FreeSpace;
   /** Why the storage has lost its files, or null. Called after a failure, because a deleted file reads as corrupt. */
@@ -133,8 +133,8 @@ export class LogStorage implements Storage {
   }
 
   /**
-   * Whether the browser has closed the files. Then they reject even a call that needs no disk. Files that still respond
-   * are on a failing disk, and opening them again would not help.
+   * Whether the browser has closed the files, in which case even `getSize` throws. If they are still open, the disk
+   * itself is failing, and reopening would not help.
    */
   #hasLostFiles(): boolean {
     try {

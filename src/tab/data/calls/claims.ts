@@ -48,7 +48,7 @@ export class Claims {
     topics?.on('claim', (message: Message) => this.#note(message));
   }
 
-  /** A write may wait for a claim of a tab whose link is slower than its own. */
+  /** The longest round trip among the tabs with claims. A write may have to wait for a tab with a slower link. */
   get slowestRoundTripMs(): number {
     let slowestMs = 0;
     for (const { roundTripMs } of this.#known.values()) if (roundTripMs > slowestMs) slowestMs = roundTripMs;

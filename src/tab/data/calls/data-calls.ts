@@ -37,8 +37,8 @@ const HELD: Failure = {
 };
 
 /**
- * `first`: the call need not wait for earlier calls that a claim holds back. `apart`: it is a read that waits for no earlier
- * call at all, such as a guest's.
+ * A call's position in the queue. `last` waits for all earlier calls to start. `first` skips calls that a claim is
+ * delaying. `apart` is for reads that are not ordered at all, such as a guest's.
  */
 export type QueuePlace = 'last' | 'first' | 'apart';
 
@@ -56,7 +56,7 @@ export class DataCalls {
   /** How many writes have timed out waiting for a claim. */
   #overdueWrites = 0;
   readonly #queue: CallQueue;
-  /** The calls that a replaced member has handed back. They are older than all in `#queue`. */
+  /** The unsent calls that a replaced member returned for retry. They precede all calls in `#queue`. */
   readonly #handedBack: CallQueue;
 
   constructor(
@@ -76,7 +76,7 @@ export class DataCalls {
     return this.#node;
   }
 
-  /** Calls wait behind a write that a claim holds back. */
+  /** True while calls are queued behind a write that a claim is delaying. */
   get isHolding(): boolean {
     return this.#node !== null && !this.#queue.isEmpty;
   }
@@ -105,7 +105,7 @@ export class DataCalls {
     place: QueuePlace = 'last',
     maxHoldMs = Infinity,
   ): Promise<WriteResult> {
-    // An update names the key's present owner. No session has the id 0.
+    // Owner 0 is a placeholder for this tab's lease. An update of an ephemeral key already names its current owner.
     const needsOwner = instructions.some((each) => isEphemeral(each) && each.owner === 0);
     const call = {
       method: 'transact',
@@ -116,8 +116,8 @@ export class DataCalls {
     } as const;
     const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
     if (isHeld === null) return this.call(call, timeout, place);
-    // Wait for at most half of the timeout, then release all delayed writes together, so that another pause follows. If
-    // each were released at its own deadline, a steady writer would never pause again.
+    // Wait for at most half of the timeout, then release all delayed writes together, so that later writes wait again.
+    // Releasing each at its own deadline would produce a steady stream, with no gap for the claiming transaction.
     const overdueBefore = this.#overdueWrites;
     const cancel = this.clock.after(Math.min(leftMsOf(timeout, this.clock.now()) / 2, maxHoldMs), () => {
       if (mayStart()) return;

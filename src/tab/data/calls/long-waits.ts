@@ -38,7 +38,7 @@ export class LongWaits {
     return this.#groups.length === 0;
   }
 
-  /** Call the result exactly once, when the wait has ended. */
+  /** Records the start of a wait. Call the returned function exactly once, when the wait ends. */
   begin(awaited: WaitCause): () => void {
     const group =
       this.#groups.findLast((one) => one.awaited === awaited && one.waitedMs === 0) ?? this.#add(awaited);
@@ -57,7 +57,7 @@ export class LongWaits {
     return group;
   }
 
-  /** It counts ticks instead of time, so a page that was frozen does not blame the others. */
+  /** Waits are measured in timer ticks, so that time spent frozen is not reported as other tabs being slow. */
   #planTick(): void {
     this.#cancelTick ??= this.clock.after(PERIOD_MS, () => {
       this.#cancelTick = null;

@@ -17,7 +17,10 @@ export class OpenWrites {
     return this.#count === 0;
   }
 
-  /** Throws `closed` during a drain. Call the result exactly once, when the write has ended. */
+  /**
+   * Records the start of a write, or throws `closed` during a drain. Call the returned function exactly once, when the
+   * write ends.
+   */
   begin(): () => void {
     if (this.#isDraining && this.#seriesCount === 0) throw closed();
     this.#count += 1;
@@ -25,7 +28,8 @@ export class OpenWrites {
   }
 
   /**
-   * Like `begin`, for an edit that takes several writes, such as typed text. A drain accepts new writes until it ends.
+   * Like `begin`, for an edit that takes several writes, such as typed text. While the series is open, new writes are
+   * accepted even during a drain.
    */
   beginSeries(): () => void {
     const end = this.begin();

@@ -20,7 +20,7 @@ export class LeaseGuard {
   #endsOnDate = -Infinity;
   /** The page's date is at least this far ahead of the worker's. It is 0 unless a test fakes the page's clock. */
   #aheadMs = 0;
-  /** The result of `dateLeadOf(clock)` at the last check. */
+  /** The offset between the wall clock and the monotonic clock at the last check. */
   #leadMs: number;
   /**
    * The date at which the wall clock and the monotonic clock diverged. Lease terms may predate that, so they are
@@ -41,7 +41,10 @@ export class LeaseGuard {
     return this.clock.now() < this.#endsAt && this.clock.deviceNow() - this.#aheadMs < this.#endsOnDate;
   }
 
-  /** After an outage, the first lease term may arrive almost expired. A lock granted with it would soon be lost. */
+  /**
+   * Whether enough of the lease remains to grant a lock. After an outage, the first lease term may arrive almost
+   * expired.
+   */
   get isFresh(): boolean {
     return this.isValid && this.#endsAt - this.clock.now() >= FRESH_MS;
   }
@@ -77,8 +80,8 @@ export class LeaseGuard {
   }
 
   /**
-   * The worker read its date between the page's request and now. If both share a clock, the earlier of the page's two
-   * dates cannot be after the worker's, so neither a sleep nor a slow message is mistaken for an offset.
+   * Computes a lower bound on how far the page's date is ahead of the worker's. The worker read its date between
+   * `askedOn` and now. Using the earlier of those ensures that a sleep or a slow message is not mistaken for an offset.
    */
   compareDates(askedOn: number, workerDate: number): void {
     if (askedOn === this.#partedOn) this.#partedOn = null;
@@ -101,7 +104,7 @@ export class LeaseGuard {
     const throwIfAborted = (): void => {
       if (isAborted()) throw signal.reason;
     };
-    // After a sleep, the holder's task can run before any timer of the library.
+    // Check the lease whenever the signal is read, because after a sleep the holder may run before any library timer.
     Object.defineProperties(signal, {
       aborted: { get: isAborted },
       throwIfAborted: { value: throwIfAborted },

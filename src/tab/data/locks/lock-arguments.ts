@@ -31,7 +31,7 @@ export function parseLockArguments(name: unknown, second: unknown, third: unknow
     throw invalid('steal: expected an exclusive lock, and no ifAvailable');
   if (given.signal !== undefined && (steal || ifAvailable))
     throw invalid('signal: expected neither steal nor ifAvailable, which do not wait');
-  // A signal of another frame is not an instance of this frame's class.
+  // Avoid `instanceof`, which would reject a signal from another frame.
   const signal = (given.signal ?? null) as AbortSignal | null;
   if (signal !== null && typeof signal.throwIfAborted !== 'function')
     throw new TypeError('signal: expected an AbortSignal');
@@ -50,7 +50,7 @@ export function parseLockName(name: unknown): string {
   throw invalid(`lock: expected a name of at most ${MAX_NAME_LENGTH} characters, received ${text.length}`);
 }
 
-/** The log holds UTF-8, which has no form for half of a surrogate pair. */
+/** Escapes a lock name that contains a lone surrogate, which the log's UTF-8 cannot represent. */
 export function storedName(name: string): string {
   return /\p{Surrogate}/u.test(name) ? ESCAPE + JSON.stringify(name).slice(1) : name;
 }

@@ -59,7 +59,7 @@ export class PageLockRequest {
       .then(this.#resolve, this.#reject);
   }
 
-  /** The lock is taken, and the caller does not want to wait. */
+  /** Runs the callback with null, because the lock is taken and the request has `ifAvailable`. */
   deny(): void {
     void this.#end();
     this.#resolve(this.#run(null));

@@ -38,7 +38,7 @@ interface Attempt {
 export class ClusterLocks implements LockManager {
   /** Stops Vue from wrapping this object in a proxy, which could not access the private fields. */
   readonly [Symbol.toStringTag] = 'ClusterLocks';
-  /** In the order of the calls. */
+  /** The current attempt of each request, in call order. */
   readonly #attempts = new Map<PageLockRequest, Attempt>();
   readonly #byId = new Map<number, Attempt>();
   /** Callbacks to run when the worker confirms a release, keyed by attempt id. */
@@ -106,7 +106,8 @@ export class ClusterLocks implements LockManager {
     } else if (event.type === 'queued') endWaitOf(attempt);
     else if (event.type === 'unavailable') request.deny();
     else if (request.stage === 'holding') request.lose(event.failure.reason);
-    // The node is about to learn of its removal. It then stays silent, and the next node gets the request.
+    // The node is about to learn that it was removed. Resend, so that the request stays pending until the next node
+    // starts.
     else if (event.failure.code === 'not-a-member') this.#send(request);
     else if (event.type === 'failed' || request.given.wish.ifAvailable)
       request.fail(this.#errorOf(event.failure));
@@ -134,14 +135,17 @@ export class ClusterLocks implements LockManager {
     request.grant(token);
   }
 
-  /** The message bypasses the call queue, because the page may block before that queue advances. */
+  /**
+   * Tells the worker that the holder polls its signal. This bypasses the call queue, because the page may block before
+   * the queue advances.
+   */
   #onPolled(request: PageLockRequest): void {
     const attempt = this.#attempts.get(request);
     if (attempt === undefined) return;
     this.deps.calls.node?.post({ type: 'polled', lock: attempt.id, name: storedName(request.given.name) });
   }
 
-  /** This page's later requests for the lock move to the end of the queue, too. So they keep their order. */
+  /** Resends a request, followed by this page's later requests for the same lock, so that they keep their order. */
   #requeue(first: Attempt): void {
     for (const [request, { id }] of [...this.#attempts]) {
       const { name, wish } = request.given;
@@ -173,7 +177,8 @@ export class ClusterLocks implements LockManager {
       attempt.withdraw();
       return null;
     }
-    // The request may still wait behind a held write. It keeps its place, because later calls must see it.
+    // Queue a release instead of cancelling. The request may still be waiting behind a delayed write, and later calls
+    // must see it.
     this.deps.calls.post({ type: 'release', id: attempt.id });
     return attempt.id;
   }

@@ -91,7 +91,9 @@ export abstract class ReadableData<V> {
     return this.#schemas;
   }
 
-  /** For hot reload. The views follow in a microtask, because React may be in the middle of a commit. */
+  /**
+   * Replaces the schemas on hot reload. Views update in a microtask, because React may be in the middle of a commit.
+   */
   replaceSchemas(schemas: Schemas): void {
     const former = this.#schemas ?? {};
     if (Object.keys({ ...former, ...schemas }).every((prefix) => former[prefix] === schemas[prefix])) return;

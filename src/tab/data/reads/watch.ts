@@ -26,7 +26,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   readonly #readers: { resolve(result: Result<T>): void; reject(reason: unknown): void }[] = [];
   #port: ReaderPort | null = null;
   #isResumed = false;
-  /** The node waits until it is asked for more. */
+  /** True while the node is waiting for this watch to request the next message. */
   #hasPaused = false;
   /** Null: the watch runs. Otherwise these are the errors that are still to be thrown. */
   #errors: unknown[] | null = null;
@@ -92,7 +92,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     this.#errors = error === null ? [] : [error];
     this.#disconnect();
     this.onEnd();
-    // `unpack` may be running, and have called this through `onMissed`.
+    // Defer, because this method may have been called from within `unpack`, through `onMissed`.
     inMicrotask(() => this.#serve());
   }
 
@@ -119,7 +119,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     }
   }
 
-  /** Null: the reader has to wait for the node. */
+  /** Takes the next result, or returns null if the reader has to wait for the node. */
   #take(): Result<T> | null {
     for (let source = this.#unread[0]; source !== undefined; source = this.#unread[0]) {
       const result = source.next();

@@ -1,15 +1,18 @@
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { ScopeIndex } from '../../../node/contract/scope-index.ts';
 
-/** Null: the key will not exist. Undefined: there is no prediction. */
+/** A key's predicted encoded value: null if the key will not exist, and undefined if there is no prediction. */
 export type PredictedText = string | null | undefined;
 
-/** Computes a key's text after a call. `stored` is the view's stored text, unless an earlier write hides it. */
+/**
+ * Computes a key's encoded value after a call. `stored` is the view's committed value, unless an earlier pending write
+ * hides it.
+ */
 type TextAfter = (text: string | null, stored: PredictedText) => PredictedText;
 
 /** A call of `put`, `delete` or `update`, until it has ended. */
 export interface PendingWrite {
-  /** A prefix scope always means a deletion. */
+  /** The keys that the call writes. Only a deletion can have a prefix scope. */
   readonly scope: KeyScope;
   readonly textAfter: TextAfter;
   /** Its position among this tab's writes and actions. */
@@ -58,7 +61,7 @@ export class PendingWrites {
     for (const listener of this.#listeners.overlapping(scope)) listener(scope, { order, isNew });
   }
 
-  /** The writes have one scope, and share a commit. A view that has reached its revision no longer predicts them. */
+  /** Records the commit of writes that share one scope. Views stop predicting them once they reach `revision`. */
   onCommitted(writes: readonly PendingWrite[], revision: number): void {
     for (const write of writes) write.revision = revision;
     const [first] = writes;
@@ -74,7 +77,7 @@ export class PendingWrites {
     this.touch(write);
   }
 
-  /** The listener is first told the writes that are pending now. Returns a function that removes it. */
+  /** Adds a listener, and immediately calls it for the writes already pending. Returns a function that removes it. */
   listen(scope: KeyScope, listener: Listener): () => void {
     if (this.#listeners.isEmpty) for (const write of this.#all) this.#index.add(write.scope, write);
     this.#listeners.add(scope, listener);

@@ -30,7 +30,7 @@ import type { Writable } from '../../api/schemas.ts';
 import type { Watch } from '../reads/watch.ts';
 
 export interface DataDeps<V> extends ReadDeps<V> {
-  /** Absent: the page has no connections of its own. */
+  /** Carries messages between pages. Absent if the page has no connections of its own. */
   readonly topics?: Topics;
   readonly platform: Pick<Platform, 'clock' | 'createChannel'>;
   readonly errorOf: (failure: Failure) => ClusterError;
@@ -41,7 +41,7 @@ export interface DataDeps<V> extends ReadDeps<V> {
 }
 
 interface CommitOptions {
-  /** Views predict the commit as these writes. */
+  /** The pending writes that represent this commit in predicting views. */
   readonly predictedAs?: readonly PendingWrite[];
   /** The longest wait for a claim. It is never more than half of the timeout. */
   readonly maxHoldMs?: number;
@@ -215,7 +215,9 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     await this.untilShown(instructions.map(scopeOf), index, deadline);
   }
 
-  /** `node` serves the calls from now on. Null: none runs, and calls wait for the next one unless there is a `stop`. */
+  /**
+   * Sets the node that serves calls. If `node` is null, calls fail with `stop` or, without one, wait for the next node.
+   */
   setNode(node: OperationCalls | null, stop: Failure | null): void {
     const former = this.calls.node;
     if (former !== null && former !== node) {
@@ -249,7 +251,7 @@ function withoutOwner(item: ItemView): ItemView {
   return owner === undefined ? item : { key, value, revision, createdRevision, version };
 }
 
-/** An instruction without a key uses the empty key, which is never stored. */
+/** The keys that an instruction affects. One without a key maps to the empty key, which is never stored. */
 function scopeOf({ op, key }: Instruction): KeyScope {
   return OPS[op].target === 'prefix' ? { prefix: key } : { key };
 }
