@@ -116,7 +116,7 @@ function requireInCommonJs() {
 function typesOfMembers() {
   const entryFor = (source, importer = '') => {
     if (/bindings[\\/]guest-react\./.test(importer)) return source.startsWith('./react/') && 'tabraft/react';
-    const isOfGuest = /cluster[\\/](guest|api[\\/]guest-types)(\.d)?\.ts$/.test(importer);
+    const isOfGuest = /library[\\/](guest|api[\\/]guest-types)(\.d)?\.ts$/.test(importer);
     return isOfGuest && source !== './api/guest-types.ts' && 'tabraft';
   };
   const handler = (source, importer) => {
