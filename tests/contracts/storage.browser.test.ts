@@ -166,6 +166,27 @@ describe('IndexedDB storage', () => {
     await storage.close();
   });
 
+  it.each([
+    ['quota', 'QuotaExceededError', 'Encountered disk full while committing transaction.'],
+    ['quota', 'UnknownError', 'Connection is closing because of: database or disk is full'],
+    ['quota', 'UnknownError', 'Connection is closing because of: IO error: FILE_ERROR_NO_SPACE'],
+    ['lost', 'UnknownError', 'Connection lost'],
+  ])('fails with `%s` if the browser closes it after %s: %s', async (kind, name, message) => {
+    let db: IDBDatabase | undefined;
+    const closeAndHang = (): Promise<void> => {
+      db?.dispatchEvent(new Event('close'));
+      return new Promise(() => undefined);
+    };
+    const storage = await openIndexedDbStorage(newIdentity(), () => undefined, false, closeAndHang);
+    await storage.load();
+    onPut(({ transaction }) => {
+      db = transaction.db;
+      throw new DOMException(message, name);
+    });
+    await expect(storage.write(batch({ entries: entries(1, 1) }))).rejects.toMatchObject({ kind });
+    await storage.close();
+  });
+
   it('reclaims the runs that its snapshot covers, and keeps the later ones and the commit index', async () => {
     const identity = newIdentity();
     const storage = await open(identity);

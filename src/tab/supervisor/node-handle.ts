@@ -69,6 +69,8 @@ export interface NodeStop {
   readonly canRestart: boolean;
   /** The cause has been resolved, so the restart count is reset. */
   readonly isResolved?: true;
+  /** The disk is full. `watched`: the worker reports when there is space. `unwatched`: only a restart can tell. */
+  readonly fullDisk?: 'watched' | 'unwatched';
   readonly advice: StopAdvice;
 }
 
@@ -382,6 +384,9 @@ export class NodeHandle<
       reason,
       canRestart: canRestart && !isPaused,
       advice: adviceOfStop(this.#stopCode, canRestart),
+      ...(this.#stopCode === 'no-space' && {
+        fullDisk: this.status?.quota === 'short' ? 'watched' : 'unwatched',
+      }),
     });
   }
 

@@ -1,10 +1,11 @@
 import type { Clock } from '../../shared/base/clock.ts';
 
-/** The pauses before the attempts to start a stopped node again. After the last attempt it stays stopped. */
+/** The pauses before the attempts to start a stopped node again. After the last attempt it counts as stopped. */
 const PAUSES_MS = [0, 1000, 3000, 10_000, 30_000];
 export const ATTEMPTS = PAUSES_MS.length;
 /** A node that ran for this long was healthy, so the attempts are counted from zero again. */
-const HEALTHY_MS = 60_000;
+export const HEALTHY_MS = 60_000;
+const FULL_DISK_PAUSE_MS = 20_000;
 
 /** Decides when a node starts again by itself, and when to give up. */
 export class Recovery {
@@ -21,6 +22,11 @@ export class Recovery {
     this.#attempts += 1;
     this.#cancel = this.clock.after(pauseMs, restart);
     return true;
+  }
+
+  /** Schedules `restart` although no attempts are left, because the user may free space at any time. */
+  planOnFullDisk(restart: () => void): void {
+    this.#cancel = this.clock.after(FULL_DISK_PAUSE_MS, restart);
   }
 
   /** Call this when another caller restarts or ends the node. */

@@ -20,7 +20,9 @@ const ADVICE_CODES = {
 
 /** The advice for a stop that the node has reported. */
 export function adviceOfStop(code: StopCode | null, canRestart: boolean): StopAdvice {
-  return canRestart ? RELOAD : { code: code === null ? 'follow-message' : ADVICE_CODES[code], text: '' };
+  // A reload frees no space.
+  if (canRestart && code !== 'no-space') return RELOAD;
+  return { code: code === null ? 'follow-message' : ADVICE_CODES[code], text: '' };
 }
 
 /** The advice for an error that the worker has thrown. It reaches the page with its name, but not its class. */

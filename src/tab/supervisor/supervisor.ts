@@ -4,7 +4,7 @@ import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import type { NodeStop, StopView, NodeHandle, RunOptions } from './node-handle.ts';
 import type { ClusterKeys } from '../net/secret.ts';
-import { ATTEMPTS, Recovery } from './recovery.ts';
+import { ATTEMPTS, HEALTHY_MS, Recovery } from './recovery.ts';
 import type { Catalog, Platform } from './platform.ts';
 
 /** The part of a node's handle that the supervisor uses. */
@@ -60,6 +60,8 @@ export class Supervisor<R extends Supervised> {
   #canReturn = false;
   /** The stopped run whose restart attempts have all failed. */
   #givenUp: R | null = null;
+  /** A node has found the disk full since the last healthy run. Browsers do not name that cause every time. */
+  #wasDiskFull = false;
   #changing: Promise<void> = Promise.resolve();
   /** How many changes are in flight or queued. */
   #changes = 0;
@@ -288,7 +290,7 @@ export class Supervisor<R extends Supervised> {
     this.#recover(this.#givenUp);
   }
 
-  #onStopped(run: R, { reason, canRestart, isResolved, advice }: NodeStop): StopView {
+  #onStopped(run: R, { reason, canRestart, isResolved, fullDisk, advice }: NodeStop): StopView {
     if (!canRestart || !this.#hasRun || run !== this.run || this.isClosed)
       return {
         reason: [reason, advice.text].join(' ').trim(),
@@ -298,9 +300,13 @@ export class Supervisor<R extends Supervised> {
     const ranForMs = this.deps.platform.clock.now() - this.startedAt;
     const isRestarting = this.#recovery.plan(ranForMs, () => this.#recover(run));
     if (!isRestarting) this.#givenUp = run;
-    const outlook = isRestarting
-      ? 'This tab’s node will restart automatically.'
+    this.#wasDiskFull = fullDisk !== undefined || (this.#wasDiskFull && ranForMs < HEALTHY_MS);
+    if (!isRestarting && this.#wasDiskFull && fullDisk !== 'watched')
+      this.#recovery.planOnFullDisk(() => this.#recover(run));
+    const lastOutlook = this.#wasDiskFull
+      ? 'This tab’s node will restart once the disk has space again.'
       : `This tab’s node was restarted ${ATTEMPTS} times, and stopped each time. ${advice.text}`;
+    const outlook = isRestarting ? 'This tab’s node will restart automatically.' : lastOutlook;
     const text = `${reason} ${outlook}`;
     this.deps.onNotice({ level: isRestarting ? 'warning' : 'error', text });
     return { reason: text, isRestarting };

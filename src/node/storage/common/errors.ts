@@ -24,9 +24,16 @@ export function ranElsewhere(): StorageError {
   return new StorageError('blocked', text);
 }
 
+const TAKEN_AWAY = 'The browser has closed this tab’s storage.';
+
 /** The text gives no advice, because the node starts again by itself. */
 export function takenAway(options?: ErrorOptions): StorageError {
-  return new StorageError('lost', 'The browser has closed this tab’s storage.', options);
+  return new StorageError('lost', TAKEN_AWAY, options);
+}
+
+/** Whether the storage was lost for a reason that the browser has not given. */
+export function isTakenAway({ message }: StorageError): boolean {
+  return message === TAKEN_AWAY;
 }
 
 export function olderVersion(): StorageError {
@@ -53,10 +60,14 @@ export function noSpace(options?: ErrorOptions): StorageError {
  */
 const CONNECTION_LOST = ['InvalidStateError', 'AbortError', 'UnknownError'];
 
+/** Chromium names a full disk only in the message of such an error, in the words of SQLite or LevelDB. */
+const DISK_FULL = /disk is full|FILE_ERROR_NO_SPACE/;
+
 /** Like `storageError`, for a database. */
 export function databaseError(error: unknown): StorageError {
   const isLost = error instanceof DOMException && CONNECTION_LOST.includes(error.name);
-  return isLost ? takenAway({ cause: error }) : storageError(error);
+  if (!isLost) return storageError(error);
+  return DISK_FULL.test(error.message) ? noSpace({ cause: error }) : takenAway({ cause: error });
 }
 
 /** Turns any error into one with a message for the user. */

@@ -1,5 +1,5 @@
 import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
-import { databaseError } from './errors.ts';
+import { databaseError, takenAway } from './errors.ts';
 
 /**
  * Filler bytes that this site stores, so that it can free space for votes, deletions and snapshots once its quota is
@@ -104,7 +104,11 @@ async function withDatabase<T>(use: (db: IDBPDatabase<ReserveSchema>) => Promise
     },
   });
   try {
-    return await use(db);
+    return await new Promise<T>((resolve, reject) => {
+      // Chromium never ends a transaction that began just before it closed the database.
+      db.addEventListener('close', () => reject(takenAway()));
+      use(db).then(resolve, reject);
+    });
   } finally {
     db.close();
   }

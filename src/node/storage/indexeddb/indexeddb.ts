@@ -5,7 +5,7 @@ import { encodeEntries, encodeSnapshotMetadata } from '../../../core/raft/entry-
 import { FIRST_CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
 import { storedVersion } from '../../../core/raft/cluster-versions.ts';
 import type { LogEntry, HardState, HeldSnapshot } from '../../../core/raft/log-entry.ts';
-import { corrupt, databaseError } from '../common/errors.ts';
+import { corrupt, databaseError, isTakenAway, noSpace } from '../common/errors.ts';
 import { checkBatch, type LogExtent } from '../common/extent.ts';
 import { stageWithSpace, writeWithSpace, type SpaceSources } from '../common/full-disk.ts';
 import { DatabaseChunks, type ChunkDatabase } from './chunks.ts';
@@ -77,6 +77,9 @@ class IndexedDbStorage implements Storage {
   #extent: LogExtent = { snapshotIndex: 0, firstIndex: 1, lastIndex: 0 };
   #hardState: HardState | null = null;
   #failure: StorageError | null = null;
+  /** A call has found no space, and no batch has been written since. */
+  #lacksSpace = false;
+  #rejectRunningCall: ((error: StorageError) => void) | null = null;
   #isLoaded = false;
   #lastCall: Promise<unknown> = Promise.resolve();
   readonly #chunks = new DatabaseChunks();
@@ -98,14 +101,14 @@ class IndexedDbStorage implements Storage {
       const digest = await digestOf(chunk);
       return this.#inOrder(() =>
         stageWithSpace(index, isNeeded, this.#space, () =>
-          this.#stage(index, offset, chunk, digest).catch(nullIfFull),
+          this.#stage(index, offset, chunk, digest).catch(this.#nullIfFull),
         ),
       );
     },
     stageAll: (index, offset, chunks) =>
       this.#inOrder(() =>
         stageWithSpace(index, false, this.#space, () =>
-          stageInTurn(offset, chunks, (...chunk) => this.#stage(index, ...chunk).catch(nullIfFull)),
+          stageInTurn(offset, chunks, (...chunk) => this.#stage(index, ...chunk).catch(this.#nullIfFull)),
         ),
       ),
     read: (index, offset, length) =>
@@ -140,9 +143,23 @@ class IndexedDbStorage implements Storage {
     // Close it even after an earlier failure: another tab that wants to delete the database waits for this.
     this.db.close();
     if (this.#failure !== null) return;
-    this.#failure = error;
-    this.onLost(error);
+    this.#failure = this.#explain(error);
+    // Chromium never ends a transaction that began just before it closed the database.
+    if (isTakenAway(error)) this.#rejectRunningCall?.(error);
+    this.onLost(this.#failure);
   }
+
+  /** On a full disk, Chromium rejects a write and then closes the database without giving a reason. */
+  #explain(error: StorageError): StorageError {
+    return this.#lacksSpace && isTakenAway(error) ? noSpace({ cause: error }) : error;
+  }
+
+  /** Notes a lack of space, and rethrows any other error. */
+  readonly #nullIfFull = (error: unknown): null => {
+    if (databaseError(error).kind !== 'quota') throw error;
+    this.#lacksSpace = true;
+    return null;
+  };
 
   async #load(): Promise<StoredState> {
     const transaction = this.db.transaction(['state', 'log'], 'readonly');
@@ -199,7 +216,7 @@ class IndexedDbStorage implements Storage {
   }
 
   async #reclaimDeleted(): Promise<void> {
-    await reclaimSpace(this.db, this.#extent.lastIndex).catch(nullIfFull);
+    await reclaimSpace(this.db, this.#extent.lastIndex).catch(this.#nullIfFull);
   }
 
   /** False: there was no space, and nothing has changed. */
@@ -210,9 +227,10 @@ class IndexedDbStorage implements Storage {
     const { length } = runs;
     try {
       await this.#write(batch);
+      this.#lacksSpace = false;
       return true;
     } catch (error) {
-      if (databaseError(error).kind !== 'quota') throw error;
+      this.#nullIfFull(error);
       this.#hardState = hardState;
       this.#runs = runs.slice(0, length);
       return false;
@@ -394,17 +412,17 @@ class IndexedDbStorage implements Storage {
   async #guard<T>(action: () => Promise<T>): Promise<T> {
     if (this.#failure !== null) throw this.#failure;
     try {
-      return await action();
+      return await new Promise<T>((resolve, reject) => {
+        this.#rejectRunningCall = reject;
+        action().then(resolve, reject);
+      });
     } catch (error) {
-      this.#failure ??= databaseError(error);
+      this.#failure ??= this.#explain(databaseError(error));
       throw this.#failure;
+    } finally {
+      this.#rejectRunningCall = null;
     }
   }
-}
-
-function nullIfFull(error: unknown): null {
-  if (databaseError(error).kind !== 'quota') throw error;
-  return null;
 }
 
 /** The stores that the batch changes. The transaction locks no others. */

@@ -431,6 +431,23 @@ describe('a node that has stopped', () => {
     expect(stop()).toBe(true);
   });
 
+  it('keeps restarting on a full disk, unless its worker watches for space or the tab closes', async () => {
+    const supervisor = await startMember();
+    const stop = (fullDisk: 'watched' | 'unwatched') =>
+      runOf(supervisor).options.onStopped({ ...LOST, fullDisk });
+    for (let stops = 0; stops < 10; stops += 1) {
+      expect(stop('unwatched').isRestarting).toBe(stops < 5);
+      expect(await after(30_000, supervisor)).toContain('start new 1');
+    }
+    expect(runOf(supervisor).options.onStopped(LOST).reason).toContain('once the disk has space');
+    expect(await after(30_000, supervisor)).toContain('start new 1');
+    stop('watched');
+    expect(await after(30_000, supervisor)).not.toContain('start new 1');
+    stop('unwatched');
+    await supervisor.close();
+    expect(await after(30_000, supervisor)).not.toContain('start new 1');
+  });
+
   it('gets all attempts again once it has run for a minute', async () => {
     const supervisor = await startMember();
     for (let stops = 0; stops < 20; stops += 1) {

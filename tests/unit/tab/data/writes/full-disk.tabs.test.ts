@@ -117,6 +117,7 @@ describe('a full disk', () => {
       await expect(cluster.put('lost', 'yes')).rejects.toMatchObject({ code: 'not-running' });
       await tabs.until(() => cluster.status.phase === 'stopped');
       expect(cluster.status.message).toContain('no space left');
+      expect(cluster.status.advice).toBe('follow-message');
       tab.browser.storage.quotaBytes = Infinity;
       await tabs.until(() => cluster.status.phase === 'ready');
       expect(await cluster.get('kept')).toMatchObject({ value: 'yes' });

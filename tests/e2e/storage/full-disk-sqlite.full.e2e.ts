@@ -1,0 +1,3 @@
+import { testFullQuota } from '../support/full-quota.ts';
+
+testFullQuota('SQLite');
