@@ -1,9 +1,9 @@
 /**
- * What another platform imports from the library: the simulator and the test kits (docs/decisions/library.md). They replace the
- * browser, and watch or disturb a tab. The package does not export this module.
+ * The library's exports for the simulator and the test kits (docs/decisions/library.md). They replace the browser, and
+ * watch or disturb a tab. The package does not export this module.
  */
 
-// What a platform provides
+// Interfaces that a platform implements
 export { RELOAD } from '../tab/supervisor/stop-advice.ts';
 export type {
   Catalog,
@@ -45,7 +45,7 @@ export { TEXT } from '../tab/api/codec.ts';
 export { SharedData } from '../tab/data/writes/shared-data.ts';
 export { OperationCalls } from '../tab/supervisor/operation-calls.ts';
 
-// A guest that ignores the rules
+// For simulating a guest that violates the protocol
 export { parseGuestLink } from './api/guest-link.ts';
 export { MessageStream } from './guests/protocol/message-stream.ts';
 export { GUEST_PROTOCOL, type MemberMessage } from './guests/protocol/messages.ts';

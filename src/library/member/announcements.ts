@@ -11,7 +11,7 @@ interface AnnouncementsDeps {
   readonly mesh: PageMesh;
   readonly clusterId: string;
   readonly member: string;
-  /** The tab has the option `keeper`: it stays open, and asks the leader for the votes. */
+  /** True if the tab has the `keeper` option, so it stays open and asks the leader to make it a voter. */
   readonly isKeeper: boolean;
   readonly lastVoters: LastVoters;
   /** Whether the page's node has another history, or is a copy of this member. */
@@ -47,16 +47,17 @@ export class Announcements {
   readonly #logs = new Map<string, LogView>();
   /** The member of each connected page that has announced a quorum. */
   readonly #withQuorum = new Map<string, string>();
-  /** The member of each page whose announcement the node has got. */
+  /** The member id of each page whose announcement was passed to the node. */
   readonly #announcedMembers = new Map<string, string>();
   /** The node's peer links to pages that are apart, joined into a string to detect a change. */
   #apartLinks = '';
   /**
-   * The leases in the goodbyes of these pages are ignored, because their numbers may mean other leases in this history.
+   * The pages whose history has ever conflicted with this node's. The leases in their goodbyes are ignored, because the
+   * same number may identify a different lease here.
    */
   readonly #pagesEverApart = new Set<string>();
   #lease: number | null = null;
-  /** The pages of this browser whose end this one waits for, and whether it has been connected to each. */
+  /** The pages of this browser that are being watched for closing. The value is true if the page was ever a peer. */
   readonly #watched = new Map<string, boolean>();
 
   constructor(
@@ -111,7 +112,8 @@ export class Announcements {
   setStatus(status: RoomStatus): void {
     this.#setApartLinks(status.copies?.apart.join() ?? '');
     const before = this.#siblings?.stored ?? [];
-    // The node's data will be replaced by another history. No goodbye may end a lease with the same number there.
+    // Forget the leases, because another history is about to replace the node's data. A goodbye could otherwise end an
+    // unrelated lease with the same number.
     if (status.copies?.isOutdated === true) {
       this.#setOwnLease(null);
       for (const member of before) this.forgetLease(member);
@@ -189,8 +191,8 @@ export class Announcements {
     if (lastVoters !== undefined && this.deps.lastVoters.learn(lastVoters)) this.#announce();
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
-    // No log means a quorum, except from release 0.2.0, which never sends one. That release reads no `fork` message
-    // either.
+    // A page omits its log when it has a quorum. Release 0.2.0 always omits it, and is recognized by its lack of
+    // support for `fork` messages.
     if (log === null && this.deps.mesh.reads(page, 'fork')) this.#withQuorum.set(page, member);
     else this.#withQuorum.delete(page);
     // Another page with this tab's member must not replace this tab's own announcement at the node.
@@ -241,8 +243,8 @@ export class Announcements {
     const stored = this.#siblings.stored.slice(0, MAX_PAGES);
     const closed = this.#siblings.closed.slice(0, MAX_PAGES);
     const presence = { wish: this.intent, ageMs, stored, closed, ...(isKeeper && { isKeeper }) };
-    // A log that has missed a member's leave still lists it as a voter. So a tab without a quorum also sends a newer
-    // note of the remaining voters. The status then asks the user for the right tabs. Elections never use that note.
+    // Include the latest known voters if they are newer than this tab's log, which may still list a member that has
+    // left. They only help the status name the missing tabs, and are never used in elections.
     const lastVoters = this.deps.lastVoters.ifNewerThan(this.#log);
     return { type: 'presence', member, presence, log: this.#log, ...(lastVoters && { lastVoters }) };
   }
@@ -280,7 +282,8 @@ export class Announcements {
         member,
         lease: stored?.page === page ? stored.lease : knownLease,
       } as const;
-      // A page that only the storage names may still be open in the browser from which this profile was copied.
+      // Broadcast the goodbye only for a former peer. A page known only from storage may still be open in the browser
+      // from which this profile was copied.
       const wasPeer = this.#watched.get(page) === true;
       this.onGoodbye(goodbye, wasPeer);
       if (wasPeer) tellAll(mesh, goodbye);

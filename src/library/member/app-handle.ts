@@ -74,7 +74,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     this.operations.onSeen = (write) => this.#seenWrites.note(write);
   }
 
-  /** `depart` has said goodbye and has ended the worker. */
+  /** True once `depart` has sent the goodbye and terminated the worker. */
   get hasDeparted(): boolean {
     return this.#hasDeparted;
   }
@@ -84,7 +84,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     return this.#survivors;
   }
 
-  /** A node that has abandoned its data in favour of a conflicting history holds no lock, and serves no call. */
+  /** False if the node is not running, or has abandoned its replica in favour of a conflicting history. */
   override get servesData(): boolean {
     return this.isRunning && !this.isOutdated;
   }
@@ -194,7 +194,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     // Closed tabs still count this member as a voter. So the browser notes the remaining voters before the log is
     // deleted.
     if (result === 'removed' && this.status !== null) this.lastVoters.onLeft(this.status);
-    // A tab that has just rejoined still has its former replica. One that is known to have writes of its own stays.
+    // Also delete the former replicas of a tab that has just rejoined, except those with writes that the room lacks.
     const diverged = [...(this.status?.forkedSiblings ?? []), this.status?.newerSibling];
     const formerMembers = this.options.removedMembers?.filter((member) => !diverged.includes(member));
     await this.end(result === 'removed', formerMembers);
@@ -241,8 +241,8 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
    * remove the member (`leave`). Returns null for `yield`, and if no node could hand anything over.
    */
   async #handOver(intent: 'yield' | 'leave'): Promise<LeaveResult | null> {
-    // `abortLocks` makes `isRunning` false, so an outdated node, which cannot write, skips the rest. `giveUpLease`
-    // makes it false too, so it is read before.
+    // Read `isRunning` between these two calls, because each makes it false. An outdated node, which cannot write, then
+    // skips the handover, and any other node continues.
     if (this.isOutdated) this.abortLocks();
     const { isRunning } = this;
     await this.giveUpLease();
@@ -263,7 +263,8 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
 
   /** The handlers through which `NodeHandle` reports connections and the messages of other pages. */
   #createMessages(): PageMessages {
-    // The other page's greeting may come before this side of the connection is open. Only the later event can send.
+    // Runs both when the connection opens and when the peer's greeting arrives. They can happen in either order, and
+    // sending works only after both.
     const greet = (page: string): void => {
       this.#announcements?.onGreeted(page);
       this.survivors?.gossip.onGreeted(page);
@@ -290,7 +291,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   /** Creates the helpers that talk to other pages, once the run has its member and its mesh of connections. */
   #onOpen(mesh: PageMesh, member: string): void {
     const { platform, keys, memoryKey } = this.options;
-    // This tells the node its member's noted write, before a leader can reach the node and overwrite that entry.
+    // Tell the node its member's last applied write, before a leader can connect and overwrite that entry.
     this.#seenWrites.open(member);
     this.#announcements = new Announcements(
       {
@@ -303,7 +304,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
         isApart: (page) => this.connections.isApart(page),
         hint: (hint) => this.#sendHint(hint),
       },
-      // An extra run may end at any moment, so it should not become a voter.
+      // A stand-in or recovery run (no `memoryKey`) may end at any moment, so it should not become a voter.
       memoryKey === undefined ? 'yield' : 'stay',
     );
     this.#survivors = new Survivors({

@@ -4,7 +4,7 @@ import type { RoomRun } from '../common/room-run.ts';
 import { electionTimeoutOf, roundTripOf } from '../common/votes.ts';
 import type { LeaveResult } from '../contract/room-contract.ts';
 
-/** A node stays this many election timeouts for its hand-over, so a slow network gets more time. */
+/** The time limit of a handover, in election timeouts, so that it scales with network latency. */
 const HAND_OVER_TIMEOUTS = 2;
 /** A hand-over gets at least this many round trips. */
 const HAND_OVER_ROUND_TRIPS = 12;
@@ -21,7 +21,8 @@ export async function handOver(
 ): Promise<LeaveResult | null> {
   const startedAt = clock.now();
   let result: LeaveResult | null = null;
-  // The limit may grow meanwhile. A learner measures its round trips to the voters only once it has a vote itself.
+  // Repeat while the time limit grows. It can grow because a learner measures its round trips to the voters only after
+  // it is promoted.
   for (let limitMs = 0; limitMs < limitOf(run, intent);) {
     limitMs = limitOf(run, intent);
     const timeoutMs = Math.max(0, startedAt + limitMs - clock.now());
@@ -29,7 +30,7 @@ export async function handOver(
     const attempt = await run.within(timeoutMs + GRACE_MS, response);
     // The worker is silent or gone, and may have requested the removal.
     if (attempt === null && intent === 'leave') return 'unknown';
-    // An earlier request for the removal may still be committed.
+    // Do not replace `unknown` with `failed`, because the earlier removal request may still commit.
     if (result !== 'unknown' || attempt !== 'failed') result = attempt;
     // Only an attempt that has timed out is repeated. `alone`: this is the last member, so it stays in the cluster.
     if (clock.now() < startedAt + limitMs || result === 'removed' || result === 'alone') break;

@@ -16,7 +16,7 @@ type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
 const MIN_WAIT_MS = 10_000;
 const WAIT_TIMEOUTS = 2;
 
-/** A smaller correction of the time is not stored. Each response of the leader brings one, even in an idle room. */
+/** The smallest clock correction that is stored. Every response from the leader causes one, even in an idle room. */
 const STORED_STEP_MS = 100;
 
 /**
@@ -36,7 +36,7 @@ export class Identity {
   #clusterId = '';
   /** The pages that the clock has last asked for the time, as a string to detect a change. */
   #askedPages = '';
-  /** The leader's page, in the term in which this tab has last found one. */
+  /** The leader's page, and the term in which this tab found it. */
   #followed: { readonly term: number | undefined; readonly page: string } | null = null;
   #cancelWait: (() => void) | null = null;
 
@@ -93,7 +93,7 @@ export class Identity {
     if (keys.clusterId !== this.#clusterId) this.#store();
     const leaderPage = this.#leaderPage();
     if (!clock.isSet) this.#fallBackToDeviceDate(run, leaderPage);
-    // A page can be listed before it has said that it `reads` such requests. It must be asked again once it has.
+    // Include each page's support for topics, so that a page is asked again once its greeting reports that support.
     const asked =
       clock.isSet && (leaderPage !== null || !clock.isGuess)
         ? (leaderPage ?? '')

@@ -25,7 +25,7 @@ export class LastVoters {
 
   /**
    * Stores the hint once the removal of this tab's member is committed. `ballot` has two sets of voters during a joint
-   * configuration. A set that still has this member is obsolete.
+   * configuration. Any set that still includes this member is obsolete, and is omitted.
    */
   onLeft(status: RoomStatus): void {
     const log = logViewOf(status);

@@ -33,7 +33,7 @@ export class PendingRooms {
           await platform.openCatalog(app).remember(secret);
         this.remove(secret);
       } catch {
-        // Rooms must also open on a full disk. The record stays for the next call.
+        // Ignore the error, so that rooms still open on a full disk. The next call retries.
       }
     }
   }

@@ -3,9 +3,10 @@ import type { Catalog, CatalogEntry, HintStorage } from '../../tab/supervisor/pl
 import { readSeenWrite } from './seen-writes.ts';
 
 /**
- * A redirect hides the old room's replicas, which the moving tab has examined. Another tab may still run one, and
- * regain its majority at any time. That tab notes each write before its app learns of it, so the reader of a redirect
- * can check that it hides nothing, whichever tab acted first (docs/decisions/recovery.md).
+ * Validates the catalog's redirects from old rooms to their successors (docs/decisions/recovery.md). A redirect hides
+ * the old room's replicas, which were checked for lost writes when it was made. But another tab may still run one,
+ * regain its quorum and write more. Every write is recorded before the app sees it, so a redirect that would hide a
+ * later write can always be detected.
  */
 export class Redirects {
   constructor(
@@ -17,7 +18,7 @@ export class Redirects {
   async list(): Promise<CatalogEntry[]> {
     const entries = await this.catalog.list();
     const outdated = entries.filter((entry) => this.hidesWrite(entry));
-    // The room must also open on a full disk. The next reader then tries again.
+    // Ignore errors, so that the room still opens on a full disk. The next call retries.
     for (const { secret } of outdated) await this.catalog.undoRedirect(secret).catch(() => undefined);
     return entries.map((entry) =>
       outdated.includes(entry) ? { secret: entry.secret, openedAt: entry.openedAt } : entry,

@@ -63,7 +63,9 @@ export class ReplicaTransfer {
     return this.forkedPages[0] ?? null;
   }
 
-  /** All that this member stores, for another member. Null: it offers nothing, or its node does not respond. */
+  /**
+   * Exports this member's stored data for another member. Null if it has none to offer, or its node does not respond.
+   */
   async logCopy(): Promise<Uint8Array | null> {
     return this.run.within(COPY_TIMEOUT_MS, this.run.node.logCopy().catch(nullIfGone));
   }
@@ -108,7 +110,7 @@ export class ReplicaTransfer {
     this.onReplaced(newMember);
   }
 
-  /** The tab continues with `newMember`, which has another history. */
+  /** Resets the tab's read progress after a switch to another history, and makes new tabs prefer `newMember`. */
   onReplaced(newMember: string | null): void {
     if (newMember !== null) this.deps.progress.prefer(newMember);
     this.deps.progress.forget();

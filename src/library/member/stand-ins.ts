@@ -7,11 +7,11 @@ import { nullIfGone } from '../../tab/supervisor/operation-calls.ts';
 import type { RunOptions } from '../../tab/supervisor/node-handle.ts';
 import { electionTimeoutOf, logViewOf, missingVotes, votersOf, type LogView } from '../common/votes.ts';
 
-/** Each stand-in holds the whole state in memory. So only this many run besides the voters of the newest log. */
+/** The maximum number of stand-ins beyond the voters of the newest log. Each holds the whole state in memory. */
 const MAX_OTHERS = 4;
 /** If more than `MAX_OTHERS` members wait, they take turns. A turn lasts this many election timeouts. */
 const TURN_TIMEOUTS = 3;
-/** A stand-in whose vote does not move ends after this time, if the others do not need it. */
+/** A stand-in that is still a voter after this long is ended, provided that the quorum does not depend on it. */
 const LINGER_MS = 10_000;
 /** The pause before a stand-in that has failed starts again. It doubles with each failure. */
 const RETRY_MS = { first: 250, most: 30_000 };
@@ -23,7 +23,7 @@ interface StandInsDeps {
   readonly clock: Clock;
   /** `onChange` is called whenever the run's state has changed. */
   createRun(options: Omit<RunOptions, 'keys'>, onChange: () => void): AppHandle;
-  /** A stand-in has failed. */
+  /** Called when a stand-in fails. */
   onFailure(): void;
 }
 
@@ -38,7 +38,7 @@ interface StandIn {
 interface Failures {
   readonly count: number;
   readonly retryAt: number;
-  /** The last failure is transient, as when a worker did not load. */
+  /** True if the last failure was transient, such as a worker that did not load. */
   readonly canRestart: boolean;
 }
 
@@ -53,7 +53,7 @@ interface Failures {
 export class StandIns {
   readonly #running = new Map<string, StandIn>();
   readonly #failures = new Map<string, Failures>();
-  /** When each copy last began a turn during this outage. */
+  /** When each member's stand-in was last started during this outage. */
   readonly #turns = new Map<string, number>();
   #ownStatus: RoomStatus | null = null;
   #newestLog: LogView | null = null;
@@ -134,7 +134,8 @@ export class StandIns {
   }
 
   /**
-   * A review starts and ends runs, which report changes. So even without a delay, it never runs within such a report.
+   * Schedules `#review`. It is deferred even without a delay, because a review starts and ends runs, whose change
+   * callbacks would otherwise reenter it.
    */
   #scheduleReview(delayMs: number): void {
     const { clock } = this.deps;
@@ -232,8 +233,8 @@ export class StandIns {
       bootstrap: false,
       initialState: null,
       onJoined: () => undefined,
-      // A removed member also stops. Its replica may be the browser's only one, so only a node with the data deletes
-      // it.
+      // Keep a removed member's replica, which may be the browser's only one. A node that has the room's data deletes
+      // it later. `onStopped` ends the stand-in.
       onObsolete: () => undefined,
       onStopped: ({ reason, canRestart }) => {
         this.#noteFailure(member, canRestart);
@@ -303,7 +304,8 @@ export class StandIns {
 }
 
 /**
- * A stand-in on the other side of a fork cannot help this side. It has no user either, so it would keep the fork open.
+ * Whether the stand-in is on the other side of a fork. It should then end, because it cannot help this side, and has no
+ * user who could resolve the fork.
  */
 function isForkedFrom(run: AppHandle, own: RoomStatus): boolean {
   if (run.status?.copies?.isForked !== true) return false;

@@ -20,7 +20,7 @@ export class TabProgress {
     this.#shownKey = memoryKey === undefined ? null : STORAGE_KEYS.shownIndex.key(memoryKey);
     this.#preferredKey = STORAGE_KEYS.preferredMember.key(keys.clusterId);
     const stored = this.#shownKey === null ? 0 : Number(platform.tabStorage.getItem(this.#shownKey));
-    // A browser that has had data must not show a new, empty replica.
+    // If the browser has had data before, wait for at least index 1, so that a new, empty replica is never shown.
     const hasHadData = hasMovedHere || platform.browserStorage.getItem(this.#preferredKey) !== null;
     this.#shownIndex = stored || (hasHadData ? 1 : 0);
   }

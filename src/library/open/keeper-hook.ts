@@ -1,8 +1,9 @@
 import type { Cluster, KnownCluster } from '../api/types.ts';
 
 /**
- * Where `tabraft keep` attaches to the library (docs/decisions/keepers.md). Only a script of this page can set the hook. Raise
- * the number when the command can no longer serve the pages of an earlier release.
+ * The name of the global hook through which `tabraft keep` attaches to the library (docs/decisions/keepers.md). Only a
+ * script of this page can set the hook. Raise the number when the command can no longer serve the pages of an earlier
+ * release.
  */
 export const KEEPER_HOOK = 'tabraft/keeper-hook/1';
 

@@ -31,7 +31,7 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   const [parsed, platform] = await prepareOpening<V>(options, call);
   const isNew = call === 'createCluster';
   const secret = isNew ? null : await new TabRoom(platform, parsed.app).choose(parsed);
-  // This is not an error, because a guest may want to host a room too.
+  // Warn instead of throwing, because a guest may also want to host a room.
   if (!isNew && secret === null && (await isOnlyGuest(platform, parsed.app))) warn(parsed, GUEST_BROWSER);
   const network = openNetwork(parsed, hook?.simulated !== undefined);
   await network.iceServers.renew();
@@ -69,8 +69,8 @@ async function isOnlyGuest(platform: RoomPlatform, app: string): Promise<boolean
 }
 
 /**
- * A tab carries its link to every page of the origin. A member's page ignores the link of another app. It also ignores one
- * that the tab has opened as a guest, but then opens only a room that the browser already has.
+ * Like `prepare`, but ignores a link that the tab has carried over from another page of the origin: either another
+ * app's link, or a guest link that it has already used. In the guest case, the tab may only open an existing room.
  */
 async function prepareOpening<V>(
   options: unknown,

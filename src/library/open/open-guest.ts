@@ -22,7 +22,7 @@ import { CacheStore } from '../guests/cache/cache-store.ts';
 import { AppGuest } from '../guests/client/app-guest.ts';
 import { PAGE_LIMITS } from '../../tab/supervisor/page-limits.ts';
 
-/** The guests of one page share their id, even if the browser does not store it. */
+/** An in-memory fallback for `localStorage`, so that a page's guests share their id even if storage is blocked. */
 const ownHints: OwnHints = new Map();
 
 export async function open<V>(options: unknown): Promise<Guest<V>> {
@@ -35,7 +35,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
   const { address, token } = parseGuestLink(invitation);
   if (!simulated) await checkX25519(crypto);
-  // Another tab may sign out after this page has closed its guest.
+  // Listen for the page's whole lifetime, because another tab may sign out after this page has closed its guest.
   if (!simulated && ownHints.size === 0) onDeletion((key) => ownHints.delete(key));
   const platform = simulated?.platform ?? {
     clock: pageClock,
@@ -52,7 +52,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     throw badInvitation('This tab’s link belongs to another app. Open a guest’s link to this one.');
   const given = simulated?.guestNetwork ?? guestSideOf(withEarlySocket(browserWeb));
   const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
-  // The guest keeps its id under each invitation to this cluster.
+  // The secret is stored per cluster, so the guest has the same id under every invitation.
   const secretKey = STORAGE_KEYS.guestSecret.key(address);
   const stored = platform.browserStorage.getItem(secretKey) ?? '';
   const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
@@ -80,7 +80,8 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     secret,
     secretKey,
     forgetSecret() {
-      // A frozen tab learns of the sign-out late, possibly after the next guest has stored its secret.
+      // Remove the secret only if it is unchanged. A frozen tab may learn of the sign-out after a new guest stored its
+      // own.
       if (platform.browserStorage.getItem(secretKey) === secret)
         platform.browserStorage.removeItem(secretKey);
       if (platform.browserStorage.getItem(lastRoomKey) === address)

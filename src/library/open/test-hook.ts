@@ -4,8 +4,9 @@ import type { Guest } from '../api/guest-types.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 
 /**
- * Where `tabraft/testing` and `tabraft/playwright` attach to the library (docs/decisions/testing.md). Only a script of this
- * page can set the hook. Raise the number when a kit can no longer serve the pages of an earlier release.
+ * The global hook through which `tabraft/testing` and `tabraft/playwright` attach to the library
+ * (docs/decisions/testing.md). Only a script of this page can set the hook. Raise the number when a kit can no longer
+ * serve the pages of an earlier release.
  */
 export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');
 

@@ -21,7 +21,7 @@ export class CopyRenewal<V> {
       await this.#switchTo(newer);
   }
 
-  /** Runs a closed replica that has writes which the room has lost. The other nodes then meet it, and adopt it. */
+  /** Switches the tab to a closed replica with writes that the room has lost, so that the other nodes can adopt it. */
   async #switchTo(member: string): Promise<void> {
     const { supervisor, data } = this.tab;
     this.#switchedTo.add(member);
@@ -32,7 +32,10 @@ export class CopyRenewal<V> {
     });
   }
 
-  /** Each run is renewed once. False: no other copy has arrived, so the member runs again with its own. */
+  /**
+   * Replaces the run's replica, at most once per run. Resolves with false if no other replica could be fetched or
+   * stored, in which case the member keeps its own.
+   */
   renew(run: AppHandle): Promise<boolean> {
     if (this.#last?.run !== run) this.#last = { run, done: this.#renew(run) };
     return this.#last.done;
@@ -59,7 +62,8 @@ export class CopyRenewal<V> {
       return false;
     }
     data.calls.historyChanges += 1;
-    // A watch detects a different history by its marks, but a fork may have diverged before the first mark.
+    // Reset the watches explicitly. They detect a different history by its marks, but the fork may predate the first
+    // mark.
     if (isForked) data.forgetRevisions();
     await supervisor.moveTo(supervisor.keys, member, () => Promise.resolve());
     return true;

@@ -51,7 +51,8 @@ export async function createSuccessor<V>(
 
 /**
  * Searches the signaling rooms of this cluster's predecessors and of its fork. A cluster there that has a quorum
- * becomes this one's successor. It cannot know that this one has open tabs, because only a quorum announces itself.
+ * becomes this one's successor. This tab must do the searching: only clusters with a quorum announce themselves, so the
+ * others do not know that it is open.
  */
 async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<void> {
   const { lineage } = run;
@@ -70,7 +71,7 @@ async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<v
       new RoomVisit(visits, secret, {
         onMessage: (page, message, mesh) => {
           if (message.type === 'successor' && message.isLive) onFound(message.secret);
-          // A member with a quorum announces no log. Release 0.2.0 never announces one.
+          // An announcement without a log means a quorum. The `reads` check excludes 0.2.0, which never sends a log.
           if (message.type === 'presence' && message.log === null && mesh.reads(page, 'fork'))
             onFound(secret);
         },
@@ -104,12 +105,14 @@ async function createFrom<V>(deps: RecoveryDeps<V>, agreed: BootstrapState | nul
     await sweep.examine(current, fingerprint);
     current.replica.checkSpace(sweep.results);
   };
-  // After a browser was restored or copied, even the newest log can lack writes that another replica has.
+  // Save rollbacks first: after a browser was restored or copied, even the newest log can lack another replica's
+  // writes.
   await saveOwnWrites(run);
   requireOutage(run);
   try {
     await supervisor.startAnew(initial, {
-      // A quorum may have briefly returned since the state was captured. Only stopping the node rules out more writes.
+      // Stop the node and check again, because a quorum may have briefly returned and accepted writes since the state
+      // was captured.
       leave: async (last) => {
         await last.stopNode();
         await saveOwnWrites(last);
@@ -131,7 +134,10 @@ function requireOutage({ status }: AppHandle): void {
   if (rejection !== null) throw invalid(rejection);
 }
 
-/** A member that the room has removed cannot run, and so answers no survey. Its replica may still be the newest. */
+/**
+ * Returns the newest of `agreed` and the stored states of the `unheard` members. A removed member cannot run or answer
+ * a survey, but its replica may still be the newest.
+ */
 async function newestState(
   run: AppHandle,
   agreed: BootstrapState | null,

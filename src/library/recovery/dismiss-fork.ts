@@ -4,7 +4,10 @@ import type { RecoveryDeps } from './recovery-deps.ts';
 
 const STILL_OPEN =
   'The other side of the fork is still open, so the fork cannot be dismissed. Its tabs must join this side, or close.';
-/** An upper bound on how long a closed restored cluster still counts as open, plus some election timeouts. */
+/**
+ * How long to wait for a restored cluster that has just closed to stop counting as open. `CLOSING_TIMEOUTS` election
+ * timeouts are added.
+ */
 const CLOSING_MS = 6000;
 const CLOSING_TIMEOUTS = 3;
 

@@ -10,10 +10,13 @@ import type { RecoveryDeps } from './recovery-deps.ts';
 const SEARCH_MS = 12_000;
 /** The search continues while a page is connecting or has a leader, but times out after this long without data. */
 const SLOW_SEARCH_MS = 120_000;
-/** The catch-up read's timeout, excluding an election. A learner cannot measure the leader's latency to a quorum. */
+/**
+ * The catch-up read's timeout, excluding an election. It is fixed, because a learner cannot measure the leader's
+ * latency to a quorum.
+ */
 const READ_MS = 15_000;
 const POLL_MS = 100;
-/** The successor may have a successor of its own. */
+/** The maximum length of a chain of successors to follow. */
 const MAX_GENERATIONS = 8;
 
 /** A member of the successor that runs alongside the tab's own, and has all of the successor's data. */
@@ -45,7 +48,8 @@ export async function fetchSuccessor<V>(
     await run.start();
     if (await becomesWhole(deps, run)) return { keys, run };
     const { status, stoppedReason } = run;
-    // This browser may have been a member before. That member may be removed, or have writes that the cluster has lost.
+    // This browser may have an old replica of the successor. Discard it if it was removed or is outdated, or if it has
+    // diverged and the caller has agreed to drop writes.
     const isForked = status?.copies?.isForked === true;
     const isObsolete = status?.removed === true || run.isOutdated || (isForked && dropsWrites);
     if (isObsolete && status !== null)
@@ -82,14 +86,20 @@ export async function catchUp(run: AppHandle): Promise<boolean> {
   return (await run.operations.call(read, timeoutMs)).outcome === 'ok';
 }
 
-/** Skips a cluster that was not created from the previous one, because it may lack this tab's writes. */
+/**
+ * Returns the secret of the next successor to try. Skips the tab's own cluster, and any cluster that was not created
+ * from the previous one, because it may lack this tab's writes.
+ */
 function nextAfter<V>({ tab }: RecoveryDeps<V>, next: Successor | null): string | undefined {
   return next?.base?.lastIndex === 0 || next?.secret === tab.supervisor.keys.secret
     ? undefined
     : next?.secret;
 }
 
-/** A linearizable read succeeds only once the member has applied all that is committed. A download has no deadline. */
+/**
+ * Waits until `run` has all committed data, as confirmed by a linearizable read. Returns false if it stops, has forked
+ * or finds no leader. A download in progress never times out.
+ */
 async function becomesWhole<V>(deps: RecoveryDeps<V>, run: AppHandle): Promise<boolean> {
   const { tab, run: own } = deps;
   const hasOpenSuccessor = (): boolean =>

@@ -2,7 +2,7 @@ import type { AppHandle } from '../member/app-handle.ts';
 import type { ForkSources } from '../status/status-sources.ts';
 import { compareLogs } from '../common/votes.ts';
 
-/** What the status says about successors and forks. Null: no node runs. */
+/** Collects the information about successors and forks for the status. `run` is null if no node is running. */
 export function forkSourcesOf(run: AppHandle | null): ForkSources {
   const otherSide = run?.survivors?.forks.otherSide ?? null;
   const destination = run?.destination ?? null;

@@ -73,22 +73,23 @@ async function join<V>(
       await last.stopNode();
       const departure = { former, status, standIns: standIns.members, sweep };
       await standIns.close();
-      // The other side may have moved here meanwhile. Each side checks after it has stopped, so they cannot swap
-      // places.
+      // Check that the other side still has a quorum, because its tabs may be moving here at the same time. Each side
+      // stops before it checks, so the two cannot swap places.
       if (!(await catchUp(copy.run))) throw new ClusterError('no-leader', 'failed', UNREACHABLE);
-      // This side has accepted writes until now.
+      // Examine the replicas again, because this side could accept writes until its node stopped.
       await discardReplicas(last, copy, sweep);
       last.replica.checkSpace(sweep.results);
       await new Rollbacks(tab.setup.platform.rollbacks, clusterId).carryTo(copy.keys.clusterId);
       await last.end(false);
-      // The other cluster may have started from different replicas of these predecessors, or from none.
+      // Clear the predecessors' bases: the other cluster may have started from different replicas of them, or from
+      // none.
       const inherited = run.lineage.predecessors.map((each) => ({ ...each, base: NO_BASE }));
       noteMove(deps, { former, keys: copy.keys, base, inherited });
       if (dropsWrites || base?.lastIndex === 0) tab.data.calls.historyChanges += 1;
       await leave(deps, departure, copy);
     });
   } finally {
-    // A refused join leaves no member behind in the other room.
+    // If the join was refused, remove the member that this attempt created in the other room.
     await (isRefused(sweep) && copy.run.isFirstStored ? copy.run.leave() : copy.run.end(false));
   }
 }
@@ -99,8 +100,9 @@ async function discardReplicas(run: AppHandle, survivor: FetchedCopy, sweep: Rep
 }
 
 /**
- * Releases up to 0.4.0 wrote no leaders' marks, which prove that a replica is only lagging. The survivor's content at
- * the replica's last write can prove that too.
+ * Returns the fingerprint of the room being joined. Releases up to 0.4.0 wrote no marks, so the logs may have none in
+ * common. In that case, this adds the room's digest at this replica's last write, which can also prove that the replica
+ * is only lagging.
  */
 async function describeSurvivor(own: AppHandle, survivor: AppHandle): Promise<Fingerprint> {
   const fingerprint = await survivor.node.fingerprint();
@@ -135,9 +137,10 @@ async function leave<V>(
   const isLastTab = status !== null && !hasSiblings && othersOf(status).length === 0;
   if (isLastTab && run.lineage.isForked) copy.run.survivors?.forks.end();
   await copy.run.end(false);
-  // This browser may have left the other side of a fork for this one.
+  // Remove any redirect away from the destination, which exists if this browser once moved in the other direction.
   await tab.catalog.undoRedirect(copy.keys.secret);
-  // Another tab of this browser may keep writing to the former cluster. Its invitation must then still lead there.
+  // Do not redirect the old link if another tab of this browser may still write to that cluster, or if a redirect could
+  // hide writes for another reason.
   if ((hasSiblings && status.hasQuorum) || !(await sweep.allowsRedirect()))
     await tab.catalog.remember(copy.keys.secret);
   else await tab.catalog.redirect(former, copy.keys.secret, sweep.examined);

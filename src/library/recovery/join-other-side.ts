@@ -10,7 +10,7 @@ export const NO_LINK =
   'The other side is a separate room, because one of the two was restored from a backup. Ask its owner for the member’s link.';
 
 export function dropsWritesOf(options: JoinOptions | undefined): boolean {
-  // An app may use the bound method as an event listener.
+  // Ignore an event argument, because an app may use the bound method as an event listener.
   if (options === undefined || 'preventDefault' in Object(options)) return false;
   const problem = checkNames(options, ['dropWrites']);
   if (problem !== null) throw invalid(problem);

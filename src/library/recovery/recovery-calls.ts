@@ -10,7 +10,7 @@ const DOUBLE_CLICK_MS = 5000;
 
 const CALLS: readonly Advice[] = ['start-anew', 'join-other-side', 'drop-writes', 'dismiss-fork'];
 
-/** The advice that a call stands for, or an option of `startAnew` that no advice leads to. */
+/** Names a recovery call by the matching advice or, if there is none, by its `startAnew` option. */
 export type CallName = Advice | 'force' | 'ignore';
 
 interface RunningCall {
@@ -47,8 +47,8 @@ export class RecoveryCalls {
   }
 
   /**
-   * A second call waits for the first one. It then makes its own attempt, unless it has the same name or the first one
-   * has moved the tab as well. `isAdvised`: the status advises this call.
+   * Runs a recovery call, after any that is in progress. It shares the earlier call's result if both have the same
+   * name, or if both move the tab and the earlier one succeeds. `isAdvised` is true if the status recommends this call.
    */
   async run(name: CallName, isAdvised: boolean, call: () => Promise<void>): Promise<void> {
     const first = this.#running;
@@ -78,7 +78,7 @@ export class RecoveryCalls {
       this.#succeeded = { name, at: this.clock.now() };
       this.#endPause();
     } catch (error) {
-      // After `newer-copy`, the advice changes anyway.
+      // Withhold the failed advice for a while, except after `newer-copy`, which changes the advice anyway.
       if (isAdvised && !(error instanceof ClusterError && error.code === 'newer-copy'))
         this.#pause(name, error);
       throw error;

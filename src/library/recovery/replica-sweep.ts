@@ -11,11 +11,11 @@ const MAX_WAIT_MS = 5000;
 const POLL_MS = 100;
 
 /**
- * After a move, the old link leads the whole browser to the new room, which hides every replica of the old one. This
- * passes them all to the worker's `Discarder` first.
+ * Passes all of this browser's replicas of a room to the worker's `Discarder` before a move. Afterwards the old link
+ * redirects to the new room, which makes those replicas unreachable.
  */
 export class ReplicaSweep {
-  /** The last result for each member. Null: another worker holds it, and has not sent it. */
+  /** The last result for each member. Null if another worker holds its replica, and it could not be fetched. */
   readonly #results = new Map<string, DiscardResult | null>();
   readonly #examined = new Map<string, ExaminedReplica>();
   /** The members that another worker was running at their last examination. */
@@ -43,12 +43,15 @@ export class ReplicaSweep {
     return !isInUse || this.platform.canShareHints();
   }
 
-  /** A redirect is valid only until one of these applies a later write. */
+  /** The examined replicas. A redirect stays valid only until one of them applies another write. */
   get examined(): ExaminedReplica[] {
     return [...this.#examined.values()];
   }
 
-  /** Once `run` has stopped, this examines only its own replica and the closed ones. */
+  /**
+   * Compares this browser's replicas with `survivor`. Once `run` has stopped, those that other workers hold are
+   * skipped.
+   */
   async examine(run: AppHandle, survivor: DiscardTerms['survivor']): Promise<void> {
     const terms = { ...run.replica.target, survivor, ownWrites: this.ownWrites };
     await this.#record(terms, run.memberId ?? '', () => run.node.discardOwn(terms));
@@ -57,7 +60,9 @@ export class ReplicaSweep {
         await this.#record(terms, member, () => this.#examineOther(run, member, terms));
   }
 
-  /** Reads the member's last write first, so that the result covers it. */
+  /**
+   * Examines a replica and records the result. Its last write is read first, so that the result is sure to cover it.
+   */
   async #record(
     { clusterId }: DiscardTerms,
     member: string,

@@ -14,7 +14,7 @@ const HAS_ENDED =
   'The fork has already been dismissed. To create a cluster, call startAnew() without options.';
 
 export function choiceOf(options: StartAnewOptions | undefined): SuccessorChoice {
-  // An app may use the bound method as an event listener.
+  // Ignore an event argument, because an app may use the bound method as an event listener.
   if (options === undefined || 'preventDefault' in Object(options)) return 'join';
   const problem = checkNames(options, ['successor']);
   if (problem !== null) throw invalid(problem);
@@ -47,9 +47,8 @@ export async function startAnew<V>(deps: RecoveryDeps<V>, choice: SuccessorChoic
 }
 
 /**
- * A room that lacks this tab's writes, and has none of its own, is the side that should move. It needs a room with a
- * quorum for that, so this tab creates one. The other room may have changed since the last attempt, so it is compared
- * again first.
+ * Tries again to join a room that was behind this tab, in case it has changed. Returns false if it still lacks this
+ * tab's writes and has none of its own. The caller then creates a successor, which that room can join.
  */
 async function joinUnlessBehind<V>(deps: RecoveryDeps<V>, other: Successor): Promise<boolean> {
   try {
@@ -66,7 +65,7 @@ async function joinUnlessBehind<V>(deps: RecoveryDeps<V>, other: Successor): Pro
 async function ignoreOtherSide<V>(deps: RecoveryDeps<V>): Promise<void> {
   const { lineage, survivors, node, status, replica } = deps.run;
   const kind = survivors?.forks.otherSide?.kind ?? null;
-  // A restored cluster counts as open for some seconds after it was deleted.
+  // Treat a restored cluster as closed, because it still appears open for a few seconds after it was deleted.
   const isClosed = lineage.successor === null && (kind === null || kind === 'restored-backup');
   const hasClosedCopy = status?.forkedSiblings !== undefined;
   if (isClosed && (lineage.isForked || hasClosedCopy)) {

@@ -1,6 +1,6 @@
 /**
- * The keys and messages of actions that the library knows too, because a member checks and relays the calls of its guests.
- * What the keys contain is known only to the add-on (`src/library/actions/common/stored-state.ts`).
+ * The keys and messages that the library shares with the actions add-on, so that a member can check and relay its
+ * guests' calls. Only the add-on interprets the keys' values (`src/library/actions/common/stored-state.ts`).
  */
 
 import { ACTIONS_VERSION_KEY, RESERVED, TRANSIENT } from '../../core/kv/reserved.ts';
@@ -28,7 +28,7 @@ export const REQUEST_TOPIC = 'actions';
 export const RESPONSE_TOPIC = 'executor';
 /** The topic of an `ExecutorResponse` for a guest, on its way to the member that serves the guest. */
 export const GUEST_RESPONSE_TOPIC = 'guest-response';
-/** A member tells all members that its guests wait for the executor. Guests cannot take over by themselves. */
+/** The topic on which a member reports that its guests are waiting for the executor, which they cannot replace. */
 export const GUESTS_WAIT_TOPIC = 'guests-wait';
 
 /** The most calls that a guest may have pending. */
@@ -37,7 +37,7 @@ export const MAX_GUEST_CALLS = 100;
 /** An action with its arguments. */
 export interface Invocation {
   readonly action: string;
-  /** A list, as JSON. */
+  /** The argument array, as JSON. */
   readonly args: string;
 }
 
@@ -52,7 +52,7 @@ export interface RequestHeader {
   readonly opening: string;
   /** The caller's `self.id`. For a guest, its member sets this. */
   readonly caller: string;
-  /** Absent: the caller is a member. Otherwise the guest's member has set it, and only `readGrant` of the seam can read it. */
+  /** A guest's grant, set by its member. It is opaque except to the seam's `readGrant`. Absent for a member's calls. */
   readonly grant?: unknown;
   /** The version of the caller's app. */
   readonly version: number;

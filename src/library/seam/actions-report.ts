@@ -2,14 +2,14 @@ import type { ActionsDiagnosis } from '../status/diagnosis.ts';
 import { TRY_RELOAD, type Remedy } from '../status/remedy.ts';
 import type { ActionsHealth } from './seam.ts';
 
-/** What `tabraft/actions` has told its member, for the status, the guests and `diagnose()`. */
+/** The state that `tabraft/actions` reports to its member, for use in the status, by guests and in `diagnose()`. */
 export class ActionsReport {
   health: ActionsHealth = 'current';
   /** Returns null if this tab has not called `withActions`. */
   diagnose: () => ActionsDiagnosis | null = () => null;
   /** Called after a change of `health` or `remedy`. */
   onChange: () => void = () => undefined;
-  /** The add-on of release 0.5.0 sets none. */
+  /** Always null with the 0.5.0 add-on, which does not report a remedy. */
   #remedy: Remedy | null = null;
 
   /** Null: the actions are not outdated. */

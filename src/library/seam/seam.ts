@@ -42,9 +42,9 @@ export const SEAM_ADDITIONS = 7;
 
 export type Seam = MemberSeam | GuestSeam;
 
-/** What members and guests both offer. */
+/** The part of the seam that members and guests share. */
 export interface CommonSeam {
-  /** Absent in release 0.4.0. */
+  /** The library's `SEAM_ADDITIONS`. Absent in release 0.4.0. */
   readonly additions?: number;
   readonly clock: DeviceClock;
   readonly limits: PageLimits;
@@ -72,7 +72,7 @@ export interface CommonSeam {
   page(): string | null;
   /** The message may be lost or reordered. `page` may be this one. A guest's messages all go to its member. */
   send(page: string, topic: string, body: unknown): void;
-  /** A topic has one listener. */
+  /** Sets the listener for a topic. Each topic can have only one. */
   listen(topic: string, listener: (body: never, page: string) => void): void;
 
   /** Reads keys at one revision, including reserved ones. It does not decode them. A guest's list must have one key. */
@@ -80,8 +80,8 @@ export interface CommonSeam {
   /** Starts to keep a copy of some keys in the page. */
   mirror(scope: WatchScope, listener: MirrorListener): Mirror;
   /**
-   * Resolves once this tab's views of the keys show the revision, and at the latest soon after the deadline, by the monotonic
-   * clock. Without `keys`, it waits for all views.
+   * Resolves once this tab's views of `keys` (by default, all views) show the revision. It stops waiting shortly after
+   * `deadline`, which is a monotonic time.
    */
   untilShown(revision: number, deadline?: number, keys?: readonly string[]): Promise<void>;
   /** The parts of a live view. Throws for an invalid scope. */
@@ -102,7 +102,7 @@ export interface CommonSeam {
   openScope(source: Source, options?: { readonly callsFinish: boolean }): OpenScope<unknown>;
   /** Throws for a value that JSON would change. */
   toJson(value: unknown): string;
-  /** Why a text cannot be stored. Null: it can. The default limit is that of a value. */
+  /** Returns why a string cannot be stored, or null if it can. `maxBytes` defaults to the size limit for values. */
   checkText(text: unknown, maxBytes?: number): string | null;
 }
 
@@ -123,14 +123,18 @@ export interface MemberSeam extends CommonSeam {
   isSureOfTime(): boolean;
   /** The listener is called after a change of the status or the connections. Returns a function that removes it. */
   onStatus(listener: () => void): () => void;
-  /** The listener is called when a page has greeted over a new path. What was sent to it just before may be lost. */
+  /**
+   * The listener is called when a page connects over a new path. Messages sent to it just before may have been lost.
+   */
   onGreeted(listener: (page: string) => void): void;
   /** Whether this tab is connected to the page and can reach its node. */
   isReachable(page: string): boolean;
   /** The name of the page's member. Null if the page is unreachable or is not a member. */
   nameOf(page: string): string | null;
-  /** How long a page may be silent before it counts as blocked. A crashed node is reported as unreachable by then. */
-  // The add-ons of earlier releases call it by this name.
+  /**
+   * How long a page may be silent before it counts as blocked. A crashed node is reported as unreachable by then. Do
+   * not rename this method, because the add-ons of earlier releases call it.
+   */
   patienceMs(): number;
 
   /** Creates a `ReadSet`, which collects a transaction's reads as commit conditions. */
@@ -178,13 +182,13 @@ export interface GuestSeam extends CommonSeam {
   readonly kind: 'guest';
   /** The opening id that the member assigns to all of this tab's calls. */
   readonly opening: string;
-  /** Null: the guest has none. */
+  /** The guest's view cache, or null if caching is off. */
   readonly cache: ViewCache | null;
   /** Null: no member has told the guest its rights yet. */
   invitation(): CallerInvitation | null;
-  /** Why the guest may not do this. Null: it may, or does not know its rights yet. */
+  /** Returns a `forbidden` error, or null if the request is allowed or the guest's permissions are not yet known. */
   refusal(want: KeyScope | { readonly action: string }): ClusterError | null;
-  /** The guest's member reports that all open members are too old to execute. */
+  /** Whether the serving member reports that all open members are too outdated to execute actions. */
   lacksExecutor(): boolean;
   /**
    * The listener is called whenever another member starts serving this guest. `isOtherOrigin`: the old and new members'

@@ -20,7 +20,7 @@ export type Advice =
   | 'drop-writes'
   | 'dismiss-fork';
 
-/** What a status tells its user. */
+/** The message and advice that a status shows to the user. */
 export interface Problem {
   readonly message: string;
   readonly advice: Advice;

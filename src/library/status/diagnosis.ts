@@ -56,9 +56,9 @@ export interface StorageDiagnosis {
   /** The browser's estimate of what the whole site uses. */
   readonly usageBytes: number | null;
   readonly quotaBytes: number | null;
-  /** The browser keeps the site's data when space gets short. */
+  /** True if the browser will not evict the site's data when space runs low. */
   readonly isPersistent: boolean | null;
-  /** When this tab opened the room, the browser had lost the copy that it once had. */
+  /** True if the browser had lost its stored replica when this tab opened the room. */
   readonly wasLost: boolean;
 }
 
@@ -83,7 +83,7 @@ export interface GuestsDiagnosis {
   readonly invitations: number;
   /** The guests of all members that this tab reaches, once for each invitation that they use. */
   readonly connected: readonly { readonly id: string; readonly tabs: number }[];
-  /** How many of their tabs this tab serves. */
+  /** The number of guest tabs that this tab serves. */
   readonly servedTabs: number;
 }
 
@@ -138,6 +138,6 @@ export async function diagnose(
     },
     gaps,
   };
-  // The caller may change its copy.
+  // Return a deep copy, so that the caller cannot mutate internal state.
   return JSON.parse(JSON.stringify(diagnosis)) as Diagnosis;
 }

@@ -22,7 +22,7 @@ export type LogFields =
       readonly type: 'retry';
       readonly of: 'transaction' | 'command' | 'connection' | 'signaling' | 'node';
       readonly count: number;
-      /** Only a retry of a connection has it. */
+      /** The other page's id. Present only for a connection retry. */
       readonly peer?: string;
     }
   | { readonly type: 'status'; readonly phase: Phase }
@@ -47,12 +47,12 @@ export function parseLogger(given: unknown): Log {
   const logger = given as Logger;
   if (typeof logger !== 'function' && LEVELS.some((level) => typeof logger[level] !== 'function'))
     throw new TypeError('logger: expected a function, or an object with debug, info, warn and error');
-  // Some loggers are functions that also have the methods.
+  // Prefer the level's method, because some loggers are functions that also have these methods.
   const write = async (level: LogLevel, message: string, fields: LogFields): Promise<unknown> =>
     level in logger
       ? await (logger as Exclude<Logger, CallableFunction>)[level](`tabraft: ${message}`, fields)
       : await (logger as (event: LogEvent) => unknown)({ ...fields, level, message });
-  // A logger's failure cannot be reported, and must not disturb the cluster.
+  // Ignore the logger's errors, which cannot be reported and must not affect the cluster.
   return (level, message, fields) => void write(level, redact(message), fields).catch(() => undefined);
 }
 

@@ -22,11 +22,11 @@ export interface Outage {
     | 'keeper-away';
   /** The names of voters that this tab does not reach. */
   readonly missing: readonly string[];
-  /** How many of them must come back. Any of them will do. */
+  /** How many of the `missing` voters must return. It does not matter which ones. */
   readonly needed: number;
 }
 
-/** What the page knows about the other tabs, beyond its node's status. */
+/** The page's information about other tabs, in addition to its node's status. */
 export interface Surroundings {
   readonly signaling: SignalingState;
   /** The members of the pages that the signaling server lists. Null: a page that has not announced which one it runs. */
@@ -37,9 +37,12 @@ export interface Surroundings {
   readonly broken: ReadonlyMap<string, 'reload' | 'corrupt'>;
   /** The newest log of this tab and the connected ones. This tab's own configuration may be outdated. */
   readonly newestLog: LogView | null;
-  /** A reachable member has a leader. */
+  /** True if a reachable member has a leader. */
   readonly hearsOfLeader: boolean;
-  /** For several election timeouts, enough voters have been there, or another member has had a leader. */
+  /**
+   * True if this tab has had no leader for several election timeouts, although enough voters are present or another
+   * member has one.
+   */
   readonly isElectionOverdue: boolean;
 }
 
@@ -61,7 +64,8 @@ export function outageOf(status: RoomStatus, around: Surroundings): Outage {
   if (needed === 0) return outage(isElectionOverdue ? 'stalled' : 'election');
   if (whoMustReturn(ballot, afterReload).needed < needed) return outage('needs-reload');
   const isCutOff = missing.some((voter) => mayBeOpen(voter, status, around)) && othersOf(status).length === 0;
-  // The server still lists a keeper that hangs or has lost power. So only a tab without the server suspects its own network.
+  // The signaling server still lists a keeper that has hung or lost power. So report `cut-off` only if this tab has
+  // lost the server too.
   if (missing.length > 0 && missing.every(({ isKeeper }) => isKeeper))
     return outage(isCutOff && signaling.state === 'lost' ? 'cut-off' : 'keeper-away');
   return outage(isCutOff ? 'cut-off' : 'others-left');
@@ -184,7 +188,7 @@ export function awaitsSilentSibling(status: RoomStatus, around: Surroundings): b
   const { stored = [], closed = [] } = voting?.siblings ?? {};
   const excused = [memberId, ...closed, ...around.standIns, ...heardOf(status)];
   const silent = stored.filter((id) => !excused.includes(id));
-  // A tab that joins may not know the voters.
+  // A joining tab may not know the voters yet. It then blames a silent tab only if it reaches no member at all.
   const voters = (around.newestLog ?? logViewOf(status)).ballot.flat();
   if (voters.length === 0) return silent.length > 0 && heardOf(status).length === 0;
   const { missing, needed } = outageOf(status, around);

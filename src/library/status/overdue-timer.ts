@@ -15,7 +15,7 @@ export class OverdueTimer {
     return this.#since !== null && this.clock.now() >= this.#since + this.#limitMs;
   }
 
-  /** Null: the state has ended. */
+  /** Starts the timer or changes its limit. Pass null when the state has ended. */
   update(limitMs: number | null): void {
     const wasOverdue = this.isOverdue;
     this.#cancel?.();

@@ -64,7 +64,7 @@ export function problemOf(phase: MemberPhase, outage: Outage | null, sources: St
   const { isSettled, status, stoppedReason } = sources;
   if (phase === 'joining' || phase === 'no-quorum') {
     if (status?.copies?.isOutdated === true) return wait(RENEWING);
-    // The missing voters may be open on the other side of the fork.
+    // Report the fork instead of an outage, because the missing voters may be open on its other side.
     if (sources.otherSide?.kind === 'copied-browser') return duringFork(sources);
     if (!isSettled) return null;
     if (status !== null && awaitsSilentSibling(status, sources)) return follow(SILENT_SIBLING);
@@ -95,7 +95,7 @@ export function successorProblem({ move, isSuccessorOlder }: ForkSources): Probl
   return { message, advice: 'join-other-side' };
 }
 
-/** Only one side is told to move. */
+/** Describes a fork. Only one of the two sides is advised to join the other. */
 function duringFork({ reported, otherSide, move, isSettled }: StatusSources): Problem {
   const cause = FORK_CAUSES[otherSide?.kind ?? reported ?? 'unknown'];
   const forked = `${cause}, so there are now two versions of the data. Changes in one do not reach the other.`;
@@ -107,14 +107,17 @@ function duringFork({ reported, otherSide, move, isSettled }: StatusSources): Pr
   return { message: `${forked} ${FORK_STEPS[advice]}`, advice };
 }
 
-/** `message` says who is missing. They may only be reloading, so at first the advice is to wait. */
+/**
+ * Chooses the advice when voters are missing, whom `message` names. It starts as `wait`, since they may be reloading.
+ */
 function withoutMajority(message: string, cause: Outage['cause'], sources: StatusSources): Problem {
   const { status, isOutageLong, otherSide, move, isKeeper } = sources;
   if (otherSide?.kind === 'restored-backup') return { message: REPLACED, advice: 'ask-owner' };
   if (!isOutageLong) return wait(message);
   if (move === 'start-anew' && status !== null && !mayBeSplit(status, sources))
     return { message: `${message} ${FORK_STEPS[move]}`, advice: move };
-  // Only the owner knows whether a keeper is permanently lost, and would then open a new one.
+  // Refer the user to the owner, who alone knows whether a keeper is permanently lost. The exception is a joining
+  // keeper, which the owner has presumably opened as a replacement.
   const isKeeperAway = cause === 'keeper-away';
   if (isKeeperAway && !(isKeeper && status?.role === 'joining')) return { message, advice: 'ask-owner' };
   if (move === null || move === 'start-anew') {
@@ -148,7 +151,7 @@ function whileJoining(sources: StatusSources): Problem {
     };
   }
   const outage = status && outageOf(status, sources);
-  // A new tab leaves `startAnew` to the members, unless it is a keeper or has data, which may be the last replica.
+  // Advise a joining tab to start anew only if it is a keeper, or has data that may be the last replica.
   const knowsVoters = outage !== null && outage.missing.length > 0;
   const mayStartAnew =
     knowsVoters && (sources.isKeeper || status?.lastIndex !== 0 || sources.standIns.length > 0);
@@ -189,7 +192,7 @@ function whyUnconnected({ permission, failedConnections }: StatusSources): strin
   return failedConnections > 0 ? NO_CONNECTION : null;
 }
 
-/** Without a signaling server, a voter in another browser seems to have left even while it is open. */
+/** Explains a missing voter of another browser, which cannot be found without a signaling server even if it is open. */
 function whyUndiscoverable({ missing, needed }: Outage, { signaling, status }: StatusSources): string | null {
   const stored = status?.voting?.siblings?.stored;
   if (signaling.state !== 'none' || needed === 0 || stored === undefined) return null;
@@ -209,7 +212,7 @@ const QUOTA_MESSAGES = {
     'This browser is almost out of storage space for this site, so nothing can be added. Delete data that is no longer needed, or free space on this device.',
 } as const satisfies Record<QuotaState, string | null>;
 
-/** Null: the signaling server is not lost. */
+/** Describes why the signaling server is unavailable. Returns null unless the connection is lost. */
 function lossOf(signaling: SignalingState): string | null {
   if (signaling.state !== 'lost') return null;
   const loss = signaling.refusal === 'full' ? 'This cluster is full' : 'The signaling server cannot be used';

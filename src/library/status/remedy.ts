@@ -30,7 +30,7 @@ const CLOSE_TABS: Remedy = {
   text: `Close all tabs of this site, and open it again. If that does not help, ${MUST_DEPLOY}`,
 };
 const ASK_AFTER_RELOAD: Remedy = { advice: 'ask-owner', text: `A reload has not helped, so ${MUST_DEPLOY}` };
-/** A new tab cannot tell whether the others were closed first. */
+/** The wording is conditional, because a new tab cannot tell whether the others were closed first. */
 const ASK_AFTER_CLOSING: Remedy = {
   advice: 'ask-owner',
   text: `If closing all tabs of this site has not helped, ${MUST_DEPLOY}`,

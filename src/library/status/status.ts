@@ -17,14 +17,14 @@ import type { StatusSources } from './status-sources.ts';
 export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' | 'stopped' | 'closed';
 
 export interface ClusterMember extends MemberView {
-  /** Its browser is a keeper. It stays one while it is closed. */
+  /** True if the member's browser is a keeper, even while it is closed. */
   readonly isKeeper: boolean;
 }
 
-/** The room exists twice, and its two sides can never merge. */
+/** A split brain: the room has two independent sides, which cannot be merged. */
 export interface Fork {
   readonly kind: ForkKind;
-  /** A tab of the other side answers now. */
+  /** True if a tab of the other side is currently reachable. */
   readonly isOtherSideOpen: boolean;
 }
 
@@ -35,17 +35,17 @@ export interface ClusterStatus {
   readonly message: string | null;
   /** The one thing that this tab's user can do about `message`. Null: there is nothing to do. */
   readonly advice: Advice | null;
-  /** A leader can commit writes now. */
+  /** True if a leader can commit writes now. */
   readonly hasQuorum: boolean;
   /** Why writes are not possible, and which members must come back. Null unless the phase is `no-quorum`. */
   readonly outage: Outage | null;
-  /** Closing this tab would stop the other browsers, so the app may warn its user. */
+  /** True if closing this tab would leave the other browsers without a quorum. An app can use this to warn its user. */
   readonly isEssential: boolean;
-  /** There is no quorum, and another tab has started anew. `joinOtherSide` joins it. */
+  /** True if there is no quorum and another tab has created a successor. `joinOtherSide` joins it. */
   readonly hasSuccessor: boolean;
   /** Null: no fork is reported. */
   readonly fork: Fork | null;
-  /** `fork` is not null. */
+  /** True if `fork` is not null. */
   readonly isForked: boolean;
   /** The policy chosen by the cluster's creator. Null until this tab has joined. */
   readonly quorum: Quorum | null;

@@ -51,7 +51,8 @@ export class CopyTransfer {
     let part = first;
     if (part === null) return null;
     const { index, term, timeMs, bytes, lastWrite } = part;
-    // An oversized copy gets no buffer, and fails below like an empty one. So does a chunk of another copy (`index`).
+    // Allocate nothing for an oversized copy. The loop then throws, as it does for an empty copy or a mismatched
+    // `index`.
     const data = new Uint8Array(bytes <= MAX_SNAPSHOT_BYTES ? bytes : 0);
     for (let offset = 0; part !== null; part = await this.#requestChunk(page, offset)) {
       const chunk = part.index === index && data.length > 0 ? fromBase64Url(part.text) : null;

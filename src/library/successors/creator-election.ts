@@ -32,7 +32,7 @@ type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
  * it fetches the newest replica and creates the successor from it (docs/decisions/recovery.md).
  */
 export class CreatorElection {
-  /** When this tab lost the majority, or else when it started. Infinity: it reaches one, or has been removed. */
+  /** When this tab lost the majority, or else when it started. Infinity while it reaches a majority or is removed. */
   #majorityMissingSince: number;
   #stage: 'idle' | 'asking' | 'creating' = 'idle';
   /** Another tab may be creating the successor until this time. */

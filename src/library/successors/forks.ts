@@ -12,14 +12,15 @@ import type { SurvivorDeps } from './surviving-run.ts';
  */
 const OTHER_ORIGIN_MS = 5000;
 const OTHER_ORIGIN_TIMEOUTS = 3;
-/** Without a quorum, the election timeout does not show how slow the network is. This time fits the slowest one. */
+/**
+ * How long such a cluster counts as open while this one has no quorum. The election timeout does not reflect the
+ * latency then, so this allows for the slowest network.
+ */
 const OTHER_ORIGIN_IN_OUTAGE_MS = 30_000;
-/** The weight of a tab whose release sends none. A side without a quorum moves to it, and one with a quorum stays. */
+/** The `weight` assumed for a tab whose release sends none. It outranks only a side without a quorum. */
 const UNKNOWN_WEIGHT = '1';
 
-/**
- * What this tab or a connected one sees of the other side of a fork. `prevails`: this side's tabs should move there.
- */
+/** The other side of a fork, as seen by this tab or a peer. `prevails` is true if this side should join it. */
 export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
 
 /**
@@ -42,7 +43,7 @@ export class Forks {
   readonly #pages = new Map<string, Pick<MessageOf<'lineage'>, 'otherSide' | 'weight'>>();
   /** Non-null while a cluster of another origin counts as open. Cancels the timer that ends that period. */
   #cancelOtherOrigin: (() => void) | null = null;
-  /** This tab saw a fork at the last `onChange`. */
+  /** True if this tab saw a fork at the last `onChange`. */
   #sawFork = false;
 
   constructor(private readonly deps: SurvivorDeps) {
@@ -88,8 +89,8 @@ export class Forks {
     }
     const prevailing = this.#prevailing;
     const best = prevailing ?? survivorOf(this.sides.all);
-    // Another origin is open while its timer runs. It never prevails: neither side knows the other's secret, so no tab
-    // can move.
+    // Report a restored cluster (or its original) while its timer runs. `prevails` is false, because neither side knows
+    // the other's secret, so no tab can move.
     if (best === undefined)
       return this.#cancelOtherOrigin && { kind: 'restored-backup', cluster: null, prevails: false };
     const { secret, base } = best;
@@ -107,7 +108,8 @@ export class Forks {
     if (fingerprint === 'pending') return null;
     const survivor = survivorOf([{ ...this.self, fingerprint }, ...others]);
     if (survivor === undefined || !others.includes(survivor)) return null;
-    // The other sides rank themselves without a side that has no quorum, so its missing fingerprint must not matter.
+    // Without a quorum, rank only the other sides, as they do themselves. This side's missing fingerprint could
+    // otherwise change the result.
     return this.deps.run.status?.hasQuorum === true ? survivor : (survivorOf(others) ?? null);
   }
 
@@ -130,7 +132,7 @@ export class Forks {
     if (typeof own !== 'object' || side.fingerprint === undefined)
       return side.isSuccessor && revision <= (side.base?.lastIndex ?? Infinity);
     if (revision <= commonIndex(own, side.fingerprint)) return true;
-    // The fingerprint is polled, and proves nothing about a later invitation.
+    // The fingerprint may be stale, so it covers only invitations created up to its last write.
     return revision <= own.lastWrite && !hasOwnWrites(own, side.fingerprint);
   }
 
@@ -140,10 +142,10 @@ export class Forks {
   }
 
   /**
-   * Ranks this side of a `copied-browser` fork: the side with the greater string stays. A quorum counts most, and then
-   * the number of open tabs, so each tab that moves confirms the order. The pages' ids break a tie. Empty: this tab
-   * sees no such fork, or is still connecting. A tab that has just moved would otherwise miss its own side, and move
-   * back.
+   * Ranks this side of a `copied-browser` fork: the side with the greater string stays. Sides are compared by quorum
+   * and then by their number of open tabs, so each tab that moves widens the winner's lead. The pages' ids break a tie.
+   * Empty: this tab sees no such fork, or is still connecting. A tab that has just moved would otherwise miss its own
+   * side, and move back.
    */
   get weight(): string {
     const { run, mesh } = this.deps;
@@ -207,7 +209,8 @@ export class Forks {
   }
 
   /**
-   * A page has entered or left a signaling room that this tab's announcer visits, so a twin may have opened or closed.
+   * Called when a page enters or leaves a related cluster's signaling room. Another successor may have opened or
+   * closed.
    */
   onVisitChange(): void {
     this.deps.onChange();

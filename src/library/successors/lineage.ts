@@ -26,19 +26,22 @@ export interface Predecessor extends Successor {
 
 /** The latest change to a cluster's fork report. */
 export interface ForkRecord {
-  /** The date of the change, raised above any stamp that its tab knew. The highest one wins. 0: there was no change. */
+  /** The time of the change, adjusted to exceed all stamps known to its tab. The highest stamp wins. 0 if none. */
   readonly stamp: number;
   readonly kind: ForkKind;
   /** For how much longer the fork is reported. 0: the report has ended. */
   readonly leftMs: number;
 }
 
-/** Why a tab has not joined a room. `behind`: as `newer-copy`, but that room has no writes of its own. */
+/**
+ * Why a tab failed to join a room. `newer-copy`: the room lacks this tab's writes. `behind`: it lacks them, and has no
+ * writes of its own. `no-leader`: it did not respond.
+ */
 export type JoinFailure = 'newer-copy' | 'behind' | 'no-leader';
 
 /** For this long, a successor stays in the signaling room of each predecessor, and a tab reports a fork. */
 const LIFETIME_MS = 7 * 24 * 3_600_000;
-/** Each predecessor costs each voter a socket. */
+/** Limits the list of predecessors, because every voter keeps a socket open for each one. */
 const MAX_PREDECESSORS = 6;
 
 /**
@@ -119,7 +122,7 @@ export class Lineage {
   }
 
   setFailed(secret: string, code: JoinFailure): void {
-    // The room may have been written to since it was behind.
+    // Clear an earlier `behind` result, because the room may have accepted writes since then.
     if (code === 'newer-copy') this.#set(STORAGE_KEYS.failedJoin.key(this.clusterId, 'behind'), '');
     this.#set(STORAGE_KEYS.failedJoin.key(this.clusterId, code), secret);
   }
@@ -153,7 +156,7 @@ export class Lineage {
     return [...predecessors, ...older.toReversed()];
   }
 
-  /** Includes those that have expired. */
+  /** All stored predecessors, including expired ones. */
   get allPredecessors(): Predecessor[] {
     const stored = parsePredecessors(this.#get(STORAGE_KEYS.predecessors.key(this.clusterId))).map(
       ({ secret, base, until }) => ({ secret, base, leftMs: until - this.#now }),
@@ -186,7 +189,7 @@ export class Lineage {
     return Number(this.#get(STORAGE_KEYS.forkedUntil.key(this.clusterId))) > this.#now;
   }
 
-  /** A member has ended a report within the last week. Old news of the fork must then not reopen it. */
+  /** True if a member ended the fork report within the last week. Stale news of the fork must not reopen it. */
   get hasEndedFork(): boolean {
     const { stamp, leftMs } = this.record;
     return leftMs === 0 && stamp > 0 && stamp > this.#now - LIFETIME_MS;

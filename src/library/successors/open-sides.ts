@@ -2,7 +2,7 @@ import { isBehind, type Fingerprint } from '../contract/fingerprint.ts';
 import type { Base } from './lineage.ts';
 
 /**
- * An announcer that wakes up does not repeat its message. So absent ones are forgotten only once the map has this size.
+ * Absent announcers are evicted only once the map reaches this size, because one that returns does not announce again.
  */
 const MAX_KEPT = 100;
 
@@ -11,7 +11,7 @@ export interface OpenSide {
   /** Null: its tabs run release 0.5.0 or older, and have not named it. */
   readonly secret: string | null;
   readonly base: Base | null;
-  /** How often its data was started anew. Undefined: its tabs run release 0.5.0 or older. */
+  /** The number of `startAnew()` calls in this side's ancestry. Undefined if its tabs run 0.5.0 or older. */
   readonly generation?: number | undefined;
   /** Undefined: one of its tabs runs release 0.6.0 or older. */
   readonly fingerprint?: Fingerprint | undefined;
@@ -38,7 +38,9 @@ export class OpenSides {
     this.#sides.set(page, { side, isOpen });
   }
 
-  /** One side for each cluster. Its latest announcement counts, but any of them can make it a successor. */
+  /**
+   * The open sides, one per cluster. Each uses its latest announcement, but is a successor if any announcement says so.
+   */
   get all(): OpenSide[] {
     const clusters = new Map<string, OpenSide>();
     for (const [page, { side, isOpen }] of this.#sides) {
@@ -52,8 +54,9 @@ export class OpenSides {
 }
 
 /**
- * The side that stays. Every tab finds the same one: of the sides that are not behind another, the first by
- * `compareSides`. Tabs of 0.6.0 and older know only that order, so it decides alone while one of them takes part.
+ * Chooses the side that the others should join. Every tab gets the same result: the highest by `compareSides` among
+ * those that are not behind another side. If any side runs 0.6.0 or older, only `compareSides` is used, as in those
+ * releases.
  */
 export function survivorOf(sides: readonly OpenSide[]): OpenSide | undefined {
   const ranked = sides.toSorted((one, other) => compareSides(other, one));

@@ -53,8 +53,8 @@ export class OwnFingerprint {
   }
 
   /**
-   * A member running 0.6.0 or older ranks sides by generation alone. The other side must not move here while that
-   * member is being told to move there.
+   * Whether a connected member runs 0.6.0 or older, and so ranks sides by generation alone. The fingerprint is then
+   * withheld, or each side could be told to join the other.
    */
   get #hasOlderTab(): boolean {
     const { mesh, run } = this.deps;

@@ -5,9 +5,8 @@ import { parseDeparture, tell, type DepartureMessage } from '../common/departure
 import type { PageNetworkOptions } from '../../tab/supervisor/connections.ts';
 
 /**
- * How long after its greeting a visit disconnects from a page. A member that gets the goodbye does so by itself, but
- * other visitors and earlier releases do not. The greetings of both pages must fit into this time on the slowest
- * network.
+ * The delay between greeting a page and disconnecting from it. Members disconnect on the goodbye, but other visitors
+ * and earlier releases do not. It must allow both greetings to arrive on the slowest network.
  */
 export const HANG_UP_MS = 20_000;
 

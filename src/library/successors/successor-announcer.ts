@@ -5,11 +5,11 @@ import type { Forks } from './forks.ts';
 import { Lineage } from './lineage.ts';
 import { HANG_UP_MS, RoomVisit, type VisitDeps } from './room-visit.ts';
 
-/** Each visit costs a socket. So a room that opens visits its older ancestors only once, this many at a time. */
+/** How many older ancestors are visited at a time. Each is visited only once, because every visit needs a socket. */
 export const PROBED_ROOMS = 6;
 const PROBE_MS = 60_000;
 
-/** What a tab knows of its cluster's relatives. A tab announces its cluster while it votes and has a quorum. */
+/** The state that a tab needs to announce its cluster, which it does while it is a voter with a quorum. */
 export interface Speaker {
   readonly lineage: Lineage;
   readonly forks: Forks;
@@ -44,7 +44,7 @@ export class SuccessorAnnouncer {
    * Opens and closes visits to match the speaker's lineage. Call it after each change. Null: this tab stops announcing.
    */
   update(speaker: Speaker | null): void {
-    // Each run of the node has its own `Forks`, to which the visits report.
+    // A different `Forks` object means that the node has restarted, so the visits that report to it must restart too.
     const isNew = speaker?.forks !== this.#speaker?.forks;
     this.#speaker = speaker;
     if (isNew) {
@@ -154,7 +154,8 @@ function roomsOf({ lineage, forks }: Speaker): string[] {
 }
 
 /**
- * A visit sends only one message to each page. It must be repeated if that page would now rank the sides differently.
+ * Whether the announcement must be repeated, because a page would rank the sides differently with the current
+ * fingerprint. A visit sends only one announcement to each page.
  */
 function isOutdated({ told, visit }: Announcement, forks: Forks): boolean {
   const others = forks.sides.all;

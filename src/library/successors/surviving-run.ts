@@ -22,9 +22,9 @@ export interface SurvivingRun extends Pick<
     readonly forkedPages: readonly string[];
     logCopy(): Promise<Uint8Array | null>;
   };
-  /** A page is connected, but its first message has not arrived. It may announce a successor. */
+  /** True if a connected page has not yet sent its first message, which may announce a successor. */
   readonly awaitsAnnouncement: boolean;
-  /** A reachable member has announced that it has a quorum. */
+  /** True if a reachable member has announced that it has a quorum. */
   readonly hearsOfLeader: boolean;
   until(holds: () => boolean, timeoutMs: number): Promise<boolean>;
 }

@@ -29,13 +29,13 @@ type Listener = (message: ChannelMessage<never>) => void;
 
 /** The channels of one opening. They share its rate limit. */
 export class Channels {
-  /** The listeners of each channel that has any. An object without listeners is not kept. */
+  /** The listeners by channel name. A channel's entry is deleted with its last listener. */
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #budget: Budget;
   #count = 0;
   /** Gets each value that this tab sends or receives. */
   onPacket: (packet: ChannelPacket) => void = () => undefined;
-  /** This tab knows of the revocations up to this revision. */
+  /** Returns the revision up to which this tab knows of all revocations. */
   grantsRevision: () => number = () => 0;
 
   constructor(

@@ -25,7 +25,7 @@ const UNDOING_SHARE = 0.5;
 /** Smaller backward steps are not stored, because the time since `seenDate` could be mistaken for their correction. */
 const MIN_STORED_MS = 3 * SURE_MS;
 
-/** The device's date was set back. */
+/** Records that the device's wall clock was set back. */
 export interface StepBack {
   readonly byMs: number;
   /** The date just after the step, and the last one that a page has seen since. */
@@ -65,11 +65,13 @@ export class SharedClock {
   #offsetMs: number | null = null;
   /** The device's date minus the monotonic time. */
   #dateMs: number;
-  /** The date has jumped forward. That counts as sleep, unless another tab tells the time before `until`. */
+  /**
+   * An unresolved forward jump of the wall clock. It counts as sleep unless another tab supplies the time by `until`.
+   */
   #jump: { readonly byMs: number; readonly until: number } | null = null;
   #stepBack: StepBack | null = null;
   #guessUntil = 0;
-  /** A response slower than this was delayed somewhere, so it only bounds the time. */
+  /** The longest round trip that counts as normal. A slower response only gives bounds on the time, not an estimate. */
   #usualMs = Infinity;
   /** How long the last two responses took. */
   #tookMs: readonly number[] = [];
@@ -91,7 +93,9 @@ export class SharedClock {
     return this.estimate() !== 0 && this.#jump === null;
   }
 
-  /** The time comes from the device's date, which may have changed since this browser last knew the time. */
+  /**
+   * True if the time was derived from the device's wall clock, which may have changed since the last synchronization.
+   */
   get isGuess(): boolean {
     return this.deps.clock.now() < this.#guessUntil;
   }
@@ -101,7 +105,9 @@ export class SharedClock {
     return this.#tookMs.length === 0 ? null : Math.min(...this.#tookMs);
   }
 
-  /** Starts from the device's date, as a guess, with what an earlier page has stored. */
+  /**
+   * Sets a provisional time from the device's wall clock, using the offset and backward step stored by an earlier page.
+   */
   set(aheadMs: number, stepBack: StepBack | null = null): void {
     const date = this.deps.clock.deviceNow();
     this.#stepBack = stepBack;
@@ -118,7 +124,7 @@ export class SharedClock {
     this.#guessUntil = 0;
   }
 
-  /** Never runs backwards. If it is ahead of the estimate, it runs at half speed. */
+  /** Returns the shared time, which never runs backwards. If it is ahead of the estimate, it advances at half speed. */
   now(): number {
     const at = this.#monotonic();
     if (!this.isSet) return 0;
@@ -178,7 +184,7 @@ export class SharedClock {
     const waitMs = this.deps.topics.peers.length === 0 ? 0 : UNSURE_MS;
     const totalMs = byMs + (this.#jump?.byMs ?? 0);
     this.#dateMs += byMs;
-    // A step back may hide a sleep, too.
+    // Treat the time as a guess after any jump, because the device may have slept even if the date moved backwards.
     this.#guessUntil = this.deps.clock.now() + GUESS_MS;
     const date = at + this.#dateMs;
     if (totalMs < 0)
@@ -218,7 +224,7 @@ export class SharedClock {
     }
     const at = this.#monotonic();
     const tookMs = at - askedAt;
-    // The device may have slept since it asked.
+    // Ignore the response if the two clocks disagree on the elapsed time, because the device may have slept meanwhile.
     const isCurrent = Math.abs(clock.deviceNow() - askedOn - tookMs) <= JUMP_MS;
     const isReference = page === this.deps.reference();
     const needsTime = !isSure || this.isGuess;

@@ -5,14 +5,14 @@ import type { Topics } from '../../../tab/supervisor/topics.ts';
 import type { Grant } from '../protocol/grants.ts';
 
 const TOPIC = 'guests';
-/** A message may be lost, so a list is repeated this often. */
+/** The interval at which a member resends its guest list, in case a message was lost. */
 const REPEAT_MS = 10_000;
 const FORGET_MS = 3.5 * REPEAT_MS;
 /** Limits the rate of announcements when many guests join at once. */
 const LISTS = { perSecond: 4, burst: 10 };
 
 interface GuestList {
-  /** One for each tab. */
+  /** One grant per guest tab. */
   readonly grants: readonly Grant[];
   readonly heardAt: number;
 }
@@ -21,22 +21,22 @@ interface GuestList {
 export class GuestDirectory {
   /** Each is called when the guests may have changed. */
   readonly listeners = new Set<() => void>();
-  /** By the page of the other member. */
+  /** The other members' guest lists, keyed by page id. */
   readonly #lists = new Map<string, GuestList>();
   readonly #budget: Budget;
-  /** The last list that had guests, with the pages that it went to. Null: the others know that this member serves none. */
+  /** The last announced guest list and its recipients, as JSON. Null if the list was empty or none was sent. */
   #announced: { readonly text: string; readonly at: number } | null = null;
   #hasAnnounced = false;
 
   constructor(
     private readonly clock: Clock,
     private readonly topics: Topics,
-    /** One for each tab that this member serves. */
+    /** Returns one grant for each guest tab that this member serves. */
     private readonly ownGrants: () => Grant[],
   ) {
     this.#budget = new Budget(clock, LISTS.perSecond, LISTS.burst);
     topics.on(TOPIC, (grants: Grant[], page) => this.#onList(grants, page));
-    // The last list may have been lost with the former path.
+    // Resend the list over each new path, because it may have been lost on the old one.
     topics.greetingListeners.add((page) => {
       if (this.#hasAnnounced) topics.send(page, TOPIC, ownGrants());
     });
@@ -81,7 +81,10 @@ export class GuestDirectory {
     return 'done';
   }
 
-  /** An empty list is sent only once. If that message is lost, the previous list expires after `FORGET_MS`. */
+  /**
+   * Whether the other members already have this list. An empty list is never repeated: if it is lost, the previous list
+   * expires after `FORGET_MS`.
+   */
   #isKnown(text: string | null): boolean {
     const last = this.#announced;
     if (last === null) return text === null;

@@ -53,7 +53,7 @@ class InvitationList<V> {
     private readonly stored: Pick<Mirror, 'items' | 'range'>,
   ) {}
 
-  /** The oldest is first. */
+  /** The valid invitations, oldest first. */
   get invitations(): Invitation[] {
     return this.#sorted.elements.slice();
   }
@@ -146,7 +146,7 @@ export function createInvitationsView<V>(server: ListingMember<V>): InvitationsV
     server.directory.listeners.delete(onGuests);
   }
 
-  // Guests that arrive together cause one snapshot.
+  // Defer the update, so that guests that arrive together produce only one snapshot.
   const onGuests = (): void => lookAfter(0);
   server.directory.listeners.add(onGuests);
   const mirror: Mirror = new Mirror(

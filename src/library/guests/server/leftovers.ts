@@ -26,7 +26,7 @@ export class LeftoverCollector<V> {
   #items: ReadonlyMap<string, ItemView> = new Map();
   /** The keys of the names whose invitation is deleted. */
   readonly #unusedNames = new Set<string>();
-  /** Grants may have ended since the last scan. */
+  /** True if a scan is needed, because grants may have ended since the last one. */
   #isDue = false;
   #isRunning = false;
 
@@ -43,7 +43,8 @@ export class LeftoverCollector<V> {
     for (const [key, former] of changed) {
       const item = items.get(key);
       if (key.startsWith(NAMES_PREFIX)) this.#reviewName(key);
-      // The change is a revocation, a removal, or the guest keys, which arrive with every full state.
+      // Scan after a revocation or a guest's removal. This also matches the guest keys, which arrive with every full
+      // state.
       else if (item === undefined || !isInvitation(item)) this.#isDue = true;
       const name = former !== undefined && isInvitation(former) ? invitationIn(former).terms.name : null;
       if (name !== null) this.#reviewName(NAMES_PREFIX + name);
@@ -109,7 +110,7 @@ function leftoversIn(
     if (items.has(removalKey)) leftovers.push({ key, condition: unchangedIn(items, removalKey) });
     else if (!items.has(invitationKey)) leftovers.push({ key, condition: unchangedIn(items, invitationKey) });
   }
-  // A new invitation may take the name before this commit.
+  // Delete a name only if it is unchanged, because a new invitation may take it before this commit.
   for (const key of unusedNames) leftovers.push({ key, condition: unchangedIn(items, key) });
   return leftovers;
 }

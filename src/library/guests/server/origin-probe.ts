@@ -6,7 +6,7 @@ import type { OriginAnswer, OriginQuestion, Refused } from '../protocol/messages
 /** How often to query a member of another cluster, which may gain a quorum at any time. */
 const REPEAT_MS = 5000;
 
-/** Only members can compute this. The signaling server knows another digest of the secret. */
+/** Computes a proof of membership. It differs from the digest of the secret that the signaling server knows. */
 export function proofOf(network: GuestNetwork, { secret }: GuestKeys): Promise<string> {
   return network.digest(`tabraft 1 origin ${secret}`);
 }
@@ -16,14 +16,14 @@ interface ProbeDeps {
   readonly origin: string;
   readonly proof: Promise<string>;
   search(onChange: () => void): MemberSearch;
-  /** A cluster of another origin has a quorum. */
+  /** Called when a cluster with a different origin id is found to have a quorum. */
   onFork(): void;
 }
 
 interface AskedMember {
   readonly stream: MessageStream;
   readonly askedAt: number;
-  /** The member has the same origin, or runs a release that cannot answer. */
+  /** True if the member need not be asked again: it has the same origin, or its release cannot answer. */
   isSettled: boolean;
 }
 

@@ -35,7 +35,7 @@ export type DismissalReason = RefusalReason | GrantEnding;
 /** A guest tab whose grant was valid when it connected. */
 export interface AdmittedGuest {
   readonly grant: Grant;
-  /** They never change, because an invitation is written once. */
+  /** The invitation's terms, which are immutable. */
   readonly terms: InvitationTerms;
   /** The id returned by `tabOf`. */
   readonly tab: string;
@@ -49,7 +49,7 @@ export interface GuestConnection {
   onEnd(): void;
 }
 
-/** Serves one tab of an admitted guest. A request that no correct guest sends throws, which ends the session. */
+/** Serves one tab of an admitted guest. A request that violates the protocol throws, which ends the session. */
 export class GuestSession<V> implements SessionContext<V> {
   readonly grant: Grant;
   readonly tab: string;
@@ -61,9 +61,9 @@ export class GuestSession<V> implements SessionContext<V> {
   readonly #presence = new PresenceHandler<V>(this);
   #waitingTasks: (() => Promise<void>)[] = [];
   #runningTasks = 0;
-  /** Once it is true, the guest gets no more data. Its stream may stay open for the reason. */
+  /** True once the guest must receive no more data. The stream may stay open to tell the guest why. */
   #hasEnded = false;
-  /** The member's round trip to the cluster, as the guest knows it. The welcome has the first one. */
+  /** The round-trip time to the cluster that was last reported to the guest, initially in the `welcome`. */
   #reportedTripMs: number;
 
   constructor(
@@ -154,7 +154,8 @@ export class GuestSession<V> implements SessionContext<V> {
     if (holds || this.#hasEnded) return;
     this.#stopServing();
     const timeoutMs = VERDICT_MS + VERDICT_ROUND_TRIPS * this.member.data.roundTripMs;
-    // The copy may only be behind, or its node gone. Without a reason, the guest tries another member.
+    // Find the reason with a linearizable read, because the replica may only be stale or its node stopped. If no reason
+    // is found, the guest tries another member.
     const terms = await readTerms(this.member, this.grant, timeoutMs).catch(() => null);
     this.end(typeof terms === 'string' ? terms : undefined);
   }
@@ -166,14 +167,14 @@ export class GuestSession<V> implements SessionContext<V> {
     if (this.#runningTasks > 0) this.#reportProgress();
   }
 
-  /** The guest's calls wait for the same transfers as the member's, so their default timeouts move too. */
+  /** Tells the guest that this member's transfers are advancing, which extends the default timeouts of its calls. */
   #reportProgress(): void {
     const { progress, deps } = this.member.data;
     if (deps.platform.clock.now() - progress.advancedAt < TICK_MS)
       this.sendLossy({ type: 'topic', topic: PROGRESS_TOPIC, body: null });
   }
 
-  /** The guest leaves a member that has become slow. */
+  /** Reports a significant change in the round-trip time, so that the guest can leave a slow member. */
   #reportRoundTrip(): void {
     const { roundTripMs } = this.member.data;
     if (Math.abs(roundTripMs - this.#reportedTripMs) < TRIP_CHANGE_MS) return;
@@ -222,7 +223,7 @@ export class GuestSession<V> implements SessionContext<V> {
 /** Closes a guest's stream. Without a reason, the guest treats this as a lost connection. */
 export function hangUp(stream: MessageStream, reason?: DismissalReason): void {
   if (reason === undefined) stream.close();
-  // A guest of 0.3.0 knows only `revoked` as a final reason.
+  // Send a removal as `revoked`, the only reason that a 0.3.0 guest treats as final.
   else if (reason === 'removed')
     stream.close({ type: 'refused', reason: 'revoked', isRemoved: true } satisfies Refused);
   else stream.close({ type: 'refused', reason } satisfies Refused);

@@ -17,7 +17,7 @@ import { REQUEST_COST, type SessionContext } from './session-context.ts';
 const RETRY_MS = 1000;
 /** The network may deliver values in bursts, even if the guest respects the rate limit. */
 const BURST = 3;
-/** A guest whose socket was cut has this long to write its entries again. */
+/** How long a guest's entries are kept after its socket was cut, so that it can reconnect and rewrite them. */
 const RETURN_MS = 3000;
 
 /** Resolves with the revision of a write. Null: the write has failed, or its outcome is unknown. */
@@ -25,9 +25,9 @@ type LastWrite = Promise<number | null>;
 
 /** Stores one guest's presence entries. They are the member's ephemeral keys, so they expire if it crashes. */
 export class PresenceHandler<V> {
-  /** By key. Each of these keys is deleted when the session ends. */
+  /** The last write of each presence key. These keys are deleted when the session ends. */
   readonly #lastWrites = new Map<string, LastWrite>();
-  /** By key. */
+  /** The rate limit of each presence key. */
   readonly #rates = new Map<string, Budget>();
 
   constructor(private readonly session: SessionContext<V>) {}
@@ -79,7 +79,7 @@ export class PresenceHandler<V> {
     return data.withOwnTimeout((timeout) => data.commit(instructions, timeout, 'first'));
   }
 
-  /** A value that does not decode would put an error into everybody's view. */
+  /** Validates a guest's value, because an undecodable one would cause an error in every tab's view. */
   #isDecodable(key: string, text: string): boolean {
     try {
       this.session.member.data.decode(key, text);
@@ -90,8 +90,8 @@ export class PresenceHandler<V> {
   }
 
   /**
-   * The guest may have moved, and written the key through another member. That entry stays. If the outcome of the last write is
-   * unknown, the key is deleted anyway, and the guest writes it again.
+   * Deletes an entry, unless the guest has since rewritten it through another member. If the last write's revision is
+   * unknown, the entry is deleted unconditionally, and a connected guest writes it again.
    */
   async #remove(key: string, lastWrite: LastWrite): Promise<void> {
     const { data } = this.session.member;

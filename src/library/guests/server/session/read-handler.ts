@@ -57,7 +57,7 @@ export class ReadHandler<V> {
     });
   }
 
-  /** The request was allowed. Each key is checked too, so that a flaw in one check reveals nothing. */
+  /** Reads for an authorized request. Each returned key is checked again, so that a bug in one check leaks nothing. */
   async #readAllowed(of: readonly string[] | KeyRange, isLocal: boolean): Promise<ItemView[]> {
     const { member, permit } = this.session;
     const { data } = member;

@@ -83,7 +83,7 @@ export type ParsedRequest = v.InferOutput<typeof RequestSchema>;
 export type GuestChannelValue = v.InferOutput<typeof ChannelValue>;
 export type GuestCalls = v.InferOutput<typeof Calls>;
 
-/** This is read before the rest of a `hello`, which another version may have changed. */
+/** Checks only the version. Call it before parsing a `hello`, whose other fields may differ between versions. */
 export function hasVersion(message: unknown, version: number): boolean {
   return v.is(v.object({ version: v.literal(version) }), message);
 }
@@ -92,7 +92,7 @@ export function parseHello(message: unknown): Hello {
   return v.parse(HelloSchema, message, { abortEarly: true });
 }
 
-/** For each message after the `hello`. The type of its result ties the schema to what a guest's code sends. */
+/** Parses any message after the `hello`. The return type makes the compiler check the schema against `GuestRequest`. */
 export function parseRequest(message: unknown): ParsedRequest & GuestRequest {
   return v.parse(RequestSchema, message, { abortEarly: true });
 }

@@ -6,7 +6,7 @@ import type { Topics } from '../../../../tab/supervisor/topics.ts';
 import type { Grant } from '../../protocol/grants.ts';
 import type { Confirmer } from './confirmer.ts';
 
-/** What the sessions of guests need from their member. */
+/** The parts of a member that guest sessions depend on. */
 export interface ServingMember<V> {
   readonly data: SharedData<V>;
   readonly limits: PageLimits;

@@ -4,14 +4,14 @@ import type { Permit, Want } from '../../protocol/rights.ts';
 import type { ServingMember } from './serving-member.ts';
 
 /**
- * What a request costs beyond its text. The unit is a character of the guest's input budget (`guest-admission.ts`), so a guest
- * whose requests are expensive can send fewer.
+ * The cost of each request in addition to its length, measured in characters of the guest's input budget
+ * (`guest-admission.ts`). A guest can therefore send fewer expensive requests.
  */
 export const REQUEST_COST = {
   keyRead: 512,
   rangeRead: 8192,
   watch: 8192,
-  /** Per character of a message that the node built for a cancelled watch. It matches the time needed to send it. */
+  /** The cost per character of a message built for a cancelled watch. It delays the guest as long as sending would. */
   droppedChar: 0.25,
   presence: 8192,
   callRequest: 512,

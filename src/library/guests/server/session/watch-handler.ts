@@ -9,14 +9,17 @@ import { REQUEST_COST, type SessionContext } from './session-context.ts';
 /** How many ticks the node buffers a watch's changes while the guest does not ask for more. */
 const BUFFER_TICKS = 5;
 
-/** `waiting`: the guest waits for a message. `holding`: it has had one for some ticks, and has not asked for more. */
+/**
+ * `waiting`: the guest has asked for the next message. `holding`: it was sent one `ticks` ago, and has not yet asked
+ * for another.
+ */
 type ReaderState = { readonly state: 'waiting' } | { readonly state: 'holding'; ticks: number };
 
 interface GuestWatch {
   readonly id: number;
   /** The scope with which the watch would resume. Its `from` follows the last revision sent to the guest. */
   scope: WatchScope;
-  /** Null: the watch waits for its turn, or the guest was too slow. */
+  /** The underlying watch on the node. Null while it is queued to start, or suspended because the guest is too slow. */
   source: Watch<WatchMessage> | null;
   reader: ReaderState;
 }
@@ -61,7 +64,10 @@ export class WatchHandler<V> {
     else this.#replaceExtraScopes(watch, response);
   }
 
-  /** A guest that does not read must not make the node keep changes. Its watch starts again when it asks for more. */
+  /**
+   * Suspends watches that the guest is not reading, so that the node stops buffering their changes. They resume when
+   * the guest asks for more.
+   */
   tick(): void {
     for (const watch of this.#watches.values()) {
       const { reader } = watch;
@@ -92,7 +98,10 @@ export class WatchHandler<V> {
     watch.source?.reach(revision);
   }
 
-  /** An action resolves once all views reach its receipt's revision. Pushing that saves the guest a round trip. */
+  /**
+   * If the message contains the guest's receipt, advances all its watches to that revision. An action resolves only
+   * once all views have reached it, so this saves a round trip.
+   */
   #advanceAllToReceiptIn(message: WatchMessage): void {
     if (message.type !== 'changes') return;
     const receiptKey = RECEIPTS_PREFIX + this.session.tab;
