@@ -50,9 +50,9 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly platform: Platform;
   readonly config: C;
   readonly codec: Codec<V>;
-  /** Null: the lab. */
+  /** The app's name, or null for the lab. */
   readonly app: string | null;
-  /** Null: the most recent cluster of this browser, or else a new one. */
+  /** The cluster's secret. If null, the tab opens this browser's most recent cluster, or creates one. */
   readonly secret: string | null;
   /** The cluster of `secret` does not exist yet, and this tab creates it. */
   readonly bootstrap?: boolean;
@@ -61,9 +61,11 @@ export interface TabSetup<C extends NodeConfig, V> {
   /** Validates values by their keys. */
   readonly schemas?: Schemas;
   readonly log?: DataLog;
-  /** As in `SupervisorDeps`. */
+  /**
+   * If true, a removed member stays stored until another node has downloaded the data. Otherwise it is wiped at once.
+   */
   readonly keepsRemoved?: boolean;
-  /** As in `SupervisorDeps`. */
+  /** Wraps the catalog write of a joining tab, which no call waits for and a navigation may abort. */
   readonly trackJoin?: (secret: string, write: Promise<void>) => Promise<void>;
   /** Replaces `catalog.list` when the tab looks up the successor of `secret`. */
   readonly listCatalog?: (catalog: Catalog) => Promise<CatalogEntry[]>;
@@ -79,9 +81,11 @@ type AnyHandle = Omit<NodeHandle, 'node'>;
 /** The user of a tab: the cluster object of an app, or the lab's page. */
 export interface TabOwner<H extends AnyHandle, C extends NodeConfig> {
   createHandle(options: Omit<HandleOptions<C>, 'network'>): H;
-  /** The cluster exists, so its secret may be shared. */
+  /** Called once the cluster exists, so that its secret may be shared. */
   onNamed?(secret: string): void;
-  /** After `restored`, the page's connections are closed, and another tab may run its member. */
+  /**
+   * Called on page lifecycle events. After `restored`, the connections are closed, and another tab may run this member.
+   */
   onPageEvent?(event: PageEvent): void;
   /** The current problem of the cluster, for the message of a timeout. */
   trouble?(): string | null;
@@ -213,7 +217,7 @@ export class MemberTab<
     const closing = this.supervisor.close(end);
     this.data.end(null);
     this.#onChange();
-    // A page that is unloaded meanwhile still says goodbye.
+    // Keep listening until the close finishes, so that the page still sends its goodbye if it unloads in the meantime.
     await closing.finally(() => this.#stopListening?.());
   }
 

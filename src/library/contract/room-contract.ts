@@ -10,8 +10,8 @@ import type { Fingerprint } from './fingerprint.ts';
 
 export interface RoomConfig extends NodeConfig {
   /**
-   * How voters are reassigned as tabs join and leave, in a cluster that this node creates. If absent, members are
-   * treated as servers, and a voter is replaced only after `timing.replaceVoterMs`.
+   * How voters are reassigned as tabs join and leave, if this node creates the cluster. If absent, a voter is treated
+   * like an always-on server, and replaced only after `timing.replaceVoterMs`.
    */
   readonly voting?: VotingPolicy;
 }
@@ -29,7 +29,7 @@ export interface RoomStatus extends NodeStatus {
   readonly newerSibling?: string;
   /** The value of `ANCESTORS_KEY`. Absent: there is none. */
   readonly ancestors?: string;
-  /** The history lacks a write that this member has seen, and that never reached its disk. */
+  /** True if the history lacks a write that this member applied in an earlier run but never stored. */
   readonly hasLostWrite?: true;
   /** Guests have been invited, so the page must serve them. */
   readonly hasGuestKeys?: true;
@@ -37,7 +37,7 @@ export interface RoomStatus extends NodeStatus {
 
 /** What a node has found by comparing its copy with those of the linked nodes (docs/decisions/copied-replicas.md). */
 export interface CopiesStatus {
-  /** The links over which the node exchanges no messages. */
+  /** The links that carry no Raft messages, because the replicas at their ends are incompatible. */
   readonly apart: readonly string[];
   /** This copy and a linked one each have writes of their own. */
   readonly isForked: boolean;
@@ -94,7 +94,7 @@ export interface VotingStatus {
   readonly idleIndex: number;
   /** The sets of voters whose majorities can elect a leader, as far as this log shows. */
   readonly ballot: readonly (readonly Voter[])[];
-  /** The shortest election timeout. It follows the round trips, so the page measures its own waits in it. */
+  /** The shortest election timeout. It adapts to network latency, so the page derives its own timeouts from it. */
   readonly electionTimeoutMs: number;
   /** The round trip of this node's writes, in coarse steps. The election timeout follows it only up to a limit. */
   readonly roundTripMs?: number;
@@ -111,7 +111,7 @@ export interface VotingStatus {
   readonly ending?: readonly string[];
 }
 
-/** What a page has learned of the `page` that runs a member. `isLocal`: that page was in this browser. */
+/** News about the `page` that runs a member. `isLocal` is true if that page was in this browser. */
 export type DepartureHint = { readonly member: string; readonly page: string } & (
   | { readonly type: 'presence'; readonly presence: TabAnnouncement }
   | { readonly type: 'disconnected' }
@@ -163,8 +163,8 @@ export interface CopyCalls {
   /** Discards and deletes the closed copies of this browser whose histories have diverged from this one. */
   dropOtherSide(target: RollbackTarget): Promise<DiscardResult[]>;
   /**
-   * Ends a node that has abandoned its replica, then discards and deletes that replica. `newMember` is stored first,
-   * with `copy`.
+   * Stops a node that has abandoned its replica, then discards and deletes that replica. The fetched `copy` is stored
+   * as `newMember` before the deletion.
    */
   adoptCopy(copy: Uint8Array, newMember: string | null, target: RollbackTarget): Promise<DiscardResult[]>;
 }

@@ -70,7 +70,7 @@ export class RoomHooks implements ExtensionHooks {
 
   markAt(revision: number): number | null | undefined {
     const values = this.#values;
-    // Each watch message asks for the current revision, which needs no lookup.
+    // Skip the lookup for the current revision, which every watch message asks for.
     if (revision < values.revision && isSkipped(revision, parseAncestors(values.get(ANCESTORS_KEY))))
       return null;
     return this.guard.own.runAt(revision);

@@ -23,7 +23,8 @@ export type RoomParts = HostedParts<RoomConfig, RoomWorkerPlatform>;
 /** Makes a node a member of a room. */
 class RoomExtension implements NodeExtension {
   readonly profile = PROFILES.room;
-  // Without its commit index, this replica would let a restored leader overwrite its last writes.
+  // Store the commit index on close. Otherwise a leader with restored storage could overwrite this replica's last
+  // writes.
   readonly flushesOnClose = true;
   hooks: RoomHooks | null = null;
 

@@ -82,8 +82,8 @@ export class HeldLocks {
   /** The ids of the requests that are being released. */
   readonly #leaving = new Set<number>();
   /**
-   * The last lease that this node has given up. The cluster may keep it for a while, and with it requests that nobody awaits.
-   * Those that were granted stay until it expires, because their holders may not have stopped yet.
+   * The last lease that this node gave up. The cluster may keep it and its abandoned requests for a while. Locks that
+   * were granted are left to expire with it, because their holders may still be running.
    */
   #former: { readonly owner: number; readonly granted: ReadonlySet<number | null> } | null = null;
 

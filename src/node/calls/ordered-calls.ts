@@ -126,7 +126,7 @@ export class OrderedCalls {
     const { clock, lease, session } = this.deps;
     if (lease.id === null && this.#opener === call) return null;
     this.#opener = call;
-    // The write needs a session too. Opened after the lease, it would cost two more round trips.
+    // Open the write's session in parallel with the lease, which saves two round trips.
     session.prepare(lease.ttlMs);
     lease.open(left === Infinity ? lease.ttlMs : leftMsOf(left, clock.now()), (result) => {
       if (result.outcome === 'ok') {

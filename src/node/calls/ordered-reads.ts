@@ -53,8 +53,8 @@ export class OrderedReads {
   }
 
   /**
-   * The machine is about to apply this node's command. Earlier reads need no confirmation then: the command was appended
-   * after they began, so the state has everything that was committed before them.
+   * Responds to earlier reads just before this node's command is applied. They need no confirmation: the command was
+   * appended after they began, so the state includes everything committed before them.
    */
   beforeCommand(sequence: number): void {
     for (const read of this.#reads) {

@@ -14,7 +14,7 @@ export function rejectTooNew(raft: Pick<Raft, 'versions'>, command: Uint8Array):
   const clusterVersion = versionInForce(raft);
   if (clusterVersion >= CLUSTER_VERSION) return null;
   try {
-    // `NodeSession` replaces JSON conditions for an older cluster.
+    // Ignore JSON conditions in this check, because `NodeSession` rewrites them for an older cluster.
     checkTransaction(
       withStringConditions(command, () => null),
       clusterVersion,

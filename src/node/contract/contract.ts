@@ -284,9 +284,9 @@ export type OperationHandlers = {
 };
 
 /**
- * How far a view can trust the node's copy (docs/decisions/views.md). `early`: the node still waits for a majority, so
- * a plain watch would have no message yet. `unconfirmed`: that wait is over, and no majority has responded. It never
- * goes back.
+ * How far a view can trust the node's replica (docs/decisions/views.md). `early`: the node is still waiting for a
+ * majority, so a plain watch would have no message yet. `unconfirmed`: that wait timed out. `confirmed`: a majority has
+ * responded. The standing only advances in this order.
  */
 export type CopyStanding = 'early' | 'unconfirmed' | 'confirmed';
 
@@ -334,7 +334,7 @@ export type WatchMessage =
 
 /** The other messages of the page on the operation port. */
 export type PageRequest =
-  /** The page waits for another page, which may be the leader's. So this node must not become idle. */
+  /** Keeps the node awake while the page waits for another page, which may be the leader's. */
   | { readonly type: 'wake' }
   /** Asks the node to send its committed entries to `member`, whose tab is waiting for them. */
   | { readonly type: 'supply'; readonly member: MemberId }

@@ -13,7 +13,10 @@ export interface ItemView {
   readonly owner?: number;
 }
 
-/** `hasRevisions`: the cluster's version has revisions. Before that, nodes may count differently. */
+/**
+ * Converts a stored item for the page. Unless the cluster version supports revisions (`hasRevisions`), the counters are
+ * reported as 0, because nodes may disagree on them.
+ */
 export function itemView(key: string, item: Readonly<Item>, hasRevisions: boolean): ItemView {
   const { value, modified, created, version } = item;
   if (!hasRevisions) return { key, value, revision: 0, createdRevision: 0, version: 0 };

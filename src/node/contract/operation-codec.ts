@@ -185,7 +185,7 @@ function writeKeys(writer: Writer, of: readonly string[] | KeyRange): void {
   const isRange = 'limit' in of;
   writer.bool(isRange);
   if (isRange) {
-    // A bound may have half of a surrogate pair. UTF-8 would replace it, and JSON escapes it.
+    // Encode the bounds as JSON, which escapes lone surrogates. UTF-8 would replace them.
     writer.text(JSON.stringify([of.from, of.to]));
     writer.integer(of.limit);
     writer.bool(of.isReversed);

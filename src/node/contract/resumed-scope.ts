@@ -1,6 +1,6 @@
 import type { WatchMessage, WatchScope } from './contract.ts';
 
-/** The scope with which a watch continues after the message. A node that is behind its reader does not move it back. */
+/** The scope from which a watch resumes after this message. A message from a lagging node does not move `from` back. */
 export function scopeAfter(scope: WatchScope, message: WatchMessage): WatchScope {
   const { revision, mark, isOtherHistory, standing = 'confirmed' } = message;
   const next = scope.standing === undefined ? scope : { ...scope, standing };

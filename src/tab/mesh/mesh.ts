@@ -30,10 +30,10 @@ export interface MeshOptions {
   readonly iceServers: RTCIceServer[];
   /** Renews `iceServers` before they expire. Absent: they never expire. */
   readonly renewer?: Pick<IceServers, 'isFresh' | 'renew' | 'offer'>;
-  /** Null: only tabs of this browser find each other. */
+  /** The signaling server's URL. If null, only tabs of this browser can find each other. */
   readonly signalingUrl: string | null;
   readonly reconnectMs: readonly [number, number];
-  /** False: no path goes through the signaling server. */
+  /** Set to false to disable relaying through the signaling server. */
   readonly relay?: boolean | undefined;
   /** A socket to `signalingUrl` that was opened in advance. The mesh owns it. */
   readonly socket?: WebSocket | undefined;
@@ -41,7 +41,7 @@ export interface MeshOptions {
   readonly hasLargeState?: () => boolean;
   /** This page's id. Absent: a random one. */
   readonly page?: string;
-  /** Whether this page connects to that one. Absent: it connects to those that its member needs. */
+  /** Selects the pages to connect to. By default, the mesh connects to the pages that its member needs. */
   readonly isWanted?: (page: string) => boolean;
 }
 
@@ -53,8 +53,8 @@ export interface MeshHandlers {
   /** The page has announced which member it runs. This is the first message on every connection. */
   onGreeted?(page: string, memberId: string): void;
   /**
-   * A message that is not about connections. `link` belongs to the connection that carried it. Null: a third page or the
-   * server has forwarded it. False: this page does not know such messages.
+   * Handles a message that is not about connections, and returns false if its type is unknown. `link` identifies the
+   * connection that carried it, and is null if a third page or the server forwarded it.
    */
   onMessage?(page: string, message: object, link: string | null): boolean;
   onTopic?(page: string, message: TopicMessage): void;
@@ -73,7 +73,7 @@ export interface PeerView {
   readonly isLocal: boolean;
   /** The browser's local network permission. Null if it has not affected this connection. */
   readonly permission: PermissionState | null;
-  /** Null: no attempt at WebRTC has got far enough. */
+  /** The ICE diagnostics, or null if no WebRTC attempt has produced any. */
   readonly ice: Remote['ice'];
 }
 
@@ -84,7 +84,8 @@ export interface PeerView {
 const MAX_TRYING = 8;
 
 /**
- * Other tabs may hear of a page shortly before it joins its room. Until it has joined, the server drops signals for it.
+ * The time allowed for a page to join the signaling room. Other tabs may learn of it earlier, but the server drops
+ * signals for it until it has joined.
  */
 const JOINING_MS = 1000;
 
@@ -99,7 +100,7 @@ export class Mesh {
   readonly #here = new Set<string>();
   /** Pages that have said goodbye. The server and other tabs may still list them for a moment. */
   readonly #dismissed = new Set<string>();
-  /** Pages whose member has greeted from another page. */
+  /** Pages that were disconnected because another page announced that it runs the same member. */
   readonly #superseded = new Set<string>();
   readonly #router: ControlRouter;
   readonly #neighbourhood: Neighbourhood;
@@ -214,8 +215,7 @@ export class Mesh {
   }
 
   /**
-   * The message is plain data with a `type`. In a large cluster it may go through a third page. False: there is no
-   * connection.
+   * Sends plain data with a `type`, possibly through a third page in a large cluster. Returns false if it was not sent.
    */
   send(page: string, message: object): boolean {
     const remote = this.#remotes.get(page);
@@ -265,8 +265,8 @@ export class Mesh {
   }
 
   /**
-   * The members of the pages that the signaling server lists. Null: a page that has not announced which one it runs, or
-   * may be about to rejoin.
+   * The members run by the pages that the signaling server lists. A null stands for a page that has not announced its
+   * member, or that may be about to rejoin.
    */
   listedMembers(): (string | null)[] {
     const members = [...this.#listed]
@@ -275,7 +275,7 @@ export class Mesh {
     return this.#cancelRejoining === undefined ? members : [...members, null];
   }
 
-  /** Whether the server or this browser shows the page now. That includes a dismissed page. */
+  /** Whether the page is open in this browser or listed by the signaling server, even if it has been dismissed. */
   isPresent(page: string): boolean {
     return this.#here.has(page) || (this.#signalingState.state === 'connected' && this.#listed.has(page));
   }
@@ -402,7 +402,7 @@ export class Mesh {
     if (known !== undefined) return known;
     if (page === this.self || this.#isClosed || this.#dismissed.has(page)) return null;
     if (this.options.isWanted?.(page) === false) return null;
-    // A page that connects to all others accepts fewer.
+    // With `isWanted`, this page connects to every page that it tracks, so the limit is lower.
     const limit = this.options.isWanted === undefined ? MAX_KNOWN_PAGES : MAX_PAGES;
     if (this.#remotes.size >= limit) {
       this.handlers.onRejected('signaling', `more than ${limit} tabs`);
@@ -443,19 +443,19 @@ export class Mesh {
   #onUnlisted(page: string): void {
     this.#listed.delete(page);
     this.#endCircuit(page);
-    // The tab may have crashed. An idle node would notice that only in its next heartbeat round.
+    // Probe the link, because the tab may have crashed. An idle node would not notice until its next round.
     const link = this.#remotes.get(page)?.link;
     if (link) this.#context.host.probeLink(link.id);
     this.#forgetIfGone(page);
     this.#onAttendanceChange(page);
   }
 
-  /** A dismissed page has no connection that would report this change. */
+  /** Reports that a dismissed page has appeared or left. It has no connection whose events would report that. */
   #onAttendanceChange(page: string): void {
     if (this.#dismissed.has(page) && !this.#isClosed) this.handlers.onChange();
   }
 
-  /** A circuit ends with the socket of either page. */
+  /** Closes the circuit to a page. Called when either page loses its signaling socket. */
   #endCircuit(page: string): void {
     this.#remotes.get(page)?.onCircuit(new Uint8Array());
   }
@@ -483,7 +483,7 @@ export class Mesh {
     if (this.#isClosed) return;
     this.#neighbourhood.forget(page);
     this.#router.onLost(page);
-    // Some pages may have been known only through this one.
+    // Forget the pages that were known only through the lost page.
     for (const known of [...this.#remotes.keys()]) this.#forgetIfGone(known);
     this.#neighbourhood.review();
   }

@@ -20,7 +20,7 @@ export const DAMAGED_LINK =
 /** Matches the start of any name, but not its middle. */
 const ANYWHERE = '(?:^|[^\\w-])';
 
-/** `name`: a cluster's secret has the name `c`. */
+/** Finds the secret in a URL fragment. `name` is the parameter that holds it, which is `c` in a member's link. */
 export function parseFragment(hash: string, name = 'c'): Fragment {
   const text = plain(hash);
   if (text === '') return { kind: 'absent' };

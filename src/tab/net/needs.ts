@@ -6,7 +6,7 @@ export interface MissingNeed {
   readonly reason: string;
 }
 
-/** In the order in which a node uses them. */
+/** The required browser features, in the order in which a node uses them. */
 const FEATURES: readonly (readonly [name: string, isThere: () => boolean])[] = [
   ['Worker', () => typeof Worker !== 'undefined'],
   ['BroadcastChannel', () => typeof BroadcastChannel !== 'undefined'],
@@ -36,7 +36,7 @@ export async function findMissingNeed(): Promise<MissingNeed | null> {
   };
 }
 
-/** A guest needs only a page at a secure address. */
+/** Checks that the code runs in a browser page in a secure context, which is all that a guest needs. */
 export function findMissingPage(): MissingNeed | null {
   if (!isBrowserPage())
     return {
@@ -64,7 +64,10 @@ export function hasWebRtc(): boolean {
   return typeof RTCPeerConnection !== 'undefined';
 }
 
-/** If site data is blocked, browsers reject all storage, but each browser with a different error. */
+/**
+ * Returns the reason why storage is unavailable, or null. Any error counts, because browsers report blocked site data
+ * differently.
+ */
 async function whyNoStorage(): Promise<string | null> {
   try {
     await navigator.locks.request('tabraft/needs', { mode: 'shared' }, () => undefined);
@@ -78,7 +81,8 @@ async function whyNoStorage(): Promise<string | null> {
 function causeOf(error: unknown): string {
   if (error instanceof DOMException && DISK_ERRORS.includes(error.name))
     return 'its disk may be full, or its storage corrupt';
-  // In a sandbox, `location` keeps the origin of the address. A file has no origin either, and may store data.
+  // Detect a sandbox by `globalThis.origin`, because `location.origin` is unaffected. Exclude `file:` pages, which also
+  // have an opaque origin but can store data.
   if (globalThis.origin === 'null' && location.protocol !== 'file:')
     return 'the page is in a sandbox, which needs allow-same-origin';
   return 'cookies and site data are blocked';

@@ -13,7 +13,7 @@ export type LinkChannel = 'worker' | 'relay' | 'local';
  */
 export abstract class Path {
   onOpen: () => void = () => undefined;
-  /** The other page may send before `onOpen` is called here. */
+  /** Receives control messages, possibly before `onOpen` is called. */
   onControl: ((text: string) => void) | null = null;
   /** Called once, also after `close()`. */
   onClose: () => void = () => undefined;
@@ -21,7 +21,7 @@ export abstract class Path {
   /** The id of the link. */
   abstract readonly link: string;
   abstract readonly kind: PathKind;
-  /** Null: there is no worker. */
+  /** How frames reach the worker, or null if there is no worker. */
   abstract readonly channel: LinkChannel | null;
   abstract readonly isOpen: boolean;
   /** The largest message that the other page accepts. */

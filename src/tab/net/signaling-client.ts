@@ -52,7 +52,7 @@ const OPEN = 1;
 
 /** Limits the time until the socket opens, and then until the server confirms the join. */
 const JOIN_TIMEOUT_MS = 10_000;
-/** A socket takes three round trips to open. After one has not opened in time, the next ones get this long. */
+/** The longer timeout used after a socket has failed to open in time. Opening takes three round trips. */
 const SLOW_OPEN_MS = 25_000;
 /** A socket is dead if no response to a ping comes in time, for example after sleep or a network change. */
 const PING_PERIOD_MS = 10_000;
@@ -79,7 +79,7 @@ const ROUTINE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
 /** Keeps this page in its room. It reconnects with backoff whenever the socket closes. */
 export class SignalingClient {
   #socket: WebSocket | null = null;
-  /** Null: this page is not in its room. */
+  /** When this page joined the signaling room, or null if it is not in the room. */
   #joinedAt: number | null = null;
   /** When the unanswered join or ping was sent. */
   #askedAt: number | null = null;
@@ -92,7 +92,10 @@ export class SignalingClient {
   #rejection: 'full' | 'other' | null = null;
   #handOverUntilMs = -Infinity;
   #openTimeoutMs = JOIN_TIMEOUT_MS;
-  /** Something has arrived since the last ping. The pong may wait behind the frames of many guests. */
+  /**
+   * True if anything has arrived since the last ping. That shows the socket is alive even if the pong is queued behind
+   * guests' frames.
+   */
   #hasHeard = false;
   readonly #stopListening: () => void;
 
@@ -111,12 +114,12 @@ export class SignalingClient {
     return this.#joinedAt !== null;
   }
 
-  /** False: there is no connection. True does not mean that the message arrives. */
+  /** Sends a signal through the server, without guaranteeing delivery. Returns false if not connected. */
   relay(to: string, payload: string): boolean {
     return this.#isJoined && this.#send({ type: 'relay', to, payload });
   }
 
-  /** A payload that is lost closes its circuit. */
+  /** Sends a circuit payload, or drops it if not connected. The receiver closes a circuit that has lost a payload. */
   sendCircuit(to: string, payload: Uint8Array): void {
     if (this.#isJoined && this.#socket?.readyState === OPEN)
       this.#socket.send(writeCircuitFrame(to, payload));

@@ -10,11 +10,11 @@ import { WorkerLinks, type LinkFeatures } from './worker-links.ts';
 
 /** How the page reaches other pages. */
 export interface PageNetworkOptions {
-  /** Null: only tabs of this browser find each other. */
+  /** The signaling server's URL. If null, only tabs of this browser can find each other. */
   readonly signalingUrl: string | null;
   readonly reconnectMs: readonly [number, number];
   readonly iceServers: IceServers;
-  /** False: no path goes through the signaling server. */
+  /** Set to false to disable relaying through the signaling server. */
   readonly relay?: boolean | undefined;
   /** `relay`: consensus traffic crosses the page even where its channel could be transferred to the worker. */
   readonly channel: 'auto' | 'relay';

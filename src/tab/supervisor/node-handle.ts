@@ -52,11 +52,11 @@ export interface HandleOptions<C extends NodeConfig> extends RunOptions {
   readonly config: C;
   readonly network: PageNetworkOptions;
   readonly features?: LinkFeatures;
-  /** As in `ClaimOptions`. */
+  /** Despite `isSameMember`, run another member if the preferred one was removed or runs in another tab. */
   readonly isReplaceable?: boolean;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
-  /** Absent: the run is not the tab's own. */
+  /** Receives topic messages. Absent if the run is not the tab's own, as with a stand-in. */
   onTopic?(page: string, message: TopicMessage): void;
   /** The page has greeted over a new path. */
   onGreeted?(page: string): void;
@@ -112,7 +112,7 @@ export class NodeHandle<
 > {
   readonly operations: OperationCalls;
   readonly connections: Connections;
-  /** Null: pages exchange only what their connections need. */
+  /** The extension's handler for messages between pages. If null, pages exchange only connection messages. */
   protected readonly messages: PageMessages | null = null;
   readonly #api: Remote<NodeApi<S, C>>;
   readonly #reports: MessagePort;
@@ -412,7 +412,10 @@ export class NodeHandle<
     this.#status = { ...status, members };
   }
 
-  /** The response to `refresh` and the node's own reports have different ports, so either may overtake the other. */
+  /**
+   * Applies a report, keeping the newest status. Responses to `refresh` use a different port from the node's own
+   * reports, so they can arrive out of order.
+   */
   #onReport({ number, status, notices }: NodeReport<S>): void {
     const newest = number > this.#reportNumber ? status : this.#reported;
     this.#reportNumber = Math.max(number, this.#reportNumber);

@@ -67,15 +67,15 @@ export class OperationCalls {
   onEvent: (event: NodeEvent) => void = () => undefined;
   /** Called before `onEvent`, with the id of the session that owns this tab's locks and ephemeral keys. */
   onLease: (session: number) => void = () => undefined;
-  /** Called before the callers of that write continue. */
+  /** Reports the newest applied write, before the promises of the calls that it covers resolve. */
   onSeen: (write: SeenWrite) => void = () => undefined;
   /** Gets each call that the next node must repeat, in their order. */
   onHandedBack: (open: OpenCall) => void = () => undefined;
-  /** A new member replaces this one if the cluster has removed it. So calls that are refused for that reason wait. */
+  /** True if a new member replaces this one after a removal. Calls rejected because of the removal then wait for it. */
   isReplaceable = false;
   hasEnded = false;
   #isRetiring = false;
-  /** The last call that may have been ordered. Retrying an earlier call after it would reorder them. */
+  /** The id of the last call that may have taken effect. Retrying an earlier call would break the call order. */
   #lastPlaced = 0;
   /** Each rejects a Comlink call in flight. */
   readonly #guarded = new Set<(reason: NodeGone) => void>();
@@ -223,9 +223,9 @@ export class OperationCalls {
   }
 }
 
-/** Whether a call with this response may have a place in the order of its tab's calls. */
+/** Whether the call may have taken effect or read ordered data, so that earlier calls can no longer be retried. */
 function mayBePlaced(call: OperationCall, response: OperationResponse): boolean {
-  // A write whose condition has failed has an index.
+  // A write whose condition failed also counts, because it has a log index.
   if (call.method === 'transact') return response.outcome === 'unknown' || 'index' in response;
   const isOrderedRead = 'consistency' in call ? call.consistency !== 'local' : call.method === 'locks';
   return isOrderedRead && response.outcome === 'ok';

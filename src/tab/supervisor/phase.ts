@@ -11,13 +11,13 @@ export type MemberPhase = 'removed' | 'stopped' | 'starting' | 'joining' | 'no-q
 
 export interface PhaseView {
   readonly phase: MemberPhase;
-  /** The reason, as a text for the user. Null: the phase needs no explanation. */
+  /** An explanation for the user, or null if the phase needs none. */
   readonly detail: string | null;
 }
 
 /**
- * `status` null: the node has not reported yet. `isLinked`: there is a connection to another tab. `isRestarting`: the
- * node has stopped and starts again by itself.
+ * Derives the tab's phase. `status` is null until the node reports. `isLinked` is true if another tab is connected, and
+ * `isRestarting` if the stopped node restarts automatically.
  */
 export function phaseOf(
   status: NodeStatus | null,

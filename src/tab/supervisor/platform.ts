@@ -118,7 +118,7 @@ export function lastSuccessor(entries: readonly CatalogEntry[], secret: string):
 
 /** The clusters of one app that this browser knows. */
 export interface Catalog {
-  /** The most recent one comes first. */
+  /** Lists the clusters, most recently used first. */
   list(): Promise<CatalogEntry[]>;
   /** Makes the cluster the most recent one. The entry is durable when this resolves. */
   remember(secret: string): Promise<void>;

@@ -54,7 +54,9 @@ export class Supervisor<R extends Supervised> {
   #obsolete: R | null = null;
   #removedMembers: readonly string[] = [];
   readonly #recovery: Recovery;
-  /** The tab's member has run. Until then, the caller of `start` learns why it cannot run. */
+  /**
+   * True once the tab's member has started. Earlier failures go to the caller of `start` instead of causing a restart.
+   */
   #hasRun = false;
   /** The tab falls back to its former member if the new one fails to start, so that failure counts as a restart. */
   #canReturn = false;
@@ -86,7 +88,7 @@ export class Supervisor<R extends Supervised> {
     await this.#start(false);
   }
 
-  /** False: the node cannot run. */
+  /** Starts a run. Resolves with false if the node cannot run. */
   async #start(isSameMember: boolean, onCreated?: (keys: ClusterKeys) => void): Promise<boolean> {
     const { keys, deps } = this;
     const bootstrap = this.bootstrap;
@@ -225,7 +227,7 @@ export class Supervisor<R extends Supervised> {
     });
   }
 
-  /** False: the new cluster's first member cannot run. */
+  /** Creates a new cluster. Resolves with false if its first member cannot run. */
   async #create(
     initialState: BootstrapState | null,
     onCreated?: (keys: ClusterKeys) => void,

@@ -29,7 +29,7 @@ export class Topics {
     return this.meshOf()?.knownPeers() ?? [];
   }
 
-  /** A topic has one listener. It may throw for a body that it cannot read. */
+  /** Sets the topic's only listener, which may throw if a message body is malformed. */
   on(topic: string, listener: (body: never, page: string) => void): void {
     this.#listeners.set(topic, listener);
   }
@@ -74,7 +74,7 @@ export class Topics {
     try {
       this.#listeners.get(topic)?.(body as never, page);
     } catch (error) {
-      // The body may be damaged, or the listener may have a bug. Only the error tells which.
+      // Include the error, which distinguishes a malformed body from a bug in the listener.
       this.onRejected(`the listener of “${topic}” failed on a message of ${page}: ${messageOf(error)}`);
     }
   }

@@ -12,17 +12,19 @@ const RAFT_CHANNEL_ID = 100;
 /** Limits the time until the connection opens. ICE detects a path that dies later. */
 export const CONNECT_TIMEOUT_MS = 15_000;
 /**
- * Without a network interface, Chromium gathers candidates forever and finds none. With one, the first candidate
- * comes within milliseconds.
+ * How long to wait for the first ICE candidate, which normally takes milliseconds. Without a network interface,
+ * Chromium would keep gathering forever.
  */
 const CANDIDATE_TIMEOUT_MS = 2500;
 /** ICE starts as soon as it gets a candidate. A longer delay suggests that a browser permission is blocking it. */
 const HELD_BACK_MS = 1000;
-/** The user may not see the browser's permission prompt. Another attempt makes the browser ask again. */
+/** How long to wait for an answer to the permission prompt. The user may miss it, and a new attempt shows it again. */
 const ANSWER_TIMEOUT_MS = 120_000;
 /** The connection timeout after the user has answered the permission prompt. */
 const ANSWERED_MS = 5000;
-/** How long a single signal waits for more candidates after the first one: a server may not respond. */
+/**
+ * When all candidates go in one signal, how long to keep gathering after the first, in case a server never responds.
+ */
 const GATHER_TIMEOUT_MS = 2000;
 /** The message size that every browser accepts. It applies if a browser announces no limit. */
 const MESSAGE_BYTES = 64 * 1024;
@@ -47,7 +49,7 @@ export interface ConnectionOptions {
   readonly carriedWithinMs?: number;
 }
 
-/** Enough for a greeting and the messages that a page may send right after it. */
+/** How many messages are buffered until `onControl` is set: enough for a greeting and those that follow it directly. */
 const MAX_EARLY = 64;
 
 /**
@@ -232,8 +234,8 @@ export class Connection extends Path {
   }
 
   /**
-   * `prompt` is also the state of a site that has never asked, and ICE also stays `new` if it cannot resolve an mDNS
-   * name. So only an IP address that ICE does not try is evidence of a prompt.
+   * Reports the permission, but reports `prompt` only if ICE has an IP address that it is not trying. Otherwise there
+   * may be no prompt: sites that never asked have that state too, and ICE also stalls on unresolved mDNS names.
    */
   #reportPermission(state: PermissionState): void {
     if (state !== 'prompt' || this.#knowsIpAddress) this.onPermission(state);

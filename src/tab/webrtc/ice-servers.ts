@@ -6,7 +6,10 @@ export type AskForIceServers = () => readonly RTCIceServer[] | Promise<readonly 
 
 /** Servers that were fetched less than this long ago are reused. */
 const FRESH_MS = 30_000;
-/** Shorter than the time in which a connection must open, because the other tab may already be connecting. */
+/**
+ * The timeout for fetching servers. It is shorter than the connection timeout, because the peer may already be
+ * connecting.
+ */
 const RESPONSE_TIMEOUT_MS = 5000;
 
 /**
@@ -14,7 +17,7 @@ const RESPONSE_TIMEOUT_MS = 5000;
  * before it connects again.
  */
 export class IceServers {
-  /** Always the same array. Each connection reads the servers from it when it is made. */
+  /** The current servers. The array is updated in place, and each new connection reads it. */
   readonly list: RTCIceServer[];
   #askedAt: number;
   #renewal: Promise<void> | null = null;
@@ -75,7 +78,10 @@ export function readIceServers(servers: unknown): RTCIceServer[] {
   throw new TypeError('iceServers: expected a list such as [{ urls: "stun:stun.example.org" }]');
 }
 
-/** Only the browser knows which servers it accepts. Without this check, it would reject each later connection. */
+/**
+ * Validates the servers by creating a connection, because only the browser knows which it accepts. An invalid server
+ * would otherwise make every later connection fail.
+ */
 export function checkIceServers(iceServers: RTCIceServer[]): void {
   if (iceServers.length === 0 || !hasWebRtc()) return;
   try {

@@ -20,11 +20,14 @@ import type { WorkerPlatform } from '../../../node/platform/platform.ts';
 
 const FORMAT = 'tabraft-backup';
 const VERSION = 1;
-/** Earlier releases reject this version. They would serve its guests without looking for the original cluster. */
+/**
+ * The format version of backups with invitations. Earlier releases must reject it, because they would serve guests
+ * without first looking for the original cluster.
+ */
 const VERSION_WITH_INVITATIONS = 2;
 /** Files are written and read in chunks of about this size. */
 const CHUNK_SIZE = 1024 * 1024;
-/** The library's own keys have a prefix in front of the app's text, such as a timer's id. It is shorter than this. */
+/** An upper bound on the prefix that reserved keys add to an app-supplied string, such as a timer's id. */
 const RESERVED_PREFIX_BYTES = 64;
 /**
  * A cluster can exceed its limit: by an eighth through the concurrent writes of followers, and by a little more through
@@ -110,7 +113,7 @@ class BackupReader {
     const origin = createId();
     let revision = 1;
     if (this.#invitations.size > 0) this.#set(ORIGIN_KEY, origin, revision);
-    // The list of invitations is in the order of their revisions.
+    // Give each invitation its own revision, because invitations are listed in revision order.
     for (const [key, value] of this.#invitations) {
       revision += 1;
       this.#set(key, value, revision);

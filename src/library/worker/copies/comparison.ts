@@ -15,7 +15,7 @@ export interface CopyHistory {
   readonly lastTerm: number;
   /** The index of the last entry that may change the users' data. */
   readonly lastWrite: number;
-  /** Oldest first. Those of uncommitted entries are included. */
+  /** The leaders' marks, oldest first, including uncommitted ones. */
   readonly marks: readonly LeaderMark[];
 }
 

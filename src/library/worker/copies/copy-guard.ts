@@ -40,7 +40,7 @@ interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
  */
 export class CopyGuard {
   readonly own: OwnHistory;
-  /** What the page is told. Null: all links are shared, and this node keeps its copy. */
+  /** The status reported to the page. Null if all peers share this node's history and it keeps its copy. */
   status: CopiesStatus | null = null;
   readonly #links = new Map<string, ComparedLink>();
   #reason: AbandonReason | null = null;

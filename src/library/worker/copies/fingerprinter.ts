@@ -69,7 +69,10 @@ export class Fingerprinter {
   }
 }
 
-/** A leader's entries end before the next mark, less the indexes that `startAnew()` has skipped there. */
+/**
+ * The span of log entries that each leader wrote. A span ends before the next mark, and excludes any indexes that
+ * `startAnew()` skipped.
+ */
 function leadersOf({ values, index: lastIndex, term: lastTerm }: ReplicaState): LeaderSpan[] {
   const marks = marksInState(values, lastTerm);
   return marks.map(({ index, term, run }, at) => {

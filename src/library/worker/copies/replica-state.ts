@@ -30,7 +30,7 @@ export function stateOfBootstrap({ data, index, term, lastWrite }: BootstrapStat
   return { ...state, index, term };
 }
 
-/** Null: the replica is empty. An app has no quorum registers. */
+/** Converts a replica into a new cluster's initial state, or null if it is empty. Apps have no quorum registers. */
 export function bootstrapOf(
   { machine, values, index, term }: ReplicaState,
   timeMs: number,

@@ -93,8 +93,9 @@ export class IdleNode {
   }
 
   /**
-   * How long the lease lasts from this node's pong before the last one. The round after that pong is complete. So each member
-   * has paused for `ROUND_MS` since then, and still followed this leader, whose log time was then that of the newest entry.
+   * How long the lease lasts, measured from this node's second-to-last pong. The round after that pong has completed,
+   * so every member has since waited `ROUND_MS` and still followed this leader. At that pong, the leader's log time was
+   * the time of the newest entry.
    */
   leaseMs(): number {
     const { machine, lease } = this.deps;
@@ -113,7 +114,7 @@ export class IdleNode {
     send({ type: 'pong', from: raft.id, to: from, nonce, rest: { ...rest, lease: lease.id ?? 0 } });
   }
 
-  /** The log time that the core has missed. A tab that has slept makes up for no more than a round. */
+  /** The log time that passed during quiescence. It is capped at about one round, in case the device slept. */
   idleMs(): number {
     return Math.floor(Math.min(this.deps.clock.now() - this.#logTimeFrom, ROUND_MS + GRACE_MS));
   }

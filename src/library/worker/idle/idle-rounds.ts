@@ -6,7 +6,9 @@ import type { IdleDeps, IdleMessage } from './idle-deps.ts';
 export const QUIET_MS = 5000;
 /** Quiescence must begin within this time of its preparation, while the leases are still fresh. */
 const PREPARE_MS = 1500;
-/** A room with a slower member stays awake. Its elections take so long that a lease has no time to spare. */
+/**
+ * A room stays awake if a member's round trip exceeds this, because an election would use up a lease's remaining time.
+ */
 const MAX_ROUND_TRIP_MS = 300;
 
 export interface RoundsDeps extends IdleDeps {

@@ -97,7 +97,7 @@ export class Departures {
     if (hint.type === 'presence') {
       const isNew = this.#roster.onAnnouncement(member, hint.page, hint.presence);
       if (isNew && member !== raft.id && raft.leader === null && isOfVoter(member)) driver.hurry(null);
-      // A tab that opened and closed unnoticed may have stored a member.
+      // Reread this browser's members, because a tab that opened and closed unnoticed may have stored one.
       if (member !== raft.id && hint.presence.stored.includes(raft.id)) this.#siblings.refresh();
     } else if (hint.type === 'disconnected') {
       this.#roster.onDisconnected(member, hint.page);
@@ -131,7 +131,7 @@ export class Departures {
     this.#leases.onTurn();
   }
 
-  /** The page has announced the same intent to the other tabs. */
+  /** Hands over this member's vote. The page must already have announced the same intent to the other tabs. */
   async handOver(intent: Exclude<DepartureIntent, 'stay'>, timeoutMs: number): Promise<LeaveResult | null> {
     const { list } = this.#siblings;
     const presence = { stored: [], closed: [], ...list, wish: intent, ageMs: 0 };
@@ -178,7 +178,10 @@ export class Departures {
   }
 }
 
-/** Only the first snapshot of a successor ends with its creator's configuration. */
+/**
+ * Where the log of a successor room began, or null. Only its first snapshot shows that, and is recognized by ending
+ * with the creator's configuration.
+ */
 function originOf({ snapshot }: Raft): VotingStatus['origin'] {
   const { index, term = 0, configurationIndex, configuration } = snapshot?.metadata ?? {};
   const isFirst = index !== undefined && index === configurationIndex && configuration?.namesAssigned === 1;
@@ -186,7 +189,8 @@ function originOf({ snapshot }: Raft): VotingStatus['origin'] {
 }
 
 /**
- * A voter campaigns with its newest configuration. A learner cannot, and the voters may have only the committed one.
+ * The sets of voters that can elect a leader. A voter campaigns with its newest configuration. A learner also includes
+ * the committed configuration, which may be the only one that the voters have.
  */
 function ballotOf(raft: Raft, keepers: readonly MemberId[]): VotingStatus['ballot'] {
   const known = new Set([configurationInForce(raft)]);

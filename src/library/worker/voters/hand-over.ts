@@ -61,7 +61,7 @@ export class HandOver {
         raft.leader !== null && !listsStaleCopy && (!hasVote || !placesVotes(raft, raft.leader));
       if (mayRequestRemoval) {
         const outcome = await this.#requestRemoval(deadline);
-        // A voter may be removed through a joint configuration, which still needs it.
+        // A voter keeps running until it is removed, because a joint configuration may still need its vote.
         if (outcome === 'ok' && !hasVote) return 'removed';
         if (outcome !== 'failed') result = 'unknown';
       }

@@ -25,9 +25,9 @@ export interface PlacedMember {
   readonly attendance: 'here' | 'quiet' | 'silent' | 'gone';
   readonly wish: DepartureIntent;
   readonly isCaughtUp: boolean;
-  /** False: it runs an earlier release, which would not place the votes as leader. */
+  /** False if the member runs an earlier release, which would not reassign votes as leader. */
   readonly placesVotes: boolean;
-  /** False: it has disconnected and returned several times recently. It gets a vote only in place of another voter. */
+  /** False if the member has reconnected several times recently. It is then promoted only to replace another voter. */
   readonly isSteady: boolean;
   /** Its browser is a keeper: one that stays open to keep the room available (docs/decisions/keepers.md). */
   readonly isKeeper: boolean;

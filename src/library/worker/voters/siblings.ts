@@ -186,9 +186,9 @@ export class Siblings {
   }
 
   /**
-   * This node's configuration may be old, and the member a voter in a newer one. So a linearizable read confirms the
-   * removal, while the lock keeps the member from joining. The read also shows that this browser keeps a current copy.
-   * A member that answers a ping while its lock is held here runs in another browser.
+   * Whether a closed copy can be deleted, because its member was removed or runs in another browser. This node's
+   * configuration may be stale, so a linearizable read confirms the removal, and that this node's copy is current. The
+   * caller holds the member's lock, so the member cannot rejoin, and a ping response must come from another browser.
    */
   async #isSpare(member: MemberId): Promise<boolean> {
     const { pinger } = this.deps;

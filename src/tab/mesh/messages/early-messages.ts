@@ -1,7 +1,7 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 import { MAX_WAITING_CHARS } from './lossy-queue.ts';
 
-/** A page that takes longer to greet has no path yet, and would get only stale values. */
+/** Older messages are dropped as stale. A page that takes this long to send its greeting has no open path yet. */
 const MAX_AGE_MS = 15_000;
 
 /**

@@ -2,7 +2,7 @@ import type { Web } from '../../net/web.ts';
 import { CreditWindow } from '../../../node/transport/credit-window.ts';
 
 const MIN_WINDOW_CHARS = 4096;
-/** This holds the largest burst that a tab's channels may send. */
+/** The queue's capacity, which fits the largest burst that a tab's channels may send. */
 export const MAX_WAITING_CHARS = 64 * 1024;
 
 /**

@@ -27,7 +27,7 @@ const TopicSchema = v.object({
   topic: v.string(),
   body: v.unknown(),
   lossy: v.boolean(),
-  /** It may overtake earlier messages of its topic. */
+  /** True if the message may overtake earlier messages of its topic. */
   unordered: v.exactOptional(v.boolean()),
 });
 export type TopicMessage = v.InferOutput<typeof TopicSchema>;
@@ -42,7 +42,10 @@ export function isLossy(message: object): boolean {
   return (lossy ?? forwarded?.lossy) === true;
 }
 
-/** Each topic is a lane of the `PacedQueue`, and the other messages share one. A forwarded message keeps its lane. */
+/**
+ * The message's lane in the `PacedQueue`, or null if it is unordered. Each topic has its own lane, and other messages
+ * share one. A forwarded message uses the lane of its content.
+ */
 export function laneOf(message: object): string | null {
   const { type, message: forwarded = {} } = message as { type?: unknown; message?: object };
   const { topic = '', unordered } = (type === 'forward' ? forwarded : message) as Partial<TopicMessage>;

@@ -5,7 +5,7 @@ import { PART_CHARS } from './messages.ts';
 import { partOf } from './parts.ts';
 
 const WINDOW = { minBytes: 4096, initialBytes: () => INITIAL_BURST_BYTES };
-/** A message of at most this length needs no credit. */
+/** Messages up to this length may bypass flow control. */
 const SMALL_CHARS = 1024;
 const ACK_REQUEST = '\n{"type":"ack-request"}';
 

@@ -23,7 +23,9 @@ export class PartJoiner {
   #text = '';
   #isTooLong = false;
 
-  /** Returns the whole message with its last part, and null before. `too-long`: the message was dropped. */
+  /**
+   * Adds a part. Returns the whole message after the last part, and null before. Returns `too-long` if it was dropped.
+   */
   add({ text, isLast }: Part): { readonly text: string } | 'too-long' | null {
     this.#isTooLong ||= this.#text.length + text.length > MAX_MESSAGE_CHARS;
     this.#text = this.#isTooLong ? '' : this.#text + text;

@@ -21,7 +21,7 @@ const WANTS_ACK = 0x80;
 /** The number of the `last` record. A circuit may encrypt several records with it, but sends at most one. */
 const LAST_NUMBER = -1;
 const NONCE_BYTES = 16;
-/** An ack holds its sender's time. */
+/** The size of the timestamp in an ack. */
 const TIME_BYTES = 8;
 const MIN_WINDOW_BYTES = 32 * 1024;
 
@@ -42,7 +42,10 @@ export interface CircuitOptions {
   send(payload: Bytes): void;
   /** Gives the link to the worker. Null: there is no worker. */
   addPort(link: string): MessagePort | null;
-  /** The page's greeting. The answering side sends it in advance, because the other node waits for its capabilities. */
+  /**
+   * This page's greeting. The answering side sends it before the circuit opens, because the peer's node is waiting for
+   * the capabilities in it.
+   */
   readonly preview?: string;
   onPreview?(link: string, text: string): void;
 }
@@ -77,7 +80,10 @@ export class Circuit extends Path {
   /** Records that wait for credit. */
   readonly #waiting: Bytes[] = [];
   #port: MessagePort | null = null;
-  /** The payload is null until the newest message is encrypted. An older one may name the lease of another history. */
+  /**
+   * The encrypted goodbye, or null while the newest one is being encrypted. An older goodbye must not be sent instead,
+   * because it may name a lease from another history.
+   */
   #lastWords: { payload: Bytes | null } = { payload: null };
   #silentPeriods = 0;
   #cancelPeriod: () => void;
@@ -98,7 +104,7 @@ export class Circuit extends Path {
     options.send(prefixed(opening === null ? Payload.open : Payload.answer, this.#nonce));
     if (opening === null) return;
     this.#begin([opening.subarray(1), this.#nonce]);
-    // Only a page with the secret can read the node's greeting. So it need not wait a round trip for the proof.
+    // Send the greeting without waiting for the peer to authenticate. Only a page with the secret can decrypt it.
     if (options.preview !== undefined)
       this.#send(prefixed(Record.preview, new TextEncoder().encode(options.preview)));
     this.#linkWorker();
@@ -111,7 +117,7 @@ export class Circuit extends Path {
     const type = payload[0];
     const body = payload.subarray(1);
     if (this.#keys === null) {
-      // Anything else belongs to an earlier circuit.
+      // Only an answer or a close is expected now. Ignore other payloads, which belong to an earlier circuit.
       if (type === Payload.answer) this.#begin([this.#nonce, body]);
       else if (type === undefined) this.#end();
       return;
@@ -154,7 +160,9 @@ export class Circuit extends Path {
     this.close();
   }
 
-  /** Records that are being encrypted are still sent. Those that wait for credit are lost. */
+  /**
+   * Closes the circuit. Records that are being encrypted are still sent, but those queued by flow control are dropped.
+   */
   close(): void {
     if (this.#isClosed) return;
     void this.#sending.then(() => this.options.send(new Uint8Array()));
@@ -169,7 +177,7 @@ export class Circuit extends Path {
     this.onClose();
   }
 
-  /** The first record of each end is its proof of the secret. */
+  /** Derives the keys and sends the first record, which proves to the peer that this page knows the secret. */
   #begin(nonces: Bytes[]): void {
     const { keys, envelope } = this.options;
     const salt = concatenate(nonces);
@@ -208,7 +216,7 @@ export class Circuit extends Path {
     this.onOpen();
   }
 
-  /** The owner removes the link from the worker when the circuit closes, which closes the port. */
+  /** Connects the circuit to the worker. The port needs no cleanup here: it closes when the owner removes the link. */
   #linkWorker(): void {
     this.#port = this.options.addPort(this.link);
     if (this.#port === null) return;

@@ -67,7 +67,7 @@ export class LocalNetwork {
   }
 
   #onMessage(data: unknown): void {
-    // Each tab of this browser receives the messages between any two of them.
+    // Skip messages for other tabs, because the channel broadcasts to every tab of this browser.
     if (isForOther(data, this.self)) return;
     const message = parseLocal(data);
     if (message === null) {
@@ -78,7 +78,7 @@ export class LocalNetwork {
     if (from === this.self) return;
     switch (message.type) {
       case 'here':
-        // The handler may open a link, which the other page accepts only from a page that it knows.
+        // Reply first: the handler may open a link, and the other page accepts links only from pages that it knows.
         if (message.to === null) this.#post({ type: 'here', from: this.self, to: from });
         this.handlers.onHere(from);
         return;

@@ -24,22 +24,25 @@ const MAX_HELD = 1000;
  * the new path are held until the old one has carried its last message, or has closed.
  */
 export class ControlChannel {
-  /** Null: the page has not greeted yet. */
+  /** The member that the other page runs, or null until its greeting arrives. */
   memberId: string | null = null;
   readonly early: EarlyMessages;
   /** The capabilities of the remote page's node. */
   #capabilities: Capabilities | null = null;
   readonly #sender: ControlSender;
-  /** The path whose messages are delivered. Null: the path of the next message. */
+  /** The path whose messages are being delivered. If null, the next path to carry a message is chosen. */
   #heard: Path | null = null;
   readonly #held: (readonly [Path, string])[] = [];
   #joiner = new PartJoiner();
   /** The path over which this page sends. */
   #current: Path | null = null;
-  /** Belongs to the current path. */
+  /** The queue of lossy messages for the current path. */
   #lossy: LossyQueue | null = null;
   readonly #queues = new WeakMap<Path, PacedQueue>();
-  /** A replaced path that has not carried `moved` yet. Only the page's greeting tells whether it reads that. */
+  /**
+   * A replaced path on which `moved` has yet to be sent. That waits for the peer's greeting, which says whether it
+   * understands `moved`.
+   */
   #former: Path | null = null;
 
   constructor(
@@ -81,12 +84,12 @@ export class ControlChannel {
     const lossy = new LossyQueue(this.context.web, (lines) => {
       if (lossy === this.#lossy) this.#sender.send(path, lines);
     });
-    // The queue sends in a later task, so these follow the greeting.
+    // Move unsent lossy messages to the new path. The queue sends in a later task, so they follow the greeting.
     if (former !== null) for (const text of this.#lossy?.takeWaiting() ?? []) lossy.add(text);
     this.#lossy = lossy;
     this.send(path, this.hello);
     for (const message of unsent) this.#queueOf(path).add(message);
-    // The node waits for the capabilities, and the page's new greeting may be held.
+    // Give the node the known capabilities now, because the peer's new greeting may be held until the old path drains.
     if (this.#capabilities !== null) this.context.host.setCapabilities(path.link, this.#capabilities);
   }
 
@@ -103,7 +106,9 @@ export class ControlChannel {
     };
   }
 
-  /** The page has sent its greeting before its end of the path is open. Only the node may use that. */
+  /**
+   * Handles a greeting that the peer sent before its end of the path was open. Only the node's capabilities are used.
+   */
   onPreview(link: string, text: string): void {
     const parsed = parseControl(text);
     if (parsed?.kind === 'own' && parsed.message.type === 'hello' && parsed.message.node !== undefined)
@@ -157,7 +162,7 @@ export class ControlChannel {
       this.#lossy?.onEcho();
     } else if (message.type === 'ack-request') {
       const ack = { type: 'ack', at: Math.round(context.web.clock.now()) };
-      // Nothing may follow `moved`, and the other page is about to switch paths too.
+      // Don't acknowledge on a replaced path: nothing may follow `moved`, and the peer is about to switch paths too.
       if (path === this.#current) sendOrClose(path, JSON.stringify(ack));
     } else if (message.type === 'ack') {
       this.#queueOf(path).onAck(message.at);
@@ -184,7 +189,10 @@ export class ControlChannel {
   }
 }
 
-/** A lost part would corrupt its message, and a lost ack would block the sender's window forever. */
+/**
+ * Closes the path if sending fails. A lost part would corrupt its message, and a lost ack would block the sender
+ * forever.
+ */
 function sendOrClose(path: Path, text: string): void {
   if (!path.sendControl(text)) path.close();
 }

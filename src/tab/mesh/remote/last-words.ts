@@ -37,7 +37,10 @@ export class LastWords {
     void seal(keys, { from: self, to: remote.page }, signal).then((payload) => signals.set(remote, payload));
   }
 
-  /** A circuit that is in use carries the message itself, behind its earlier records. It then closes. */
+  /**
+   * Sends the final message to a page. If the active path is a circuit, the message follows its earlier records, and
+   * the circuit then closes. Otherwise the message is sent as a signal.
+   */
   say(remote: Remote): void {
     const signal = this.#signals.get(remote);
     const needsSignal = remote.isConnected && remote.link?.path !== 'server';

@@ -28,7 +28,10 @@ const STALE_NETWORK_MS = 2000;
  * replaces a fallback, the limit is `OVERLAP_MS`.
  */
 const TAKEN_TIMEOUT_MS = 10_000;
-/** An attempt that takes longer than this does not keep others waiting. It has its candidates by then. */
+/**
+ * After this long, an attempt no longer counts towards the limit on concurrent attempts. It has gathered its ICE
+ * candidates by then.
+ */
 const BUSY_MS = 3000;
 /** How often to check whether a path is still pending. */
 const PENDING_MS = 200;
@@ -45,15 +48,15 @@ export class Remote {
   isLocal = false;
   /** The browser's local network permission. Null if it has not affected this connection. */
   permission: PermissionState | null = null;
-  /** Open, and in use. */
+  /** The open path that is currently in use. */
   #path: Path | null = null;
   /** A fallback that `#path` has replaced, and that has not closed yet. */
   #replaced: Path | null = null;
-  /** Replaces `#path` as soon as it is open. */
+  /** The WebRTC connection that is being set up. It replaces `#path` when it opens. */
   #attempt: Connection | null = null;
   /** The newest circuit. It may be opening, or be one of the paths above. */
   #circuit: Circuit | null = null;
-  /** Payloads do not name their circuit, so only the newest one may send. */
+  /** Identifies the newest circuit. Only that circuit may send, because payloads carry no circuit id. */
   #circuitNumber = 0;
   /** The link that was open when this device changed its network. */
   #movedLink: string | null = null;
@@ -86,7 +89,7 @@ export class Remote {
     this.#metAt = context.web.clock.now();
   }
 
-  /** Null: the page has not greeted yet. */
+  /** The member that the other page runs, or null until its greeting arrives. */
   get memberId(): string | null {
     return this.#control.memberId;
   }
@@ -152,8 +155,8 @@ export class Remote {
   }
 
   /**
-   * The page has appeared, perhaps again. Earlier attempts may not have reached it, so the backoff starts over.
-   * `isWaiting`: the other page dials only if it is asked to.
+   * Schedules a connection attempt to a page that has appeared or reappeared, and resets the backoff. `isWaiting` is
+   * true if the other page dials only on request.
    */
   reach(delayMs = 0, isWaiting = false): void {
     this.#failures = 0;
@@ -181,14 +184,14 @@ export class Remote {
     return this.#control.reads(type);
   }
 
-  /** Null: this page has no open circuit to that one. */
+  /** The open circuit to the other page, or null. */
   get circuit(): Circuit | null {
     return this.#circuit?.isOpen === true ? this.#circuit : null;
   }
 
   onSignal(message: Exclude<SignalMessage, { type: 'last-words' }>): void {
     if (message.type === 'dial-me') {
-      // The other side has no connection, even if this side still sees one.
+      // The request means that the peer has no connection, so dial even if this side still sees one.
       if (this.#dials && !this.#hasJustStarted) this.#dial();
       return;
     }
@@ -207,7 +210,7 @@ export class Remote {
     else this.#setTimer('answer', this.#headStartMs, () => this.#answer(payload));
   }
 
-  /** This device may have changed its network. ICE notices a dead path only after five seconds. */
+  /** Probes the connection after a possible network change, because ICE takes five seconds to notice a dead path. */
   onOnline(): void {
     if (this.#connection === null) return;
     this.#movedLink = this.#connection.link;
@@ -350,8 +353,9 @@ export class Remote {
   }
 
   /**
-   * Signals travel through the server or other tabs, so an abandoned offer may arrive after its replacement. Older
-   * offers are ignored only during an attempt, because a test's fake clock can set the other page's time back.
+   * Answers an offer, unless it is older than the attempt in progress: signals take different routes and can be
+   * reordered. With no attempt in progress, any offer is accepted, because a test's fake clock can set the peer's time
+   * back.
    */
   #onOffer(attempt: string, startedAt = this.#offeredAt): void {
     if (this.#dials || !this.context.mayUseWebRtc(this.page)) return;
@@ -415,7 +419,10 @@ export class Remote {
     this.#fallBack();
   }
 
-  /** Closes the fallback. The tab is already ready, so fall back again if the worker has not received the new link. */
+  /**
+   * Closes the fallback. If the worker has not received the new link yet, closes that too, so that a tab that is
+   * already in use gets another fallback.
+   */
   #endOverlap(fallback: Path, connection: Connection): void {
     fallback.close();
     this.#closeIfNotTaken(connection);
@@ -423,7 +430,9 @@ export class Remote {
 
   // ── Fallbacks ─────────────────────────────────────────────────────────────────────────────────
 
-  /** How much longer a circuit waits for WebRTC. A large state should not cross the server if it need not. */
+  /**
+   * How much longer to wait for WebRTC before opening a circuit. This avoids sending a large state through the server.
+   */
   get #headStartMs(): number {
     const { web } = this.context;
     if (!this.context.hasLargeState() || !this.context.mayUseWebRtc(this.page)) return 0;
@@ -487,7 +496,7 @@ export class Remote {
 
   #onOpen(path: Path): void {
     const isConnection = path instanceof Connection;
-    // The connection has recovered while the circuit opened.
+    // Drop the circuit if the connection recovered while the circuit was opening.
     if (path instanceof Circuit && !this.#lacksPath) {
       path.close();
       return;
@@ -526,7 +535,8 @@ export class Remote {
     } else return; // it was never in use, or another one has replaced it
     if (this.#attempt === null) this.#plan();
     else if (!(path instanceof Circuit)) this.#fallBack();
-    // A page of an earlier release closes its connection as soon as the attempt that replaces it is open there.
+    // Don't report a loss while a replacement is opening. Earlier releases close the old connection as soon as their
+    // end of the new one is open.
     const isReplaced = this.#attempt !== null && path instanceof Connection;
     if (!this.isConnected && !isReplaced && !this.#isClosed) this.context.onLost(this.page);
     this.context.onChange();

@@ -34,7 +34,7 @@ export interface ControlRouterDeps {
 export class ControlRouter {
   readonly introductions = new Introductions();
   readonly #announcer: Announcer;
-  /** Null: the cache is outdated. */
+  /** The cached result of `knownPeers()`, or null if it must be recomputed. */
   #knownPeers: readonly KnownPeer[] | null = null;
 
   constructor(
@@ -99,7 +99,7 @@ export class ControlRouter {
     return this.introductions.hearersOf(memberId).some(isHeard);
   }
 
-  /** False: no page can forward the message. */
+  /** Sends a message through a third page. Returns false if no page can forward it. */
   forward(page: string, message: object): boolean {
     const [by] = this.#forwarders(page);
     return by?.send({ type: 'forward', from: this.self, to: page, message }) === true;

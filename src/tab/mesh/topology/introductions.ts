@@ -1,7 +1,7 @@
 /** A page to which another one is connected. */
 export interface Introduced {
   readonly page: string;
-  /** Null: not known. */
+  /** The member that the page runs, or null if unknown. */
   readonly memberId: string | null;
   /** The announcing page's node can reach this member. */
   readonly isHeard: boolean;

@@ -3,7 +3,7 @@ import type { Remote } from '../remote/remote.ts';
 import { SpareLinks } from './spare-links.ts';
 import { Topology, type KnownMember, type ObserverPlace } from './topology.ts';
 
-/** A browser fires no more than one timer a second in a hidden page. */
+/** The minimum interval between scheduled reviews. Browsers throttle a hidden page's timers to one per second. */
 const MIN_REVIEW_MS = 1000;
 
 /** The part of `Remote` that the neighbourhood uses. */
@@ -64,7 +64,7 @@ export class Neighbourhood {
     );
   }
 
-  /** The page has appeared, perhaps again. */
+  /** Connects to a page that has appeared or reappeared, if the connection is needed. */
   reach(remote: Neighbour, delayMs = 0): void {
     this.#observe();
     if (this.needs(remote.page, remote.isConnected)) remote.reach(delayMs, !this.#topology.isFull);

@@ -12,7 +12,9 @@ export class SpareLinks {
   readonly #others = new Set<string>();
   readonly #spareSince = new Map<string, number>();
 
-  /** Returns whether the other page must be told, because the last announcement was different. */
+  /**
+   * Records whether this page can do without the connection. Returns true if that changed, so the peer must be told.
+   */
   setOwn(page: string, isSpare: boolean, now: number): boolean {
     if (this.#own.has(page) === isSpare) return false;
     if (isSpare) this.#own.add(page);

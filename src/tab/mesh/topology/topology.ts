@@ -33,10 +33,10 @@ const SPARE_PARENTS = 2;
 /** What a page knows of another one. */
 export interface KnownPage {
   readonly page: string;
-  /** Null: not known yet. */
+  /** The member that the page runs, or null if unknown. */
   readonly memberId: string | null;
   readonly isConnected: boolean;
-  /** The page announces this one to the others, and connects them to it. Pages of release 0.0.1 do not. */
+  /** True if the page introduces this tab to other tabs and relays their signals. Release 0.0.1 does not. */
   readonly passesOn: boolean;
 }
 
@@ -90,7 +90,7 @@ export class Topology {
     const connected = pages.filter(({ isConnected }) => isConnected);
     this.#others = pages.length;
     this.#connected = connected.length;
-    // A newcomer does not know the voters yet. The pages that it is connected to announce it to the voters.
+    // A new tab does not know the voters yet, so any connection counts: the connected page introduces it to the voters.
     const isServed = connected.some(({ memberId }) => this.#voters.size === 0 || this.#isVoter(memberId));
     if (isServed) this.#aloneSince = null;
     else this.#aloneSince ??= now;
@@ -99,14 +99,14 @@ export class Topology {
     this.#candidates = this.#isOutside ? this.#findCandidates(pages) : new Set();
   }
 
-  /** Whether this tab is outside a full configuration. */
+  /** Whether the cluster has no place for this tab as a member, so that it needs a parent. */
   get #isOutside(): boolean {
     return this.#place.parent !== null || this.#place.isRefused;
   }
 
   /**
-   * Each tab ranks the candidates differently, so that all pages get about equally many observers. Voters come last,
-   * because they are busy.
+   * Chooses potential parents. Each tab ranks pages differently, to spread observers evenly. Voters are busy, so they
+   * are chosen only if there are no other pages.
    */
   #findCandidates(pages: readonly KnownPage[]): ReadonlySet<string> {
     const seed = mixSeed(1, this.memberId);
@@ -130,7 +130,9 @@ export class Topology {
     return left > 0 ? left : null;
   }
 
-  /** `isAnnounced`: a signaling server announces this tab to the voters. */
+  /**
+   * Whether this tab needs a connection to the page. `isAnnounced` is true if a signaling server announces this tab.
+   */
   needs(
     { page, memberId, isConnected }: Omit<KnownPage, 'passesOn'>,
     isAnnounced: boolean,
