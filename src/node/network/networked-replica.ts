@@ -381,7 +381,7 @@ export class NetworkedReplica<S = never> {
     this.parts.onChange();
   }
 
-  /** The leader's name. An observer learns the leader from its parent, because its own `raft.leader` is the parent. */
+  /** The leader's name. An observer learns the leader from its parent, to which it forwards its operations. */
   #leader(): string | null {
     const { leader } = this.core.raft;
     const { parent } = this.core.raft.observers;
