@@ -20,7 +20,7 @@ interface ReserveSchema extends DBSchema {
 const DATABASE = 'tabraft-reserve';
 /** `getRandomValues` returns at most this many bytes at once. */
 const BLOCK_BYTES = 65_536;
-/** A node can do nothing else while it generates one part of the reserve. */
+/** The reserve is written in parts of this size, because generating a part blocks the worker. */
 const PART_BYTES = 256 * 1024;
 
 /** Whether the reserve was released, and has not been refilled since. */
@@ -48,7 +48,7 @@ export async function fillReserve(bytes: number): Promise<boolean> {
         added.push(key);
         await addPart(db, key, size);
       }
-      // A write without space may have released the reserve meanwhile, in any tab.
+      // Check that the reserve is intact, because any tab that ran out of space may have released it in the meantime.
       const [first] = added;
       const isWhole =
         ((await db.get('size', 'kept')) ?? 0) >= held &&

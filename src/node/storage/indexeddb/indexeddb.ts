@@ -72,7 +72,7 @@ export async function openIndexedDbStorage(
 }
 
 class IndexedDbStorage implements Storage {
-  /** The stored runs in order, without their bytes. `load` reads them, and `write` keeps them up to date. */
+  /** The index ranges of the stored runs (groups of entries written together), in order. Set by `load` and `write`. */
   #runs: { readonly first: number; readonly last: number }[] = [];
   #extent: LogExtent = { snapshotIndex: 0, firstIndex: 1, lastIndex: 0 };
   #hardState: HardState | null = null;
@@ -180,7 +180,7 @@ class IndexedDbStorage implements Storage {
     return { hardState: this.#hardState, snapshot, entries };
   }
 
-  /** Leaves the data of a large snapshot in its chunks. */
+  /** Loads the snapshot. For a chunked snapshot, only the metadata is loaded. */
   async #loadSnapshot(): Promise<HeldSnapshot | null> {
     const hasChunks = this.db.version >= CHUNKED_FORMAT_VERSION;
     const stores: StoreName[] = hasChunks ? ['snapshot', 'pieces'] : ['snapshot'];
@@ -207,7 +207,10 @@ class IndexedDbStorage implements Storage {
     return { state: state ?? NO_REGISTERS.state, registers };
   }
 
-  /** The log retains entries behind its snapshot for slow followers. The next snapshot may need their space. */
+  /**
+   * Deletes the entries that the snapshot covers. They are normally kept for slow followers, but the next snapshot may
+   * need the space.
+   */
   async #deleteCoveredRuns(): Promise<void> {
     const { snapshotIndex } = this.#extent;
     const [oldest] = this.#runs;
@@ -219,10 +222,10 @@ class IndexedDbStorage implements Storage {
     await reclaimSpace(this.db, this.#extent.lastIndex).catch(this.#nullIfFull);
   }
 
-  /** False: there was no space, and nothing has changed. */
+  /** Tries to write the batch. Returns false, with nothing changed, if there is no space. */
   async #hasWritten(batch: WriteBatch): Promise<boolean> {
     const hardState = this.#hardState;
-    // Most batches only add a run, so the list needs no copy.
+    // Save the list in case the write fails. Only compaction needs a copy: an append is undone by restoring the length.
     const runs = batch.compactTo === null ? this.#runs : [...this.#runs];
     const { length } = runs;
     try {
@@ -257,7 +260,7 @@ class IndexedDbStorage implements Storage {
       if (batch.snapshot !== null) await this.#removeChunks(transaction, batch.snapshot, batch.inTransfer);
       this.#put(transaction, batch, state);
       if (batch.compactTo !== null) this.#compact(transaction, batch.compactTo);
-      // Without this, the browser first returns here to ask for more requests.
+      // Commit explicitly, so that the browser does not first check back for more requests.
       transaction.commit();
       await done;
       this.#extent = { ...extent, firstIndex: this.#runs[0]?.first ?? extent.snapshotIndex + 1 };
@@ -325,7 +328,10 @@ class IndexedDbStorage implements Storage {
     return isSameVote && hardState.commitIndex >= stored.commitIndex ? null : hardState;
   }
 
-  /** A failed request aborts the transaction, which reports the error. */
+  /**
+   * Issues the batch's `put` requests. They are not awaited, because a failure aborts the transaction, which reports
+   * it.
+   */
   #put(
     transaction: IDBTransaction,
     { hardState, snapshot, entries, registers, replica }: WriteBatch,
