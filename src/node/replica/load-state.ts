@@ -80,7 +80,7 @@ export async function readState(
     for (const { length } of chunks) at += length;
     // Prefetch the next chunks while these are decoded.
     if (at < bytes) next = read(at);
-    next.catch(() => undefined); // it may fail before the next round waits for it
+    next.catch(() => undefined); // The read may fail before the next iteration awaits it.
     await add(chunks);
   }
   return clusterVersion;

@@ -77,7 +77,7 @@ export class Space {
         // Check again soon. Space may have been freed long ago, and all tabs reject writes until the next check.
         this.#checkIn(QUICK_PERIOD_MS);
       },
-      () => undefined, // the first check finds out
+      () => undefined, // The first regular check detects a full disk anyway.
     );
   }
 

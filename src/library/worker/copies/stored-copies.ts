@@ -140,7 +140,7 @@ export class StoredCopies {
 }
 
 async function writeCopy(storage: Storage, copy: LogCopy): Promise<void> {
-  await storage.load(); // A store takes no write before that.
+  await storage.load(); // A store must be loaded before it accepts writes.
   await storage.write({ ...copy, replacesHistory: true, compactTo: null, truncateFrom: 1 });
 }
 

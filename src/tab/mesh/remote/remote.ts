@@ -263,7 +263,7 @@ export class Remote {
         this.#silentLink = link;
         if (!this.isDoubted || this.#hasJustStarted) return;
         this.#failures = 0;
-        this.#try(); // a browser delays the timers of hidden pages
+        this.#try(); // Retry without a timer, which a hidden page would throttle.
         this.#plan(STALE_NETWORK_MS);
     }
   }
@@ -532,7 +532,7 @@ export class Remote {
       this.#fallBackAgain();
     } else if (path === this.#path) {
       this.#path = null;
-    } else return; // it was never in use, or another one has replaced it
+    } else return; // The path was never in use, or has been replaced.
     if (this.#attempt === null) this.#plan();
     else if (!(path instanceof Circuit)) this.#fallBack();
     // Don't report a loss while a replacement is opening. Earlier releases close the old connection as soon as their
