@@ -322,7 +322,7 @@ export class WorkerMain<
 /** The parts of a status that every page acts on. */
 export function statusKeyOf(status: NodeStatus): unknown[] {
   const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
-  const { level, joinRefusal, isFull, parent, counters, quota, fullMembers, arriving } = status;
+  const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving } = status;
   const links = status.links.map(({ link, memberId }) => [link, memberId]);
   const urgentStatusKey = [
     name,
@@ -336,5 +336,5 @@ export function statusKeyOf(status: NodeStatus): unknown[] {
     removed,
     stoppedReason,
   ];
-  return [...urgentStatusKey, level, joinRefusal, isFull, parent, counters, quota, fullMembers, arriving];
+  return [...urgentStatusKey, level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving];
 }

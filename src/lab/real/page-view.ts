@@ -88,7 +88,7 @@ export function statusOf(member: LabHandle | null, clusterId: string): Status {
     peers: peersOf(member, snapshot),
     registers: snapshot?.registers ?? { epoch: 0, replicas: [], ready: [] },
     stoppedReason,
-    ...(snapshot?.quota !== undefined && { room: snapshot.quota }),
+    ...(snapshot?.room !== undefined && { room: snapshot.room }),
     ...(snapshot?.fullMembers !== undefined && { fullMembers: [...snapshot.fullMembers] }),
     counters: { ...snapshot?.counters, ...own },
   };

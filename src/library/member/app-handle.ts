@@ -98,7 +98,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   }
 
   #sendHint(hint: RoomHint): void {
-    this.connections.links.command({ type: 'hint', hint });
+    this.connections.links.hint(hint);
   }
 
   protected override shownIndex(): number {

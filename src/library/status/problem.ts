@@ -200,7 +200,7 @@ function whyUndiscoverable({ missing, needed }: Outage, { signaling, status }: S
   return isElsewhere === true ? NO_SIGNALING : null;
 }
 
-function spaceMessage({ quota = 'ample', fullMembers }: RoomStatus): string | null {
+function spaceMessage({ room: quota = 'ample', fullMembers }: RoomStatus): string | null {
   if (quota === 'short' || fullMembers === undefined) return QUOTA_MESSAGES[quota];
   return `The browser of tab ${fullMembers.join(', ')} is almost out of storage space for this site, so nothing can be added. Delete data that is no longer needed, free space on that device, or close that tab.`;
 }

@@ -93,13 +93,17 @@ export class RoomHooks implements ExtensionHooks {
   }
 
   onHint(hint: RoomHint): void {
-    if (hint.type !== 'seen') {
-      this.#quiescence.wake();
-      this.departures.onHint(hint);
-    } else if (hint.member === this.parts.memberId) {
-      this.guard.own.setSeen(hint);
-    } else {
-      this.copies.seen.set(hint.member as MemberId, hint);
+    // Other types come from the page of a later release, and are ignored.
+    switch (hint.type) {
+      case 'seen':
+        if (hint.member === this.parts.memberId) this.guard.own.setSeen(hint);
+        else this.copies.seen.set(hint.member as MemberId, hint);
+        return;
+      case 'presence':
+      case 'disconnected':
+      case 'goodbye':
+        this.#quiescence.wake();
+        this.departures.onHint(hint);
     }
   }
 

@@ -131,7 +131,7 @@ export interface NodeStatus {
   /** The node has stopped for a transient reason. The next node on the same storage has all durable data. */
   readonly canRestart: boolean;
   /** The space that the browser has left for this site. Absent: not known yet. */
-  readonly quota?: QuotaState;
+  readonly room?: QuotaState;
   /** The names of other members whose browsers have no space left. Absent: there are none. */
   readonly fullMembers?: readonly string[];
   /** The cluster version in force. */
@@ -183,7 +183,8 @@ export interface Capabilities {
 
 /**
  * Links have a separate port, for three reasons: a channel must be transferred in the task that created it, a failed
- * transfer must throw at once, and commands must keep their order.
+ * transfer must throw at once, and commands must keep their order. A message of any other type is a hint for the
+ * node's extension.
  */
 export type LinkCommand =
   | { readonly type: 'add'; readonly link: string; readonly carrier: RTCDataChannel | MessagePort }
@@ -195,9 +196,7 @@ export type LinkCommand =
   | { readonly type: 'reads'; readonly link: string; readonly reads: Capabilities }
   /** Pings the member, because ICE gets no response from it. */
   | { readonly type: 'probe'; readonly link: string }
-  | { readonly type: 'remove'; readonly link: string }
-  /** A message for the node's extension, which must stay in order with the commands. */
-  | { readonly type: 'hint'; readonly hint: unknown };
+  | { readonly type: 'remove'; readonly link: string };
 
 /** The worker has taken over the link or has closed it, or a probe of the link brought no message in time. */
 export interface LinkEvent {

@@ -74,7 +74,7 @@ export interface ExtensionHooks {
   onNetworkChange(): void;
   /** Called after the node has handled a change of its links. */
   onLinks(linked: readonly MemberId[]): void;
-  /** Receives the page's `hint` commands. */
+  /** Receives each message on the links' port that is not a `LinkCommand`. */
   onHint(hint: unknown): void;
   /** Called after each turn of the driver. */
   onTurn(): void;

@@ -162,8 +162,8 @@ export class LinkTable<S = never> {
         this.#capabilities.delete(command.link);
         this.#sessions.get(command.link)?.close();
         return;
-      case 'hint':
-        this.handlers.onHint?.(command.hint);
+      default:
+        this.handlers.onHint?.(command);
     }
   }
 

@@ -247,7 +247,7 @@ export class NetworkedReplica<S = never> {
       stoppedReason: driver.stoppedReason ?? (removed ? REMOVED : null),
       ...(driver.stopCode !== null && { stopCode: driver.stopCode }),
       canRestart: driver.canRestart && !removed,
-      ...(this.#quota !== null && { quota: this.#quota }),
+      ...(this.#quota !== null && { room: this.#quota }),
       ...(fullMembers.length > 0 && { fullMembers }),
       ...(this.instruments === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
       level: versionInForce(raft),

@@ -385,7 +385,7 @@ export class NodeHandle<
       canRestart: canRestart && !isPaused,
       advice: adviceOfStop(this.#stopCode, canRestart),
       ...(this.#stopCode === 'no-space' && {
-        fullDisk: this.status?.quota === 'short' ? 'watched' : 'unwatched',
+        fullDisk: this.status?.room === 'short' ? 'watched' : 'unwatched',
       }),
     });
   }
@@ -425,7 +425,7 @@ export class NodeHandle<
   #onStatus(status: S, notices: readonly NodeNotice[]): void {
     // The page has stopped the node itself, so the user needs no message.
     if (this.#isEnding && status.stoppedReason !== null && !status.removed) return;
-    const wasOutOfSpace = this.status?.quota === 'short';
+    const wasOutOfSpace = this.status?.room === 'short';
     this.#reported = status;
     const { members, isFull, parent, joinRefusal } = status;
     this.mesh?.setMembers(members, { isFull, parent, isRefused: joinRefusal !== null });
@@ -444,7 +444,7 @@ export class NodeHandle<
     if (status.removed && (!this.#hasFollowed || status.removedWhileAway)) this.options.onObsolete();
     if (status.stoppedReason !== null) {
       this.#stopCode = status.stopCode ?? null;
-      if (wasOutOfSpace && status.quota !== 'short') this.#startWithSpace();
+      if (wasOutOfSpace && status.room !== 'short') this.#startWithSpace();
       else this.#onNodeStopped(status.stoppedReason, status.canRestart, status.paused);
     }
     for (const notice of notices) this.options.onNotice(notice);

@@ -68,6 +68,11 @@ export class WorkerLinks {
     this.port.postMessage(command, transferred);
   }
 
+  /** Sends a message to the node's extension, in order with the commands. */
+  hint(hint: { readonly type: string }): void {
+    this.port.postMessage(hint, []);
+  }
+
   close(): void {
     this.port.close();
   }

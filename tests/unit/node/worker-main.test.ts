@@ -228,7 +228,7 @@ describe('the reports of a worker', () => {
     const news: Partial<NodeStatus>[] = [
       { term: 2 },
       { hasQuorum: false },
-      { quota: 'short' },
+      { room: 'short' },
       { links: [link] },
     ];
     expect(news.map((changes) => rig.delayOf(changes))).toEqual([200, 200, 200, 200]);

@@ -125,9 +125,9 @@ describe('the status of a cluster', () => {
   );
 
   it('warns when the browser has little space left, or none', () => {
-    expect(told(node({ quota: 'ample' })).message).toBeNull();
-    expect(told(node({ quota: 'low' })).message).toMatch(/most of the space .* Delete data/);
-    expect(told(node({ quota: 'short' }), { signaling: LOST }).message).toContain('nothing can be added');
+    expect(told(node({ room: 'ample' })).message).toBeNull();
+    expect(told(node({ room: 'low' })).message).toMatch(/most of the space .* Delete data/);
+    expect(told(node({ room: 'short' }), { signaling: LOST }).message).toContain('nothing can be added');
   });
 
   it('says nothing of missing tabs while this one has only just started', () => {

@@ -242,7 +242,7 @@ describe('the reports of a node', () => {
 
   it('of new space restart a node that a full disk has stopped', async () => {
     const rig = await started();
-    for (const quota of ['short', 'short', 'low'] as const) rig.report({ stoppedReason: 'full', quota });
+    for (const room of ['short', 'short', 'low'] as const) rig.report({ stoppedReason: 'full', room });
     expect(rig.stops).toMatchObject([{ canRestart: false }, { canRestart: true, isResolved: true }]);
   });
 

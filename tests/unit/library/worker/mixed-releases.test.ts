@@ -1,0 +1,58 @@
+import { beforeAll, describe, expect, it } from 'vitest';
+import { createRoomWorker } from '../../../../src/library/worker/app-node.ts';
+import type { RoomWorkerPlatform } from '../../../../src/library/worker/platform/platform.ts';
+import { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
+import { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { hasReleases } from '../../../support/release-sources.ts';
+import { loadRelease, ReleaseTab, type ReleaseCode } from '../../../support/release-tabs.ts';
+import { inTabs, keepersIn, type SimTabs } from '../../../support/sim-tabs.ts';
+
+// If worker.js has no hash in its name, a page that stays open across a deploy starts the new release's worker.
+// A new page can also get the previous worker from a cache.
+
+let earlier: ReleaseCode;
+
+class EarlierPageTab extends ReleaseTab {
+  protected override serve(platform: RoomWorkerPlatform) {
+    return createRoomWorker(platform);
+  }
+}
+
+class EarlierWorkerTab extends SimTab {
+  protected override serve(platform: RoomWorkerPlatform) {
+    return new earlier.WorkerMain(platform, earlier.APP_NODE, false).api;
+  }
+}
+
+const TABS: Record<string, (tabs: SimTabs) => SimTab> = {
+  page: (tabs) => new EarlierPageTab(earlier, tabs),
+  worker: (tabs) => new EarlierWorkerTab(tabs, new SimBrowser(tabs.time, tabs.options.diskMs)),
+};
+
+describe.skipIf(!hasReleases()).each(Object.entries(TABS))('if only the %s is of 0.7.0', (_, createTab) => {
+  beforeAll(async () => {
+    earlier = await loadRelease('0.7.0');
+  }, 60_000);
+
+  it(
+    'the node receives the announcements of other tabs',
+    inTabs(async (tabs) => {
+      const mixed = await tabs.open(createTab(tabs));
+      await mixed.cluster.ready();
+      await tabs.gather('K');
+      expect(keepersIn(mixed)).toBe('B');
+    }),
+  );
+
+  it(
+    'the page reports a full disk',
+    inTabs(async (tabs) => {
+      const { tab, cluster } = await tabs.open(createTab(tabs));
+      await cluster.ready();
+      const { storage } = tab.browser;
+      storage.quotaBytes = storage.usedBytes + 10_000;
+      await tabs.sleep(120_000);
+      expect(cluster.status.message).toMatch(/space/);
+    }),
+  );
+});
