@@ -4,9 +4,9 @@ import type { PageController } from '../model/page-controller.ts';
 import { questionOf, sceneOf, type ClassQuestion } from './scene.ts';
 import type { PageView } from '../model/view.ts';
 
-/** Broadcasts this page to a class. Loaded when the user opens one. */
+/** Broadcasts this page to a class of students. This module is loaded when the user opens a class. */
 export class ClassHost {
-  /** The last question of the lesson. */
+  /** The question that the lesson asked most recently. */
   #question: ClassQuestion | null = null;
 
   private constructor(private readonly classroom: Classroom) {}
@@ -19,7 +19,7 @@ export class ClassHost {
     return this.classroom.view;
   }
 
-  /** How often each option of the last question was chosen. Null: none was asked. */
+  /** The number of students who chose each option of the latest question, or null if no question has been asked. */
   get tally(): readonly number[] | null {
     return this.#question && this.classroom.tally(this.#question.id, this.#question.options.length);
   }

@@ -104,7 +104,7 @@ export class FollowPage extends LitElement {
   }
 }
 
-/** How the class has answered. */
+/** Renders how many students chose each option. */
 function tallyOf(
   { id, options, tally }: NonNullable<NonNullable<ClassScene['lesson']>['question']>,
   answer: FollowPage['answer'],

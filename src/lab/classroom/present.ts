@@ -19,9 +19,12 @@ import '../diagram/stage/stage.ts';
 const KEY = 'presented';
 /** How long a write's result stays in the headline. */
 const ANSWER_MS = 8000;
-/** The heights, in the stage's em, of the fixed parts, of each member's row, and of a lesson's longer headline. */
+/**
+ * Heights in em of the stage's font: the parts that are always shown, one member's row, and the extra space for a
+ * lesson's longer headline.
+ */
 const HEIGHT = { fixed: 31, row: 2, lesson: 4 };
-/** Smaller clusters keep the scale of three members, and larger ones have rows only for their voters. */
+/** The range of row counts used to scale the stage. A cluster of more than nine members shows only voters' rows. */
 const ROWS = { least: 3, most: 9 };
 
 interface Deed {
@@ -36,7 +39,7 @@ export class PresentView extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
-  /** The last operation of this page. */
+  /** The most recent operation started from this page. */
   @property({ attribute: false }) latest: OperationRecord | null = null;
   /** The class that follows this page, if any. */
   @property({ attribute: false }) classroom: ClassView | null = null;
@@ -174,7 +177,7 @@ export class PresentView extends LitElement {
   readonly #onKey = (event: KeyboardEvent): void => {
     if (event.ctrlKey || event.metaKey || event.altKey || event.repeat) return;
     const [target] = event.composedPath();
-    // Leave Space to a focused button, and Escape to the dialog.
+    // Ignore keys that the browser already handles: Space activates a focused button, and Escape closes the dialog.
     const isTaken = event.key === 'Escape' || (event.key === ' ' && target instanceof HTMLButtonElement);
     const deed = isTaken ? undefined : this.#deeds.find(({ key }) => key === event.key.toLowerCase());
     if (deed === undefined) return;
@@ -198,7 +201,7 @@ export class PresentView extends LitElement {
     if (leader !== null) this.#ask({ kind: 'crash', name: leader });
   }
 
-  /** Shows the link of the class as a QR code. If there is no class, this opens one. */
+  /** Shows or hides the QR code of the class link. Also opens a class if none is open yet. */
   #toggleCode(): void {
     this.isCodeShown = !this.isCodeShown;
     if (this.classroom === null) this.#ask({ kind: 'open-class' });
@@ -230,7 +233,7 @@ function heightOf(view: PageView, hasLesson: boolean): number {
   return HEIGHT.fixed + HEIGHT.row * rows + (hasLesson ? HEIGHT.lesson : 0);
 }
 
-/** Null: no lesson runs. */
+/** The latest screen of the running lesson, or null if no lesson is running. */
 function lessonScreenOf({ lesson }: PageView): Pick<Screen, 'text' | 'shows'> | null {
   return lesson === null || lesson.now.kind === 'over' ? null : (screensOf(lesson).at(-1) ?? { text: '' });
 }

@@ -13,14 +13,14 @@ export interface ClassQuestion {
   readonly options: readonly string[];
 }
 
-/** The question that the lesson asks now. Null: none. */
+/** The question that the lesson is currently asking, or null if there is none. */
 export function questionOf({ name, steps, now }: LessonView): ClassQuestion | null {
   return now.kind === 'asking'
     ? { id: `${name} ${steps.length}`, step: steps.length, options: now.options }
     : null;
 }
 
-/** What the class sees of this page. `at` is the index of the visible lesson screen. */
+/** Builds the scene that is sent to the students. `at` is the index of the visible lesson screen. */
 export function sceneOf(
   { status, nodes, rules, live, lesson }: PageView,
   at: number,
@@ -68,7 +68,7 @@ export function pictureOf({
   };
 }
 
-/** The entries that are nearest to the end of a log. */
+/** Selects the log entries to send to the students, preferring those nearest to the end of a member's log. */
 function entriesOf({ nodes, entries = [] }: LiveNodesView): BriefEntry[] {
   const ends = nodes.map(({ detail }) => detail.log.last);
   const depthOf = (index: number): number => Math.min(...ends.filter((end) => end >= index)) - index;

@@ -22,7 +22,7 @@ export class InterruptedTest {
     this.storage.setItem(KEY, JSON.stringify({ name, algorithm, seed, durationMs, faults }));
   }
 
-  /** Returns a saved test only once. Null: there is none that this page can read. */
+  /** Returns the saved test and deletes it from storage. Returns null if it is missing or invalid. */
   take(): Run | null {
     const parsed = v.safeParse(StoredSchema, this.storage.getItem(KEY));
     this.forget();

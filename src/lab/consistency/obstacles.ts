@@ -23,20 +23,23 @@ interface Expected {
   readonly state: Halt;
   /** The member on which the test has acted. */
   readonly target: string;
-  /** Infinity: the test has not ended this fault yet. */
+  /** The time until which the state is expected, or Infinity if the test has not ended the fault yet. */
   untilMs: number;
 }
 
 /** Detects obstacles, which are faults that the test did not inject. */
 export class ObstacleFinder {
   #expected: Expected[] = [];
-  /** The voters, and all members whose tabs were open during the run. A learner that left earlier is no obstacle. */
+  /** The members to monitor: all voters, and any learner whose tab was open at some point during the run. */
   readonly #members = new Set<string>();
   #own: ClusterCondition['status'] | null = null;
 
   constructor(private readonly neededTabs: number) {}
 
-  /** Call this before the action. If the action fails, call the returned function to cancel the expected states. */
+  /**
+   * Records the states that an action is expected to cause. Call this before the action, and call the returned function
+   * if the action fails.
+   */
   onAction(action: MemberAction, target: string, nowMs: number): () => void {
     const untilMs = action === 'pause' || action === 'crash' ? Infinity : nowMs + RETURN_MS;
     const added = (STATES_AFTER[action] ?? []).flatMap((state) => {
@@ -54,7 +57,7 @@ export class ObstacleFinder {
   find({ status, rules, nodes, isTakenOver }: ClusterCondition, nowMs: number): TestObstacle[] {
     if (isTakenOver === true) return [{ kind: 'replaced', member: null }];
     const ofRules = obstaclesOfRules(rules.map(({ id }) => id));
-    // A node that starts knows no members yet.
+    // This tab's node is still starting and does not know the members yet, so only the rules can be checked.
     if (status.name === null && status.role !== 'observer') {
       this.#awaitOwnStart(nowMs);
       return ofRules;
@@ -69,7 +72,10 @@ export class ObstacleFinder {
     return [...ofRules, ...ofNodes];
   }
 
-  /** Extends the deadlines while this tab's node restarts. A stale view may have shown all members as recovered. */
+  /**
+   * Extends the deadlines of the states caused by restarting this tab's node. A stale view from before the restart may
+   * have wrongly shown that all members had recovered.
+   */
   #awaitOwnStart(nowMs: number): void {
     for (const one of this.#expected)
       if (one.target === this.#own?.name) one.untilMs = Math.max(one.untilMs, nowMs + RETURN_MS);

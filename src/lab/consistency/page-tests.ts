@@ -16,7 +16,7 @@ import type { TestListener, TestWorkerApi } from './test-contract.ts';
 const ACTIONS: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
 const DEFAULT_DURATION_MS = 30_000;
 const MAX_DURATION_MS = 3_600_000;
-/** A cancelled test heals what it broke. If it takes longer than this, the page stops it. */
+/** How long a cancelled test has to heal its faults before the page terminates it. */
 const CANCEL_TIMEOUT_MS = 15_000;
 const RELOADED = 'The test could not finish, because its tab was reloaded.';
 
@@ -28,7 +28,7 @@ export interface TestsDeps {
   ruleIds(): readonly string[];
   /** The names of other members whose tabs run a test or a lesson. */
   testers(): readonly string[];
-  /** The lesson that this page plays. */
+  /** The name of the lesson running in this page, or null. */
   runningLesson(): string | null;
   onChange(): void;
   /** Called when a test starts or ends, so that the other tabs can be notified immediately. */
@@ -37,9 +37,9 @@ export interface TestsDeps {
 
 /** Runs the consistency tests in this page, one at a time. */
 export class Tests {
-  /** The last test, running or over. */
+  /** The most recent test, whether running or finished. */
   view: TestView | null = null;
-  /** Kept while the test runs, because comlink closes the channel of a proxy without references. */
+  /** Keeps the proxy alive while the test runs, because Comlink closes the channel of a garbage-collected proxy. */
   #worker: Comlink.Remote<TestWorkerApi> | null = null;
   #running: Promise<unknown> | null = null;
   #abandon: ((error: Error) => void) | null = null;
@@ -51,7 +51,10 @@ export class Tests {
       this.view = { ...startOf(last.name, last), report: broken(last.name, last, [], RELOADED) };
   }
 
-  /** Saves the test only on unload, because tabs opened from this one get a copy of its `sessionStorage`. */
+  /**
+   * Saves the running test so that it can be reported as interrupted. Saving earlier would also report it in tabs
+   * opened from this one, because they get a copy of its `sessionStorage`.
+   */
   readonly onPageHide = (): void => {
     if (this.view?.report === null) this.deps.interrupted.save(this.view);
   };
@@ -96,7 +99,7 @@ export class Tests {
       throw error;
     } finally {
       this.#running = null;
-      // The page may have returned from the back/forward cache.
+      // Discard any record saved on `pagehide`: the page may since have returned from the back/forward cache.
       this.deps.interrupted.forget();
       this.deps.onRunning();
     }
@@ -108,12 +111,12 @@ export class Tests {
     this.#change({ isCancelling: true });
     void this.#worker.cancel();
     const timer = setTimeout(() => void this.#end(), CANCEL_TIMEOUT_MS);
-    // The caller of `run` is told the outcome.
+    // Ignore errors here, because the caller of `run` receives them.
     await running.catch(() => undefined);
     clearTimeout(timer);
   }
 
-  /** Clears the fault rules of a test whose tab closed in the middle. Otherwise they would stay for ever. */
+  /** Clears the fault rules left by a test whose tab closed during the run. Nothing else would remove them. */
   async heal(): Promise<void> {
     const ids = this.deps.ruleIds().filter((id) => id.startsWith(RULE_PREFIX));
     if (ids.length > 0 && this.running === null) await this.deps.port.clearRules(ids);
@@ -191,7 +194,7 @@ function startOf(name: string, options: TestOptions): TestView {
   };
 }
 
-/** Throws if an option makes no sense. */
+/** Validates the options and fills in defaults. Throws a `TypeError` for an invalid option. */
 function checkOptions(options: TestRunOptions, algorithm: 'raft' | 'abd'): TestOptions {
   const { seed = Math.floor(Math.random() * 1_000_000), durationMs = DEFAULT_DURATION_MS } = options;
   const { faults = [] } = options;

@@ -1,7 +1,7 @@
 import type { TestReport } from '../model/api.ts';
 import type { TestView } from '../model/view.ts';
 
-/** `failed`: the cluster has broken a guarantee. */
+/** The outcome of a test. `failed` means that the cluster has broken a guarantee. */
 export type TestEnd = 'passed' | 'failed' | 'inconclusive' | 'cancelled';
 
 export function endOf({ passed, cancelled, inconclusive }: TestReport): TestEnd {

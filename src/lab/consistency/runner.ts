@@ -25,7 +25,7 @@ import { WatchedPort } from './watched-port.ts';
 export interface TestResult {
   readonly report: TestReport;
   readonly history: readonly HistoryEvent[];
-  /** When the history's clock was at zero, in milliseconds since 1970 by the device's clock. */
+  /** The origin of the history's timestamps, as Unix time in milliseconds on the device's clock. */
   readonly historyBegin: number;
   readonly openWrites: readonly OpenWrite[];
   /** Null if no history was checked. */
@@ -69,18 +69,18 @@ export async function runTest(
   const thrown = await failureOf(async () => {
     await run.settle(voters);
     await run.readTraces();
-    // Reading traces would distort the measurements. They are still checked at the end.
+    // Reading traces would distort the performance test's measurements, so its traces are only checked at the end.
     if (name !== 'performance') void followTraces(run);
     await RUNS[name](run);
   });
   const isCancelled = thrown instanceof Cancelled && deps.signal.aborted;
-  // A test that throws may leave clients running.
+  // Stop any clients that the test left running, for example because it threw.
   ending.abort();
   const unwatched = await watching;
   const { obstacles, chart } = port;
   const unread = isCancelled ? [] : await run.readTraces();
   const uncleaned = await failureOf(() => run.cleanUp());
-  // Responses from different clusters cannot be checked together.
+  // Skip the check if the cluster was replaced during the run, because the history then mixes two clusters.
   const isMixed = obstacles.some(({ kind }) => kind === 'replaced');
   const check = isCancelled || isMixed || run.history.length === 0 ? null : judge(run.history);
   if (check !== null) run.step(`history: ${plural(check.operations, 'operation')}, ${check.verdict}`);
@@ -180,7 +180,10 @@ function conclude(
   };
 }
 
-/** Converts a verdict to an error. Hitting the checker's limit is inconclusive. `thrown` may supply the detail. */
+/**
+ * Converts the checker's verdict to an error, or to null if the check passed. Reaching the checker's limit is
+ * inconclusive. `thrown` is the test's own error, which may supply details for the message.
+ */
 export function errorOf(
   check: CheckResult | null,
   algorithm: TestOptions['algorithm'],

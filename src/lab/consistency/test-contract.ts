@@ -4,7 +4,7 @@ import type { TestResult } from './runner.ts';
 import type { TestProgress, TestOptions } from './common/test-run.ts';
 import type { TestName } from './common/catalog.ts';
 
-/** What the page asks of the worker that runs its consistency tests, through comlink. */
+/** The Comlink interface of the worker that runs a page's consistency tests. */
 export interface TestWorkerApi {
   run(
     test: { readonly name: TestName; readonly voters: number },

@@ -5,7 +5,8 @@ import { TraceMonitor } from './common/trace-monitor.ts';
 import { runTest } from './runner.ts';
 import type { TestWorkerApi } from './test-contract.ts';
 
-// This runs in a worker: a hidden page's timers fire once a second, and the checker's search would freeze the page.
+// Tests run in a worker, because a hidden page's timers are throttled to once a second, and because the checker's
+// search would freeze the page.
 
 const TRACE_TIMEOUT_MS = 2000;
 

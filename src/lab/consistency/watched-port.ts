@@ -14,17 +14,17 @@ const INSTANT_KINDS: readonly string[] = ['restart', 'campaign'];
 /** `toMs` is Infinity while the fault is active. */
 type OpenPeriod = Omit<FaultPeriod, 'toMs'> & { toMs: number };
 
-/** The port of one run. It records the run's requests and faults, and looks for faults that the run has not caused. */
+/** Wraps a cluster port to record a run's requests and faults, and to detect external faults (obstacles). */
 export class WatchedPort implements ClusterPort {
   readonly #finder: ObstacleFinder;
   readonly #requests: TimedRequest[] = [];
   readonly #faults: OpenPeriod[] = [];
-  /** The test's faults that the page has shown. One that it no longer shows was healed. */
+  /** The test's faults that have been observed in the cluster. If one later disappears, it counts as healed. */
   readonly #shown = new Set<OpenPeriod>();
   readonly #obstacles: (OpenPeriod & TestObstacle)[] = [];
   /**
-   * When each member was last seen. A closed tab's obstacle starts at that time, because the closure is detected late
-   * if the test is restarting a node.
+   * The time at which each member was last seen, used as the start of the obstacle if its tab closes. The detection
+   * time would be inaccurate, because detection is delayed while the test restarts a node.
    */
   readonly #heardAtMs = new Map<string | null, number>();
   #answeredAtMs = performance.now();
@@ -83,7 +83,7 @@ export class WatchedPort implements ClusterPort {
     for (const fault of this.#faults.filter(lasts)) fault.toMs = performance.now();
   }
 
-  /** Compares the cluster with what the test has done to it. Returns the obstacles that are there now. */
+  /** Returns the current obstacles: the faults in `condition` that the test did not inject. */
   look(condition: ClusterCondition): TestObstacle[] {
     const nowMs = performance.now();
     for (const fault of this.#faults.filter(lasts)) {
@@ -110,7 +110,7 @@ export class WatchedPort implements ClusterPort {
       .some(({ kind, fromMs }) => kind === 'replaced' || isStalledSince(fromMs));
   }
 
-  /** The obstacles of the run, each once. Those that were healed before its first request do not count. */
+  /** The run's distinct obstacles, excluding those that were healed before its first request. */
   get obstacles(): TestObstacle[] {
     const startMs = this.#requests[0]?.fromMs ?? Infinity;
     const met: TestObstacle[] = [];

@@ -40,11 +40,11 @@ const ENDS = {
 export class Lesson extends LitElement {
   @property({ attribute: false }) lesson: LessonView | null = null;
   @property({ attribute: false }) about: LessonDescription | null = null;
-  /** The next lesson. Null: this is the last one. */
+  /** The next lesson, or null if this is the last one. */
   @property({ attribute: false }) next: LessonDescription | null = null;
   /** Whether to focus each new button. Set once the user starts using the buttons. */
   @property({ attribute: false }) follows = false;
-  /** How a class has answered the last question. Null: there is no class. */
+  /** The number of students who chose each option of the last question, or null if there is no class. */
   @property({ attribute: false }) tally: readonly number[] | null = null;
   /** The index of the visible screen. */
   @state() private at = 0;
@@ -229,11 +229,14 @@ export class Lesson extends LitElement {
     const hasFocus = this.matches(':focus-within');
     const isElsewhere = !hasFocus && document.activeElement !== document.body;
     const isNew = changed.has('lesson') && placeOf(formerIn(changed)) !== placeOf(this.lesson);
-    // The pressed button may be gone.
+    // Move on to the next button, because the update may have removed the one that the user pressed.
     if (!isElsewhere && (isNew || changed.has('at') || !hasFocus)) void this.#focusNext(isNew || !hasFocus);
   }
 
-  /** While a step plays, and after a wrong answer, the diagram shows the present. */
+  /**
+   * The current sentence and the cluster state to show with it. While a step plays or after a wrong answer, `picture`
+   * is null so that the diagram shows the live cluster.
+   */
   #said(): TurnToEvent['detail'] {
     const { lesson, at } = this;
     const screens = lesson === null ? [] : screensOf(lesson);
@@ -252,8 +255,8 @@ export class Lesson extends LitElement {
     await target?.updateComplete;
     if (takesFocus) target?.focus({ preventScroll: true });
     requestAnimationFrame(() => {
-      // The buttons stick to the bottom edge. If not everything fits, later selectors take priority: the sentence over
-      // its answers, and the explanation of a wrong answer, which is newer, over both.
+      // Scroll the parts into view from least to most important, in case they do not all fit: the answers, the
+      // sentence, and then the explanation of a wrong answer. The buttons are sticky, so they are always visible.
       for (const part of ['.screen > :last-child', '.text', '.wrong'])
         this.renderRoot.querySelector(part)?.scrollIntoView({ block: 'nearest' });
     });
@@ -283,7 +286,7 @@ export class Lesson extends LitElement {
     </div>`;
   }
 
-  /** What the reader may choose now, or what the lesson waits for. */
+  /** Renders the user's current choices, or a message that says what the lesson is waiting for. */
   #now(now: LessonMoment): unknown {
     switch (now.kind) {
       case 'ready':
@@ -356,7 +359,7 @@ export class Lesson extends LitElement {
   }
 }
 
-/** The lesson before an update. */
+/** The previous value of the `lesson` property, from Lit's map of changed properties. */
 function formerIn(changed: Map<PropertyKey, unknown>): LessonView | null {
   return (changed.get('lesson') as LessonView | null | undefined) ?? null;
 }

@@ -31,7 +31,7 @@ function rememberLesson(name: string): void {
   try {
     localStorage.setItem(SEEN_KEY, JSON.stringify([...seen, name]));
   } catch {
-    // Without storage, the flag lasts until the page is closed.
+    // Storage is unavailable, so the lesson is marked as seen only until the page closes.
   }
 }
 
@@ -44,16 +44,16 @@ const BUTTON_LABELS = [text.begin, text.again, text.simulate].join('\n');
 
 const PAPER = 'https://raft.github.io/raft.pdf';
 
-/** Teaches consensus by breaking it: lessons on the running cluster. */
+/** The panel that lists and plays lessons, which teach consensus by injecting faults into the running cluster. */
 @customElement('tabraft-lessons')
 export class Lessons extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
-  /** How a class has answered the last question. Null: there is no class. */
+  /** The number of students who chose each option of the last question, or null if there is no class. */
   @property({ attribute: false }) tally: readonly number[] | null = null;
   @state() private seen: readonly string[] = [];
   /** A finished lesson that the reader has closed. */
   @state() private closed: LessonView | null = null;
-  /** Whether the user started the lesson from this list. That button is gone, so the lesson should take focus. */
+  /** True if the user started the lesson from this list. The lesson then takes focus, because it replaces the list. */
   #isFollowed = false;
 
   static override readonly styles = [

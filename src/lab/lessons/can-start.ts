@@ -3,7 +3,7 @@ import { LESSON_VOTERS } from './common/catalog.ts';
 import { isOfLesson } from '../model/rule-prefix.ts';
 import * as text from './texts/lessons/hindrance.ts';
 
-/** Why no lesson can begin now. Null: one can. */
+/** Returns the reason why a lesson cannot start now, or null if it can. */
 export function whyCannotStart({ phase, status, nodes, rules, test }: PageView): string | null {
   const voters = status.members.filter(({ kind }) => kind === 'voter').map(({ name }) => name);
   if (phase === 'starting' || phase === 'joining' || hasEnded(phase)) return text.noCluster;

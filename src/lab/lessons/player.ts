@@ -19,14 +19,14 @@ export interface LessonsDeps {
 
 /** Plays lessons in this page, one at a time. */
 export class LessonPlayer {
-  /** The last lesson, running or over. */
+  /** The most recent lesson, whether running or finished. */
   view: LessonView | null = null;
   #run: LessonRun | null = null;
   #isBusy = false;
 
   constructor(private readonly deps: LessonsDeps) {}
 
-  /** Other tabs clear the lesson's rules too, but only this one knows which nodes it has stopped. */
+  /** Heals the lesson's faults on unload. Other tabs could clear its rules, but don't know which nodes it stopped. */
   readonly onPageHide = (): void => void this.#run?.stage.heal();
 
   get running(): string | null {
@@ -49,7 +49,7 @@ export class LessonPlayer {
     }
   }
 
-  /** Clears the fault rules of a lesson whose tab closed in the middle. Otherwise they would stay for ever. */
+  /** Clears the fault rules left by a lesson whose tab closed while it ran. Nothing else would remove them. */
   async heal(): Promise<void> {
     const ids = this.deps.ruleIds().filter((id) => isOfLesson({ id }));
     if (ids.length > 0 && this.#run === null) await this.deps.stage.port.clearRules(ids);
@@ -70,7 +70,6 @@ export class LessonPlayer {
   }
 
   async #play(name: string): Promise<void> {
-    // Load the code of the lessons only now.
     const { findScript, whyCannotStart, LessonRun } = await import('./play.ts');
     const script = findScript(name);
     const [other] = this.deps.testers();

@@ -3,7 +3,7 @@ import type { LessonView, Picture, StageDetails } from '../model/view.ts';
 
 /** One sentence of a lesson. */
 export interface Screen {
-  /** Its step, counted from 1. */
+  /** The number of the step that the sentence belongs to, counted from 1. */
   readonly step: number;
   /** `told`: before the step is played. `seen`: after it. `over`: the lesson has ended. */
   readonly kind: 'told' | 'seen' | 'over';

@@ -27,13 +27,13 @@ export interface Take {
   readonly violated: string | null;
 }
 
-/** Runs the story on the simulator, and returns a take for each step. `mutant`: the rule that is off. */
+/** Simulates the story, and returns a recording of each step. `mutant` names the rule to disable, if any. */
 export async function record(story: Story, mutant: string | null): Promise<Take[]> {
   const takes: Take[] = [];
   let stage = new Stage(story[0].from, mutant);
   for (const step of story) {
     if (step.from !== undefined && step !== story[0]) {
-      // A world cannot be copied, so a branch replays the steps that lead to it.
+      // A simulation cannot be cloned, so to branch from an earlier step, replay the steps leading up to it.
       const { cluster, steps } = pathTo(story, step);
       stage = new Stage(cluster, mutant);
       for (const earlier of steps) await stage.play(earlier);

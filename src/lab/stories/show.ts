@@ -5,12 +5,12 @@ import type { Story, StoryWords } from './common/story.ts';
 const SLOWNESS = 5;
 /** Time to start reading the sentence before the animation begins. */
 const LEAD_MS = 1200;
-/** About 170 words a minute. */
+/** The reading time per character, which corresponds to about 170 words a minute. */
 const MS_PER_CHARACTER = 60;
 /** The minimum pause at the end of a step. */
 const LEAST_HOLD_MS = 2000;
 
-/** What one side shows now. */
+/** The current frame of one side of a story (with the rule on or off). */
 export interface StoryScene {
   readonly frame: Frame;
   /** The simulated time, which may be between two frames. */
@@ -79,7 +79,7 @@ export class Show {
     this.pass(0);
   }
 
-  /** Stops at the end of the previous step. The first step goes back to its beginning. */
+  /** Pauses at the end of the previous step, or at the start of the story if this is the first step. */
   back(): void {
     const isFirst = this.step === 0;
     this.#begin(Math.max(0, this.step - 1));

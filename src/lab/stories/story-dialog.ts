@@ -23,14 +23,14 @@ const KEYS: Readonly<Partial<Record<string, 'next' | 'back' | 'toggle'>>> = {
   ' ': 'toggle',
 };
 
-/** What the reader has chosen at the end of the opening story. */
+/** The option that the user chose at the end of the opening story. */
 export type StoryChoice = 'lessons' | 'tab';
 
 /** Plays a story in the whole window. Sends `close` when the reader leaves it. */
 @customElement('tabraft-story')
 export class StoryDialog extends LitElement {
   @property({ attribute: false }) name = '';
-  /** This tab runs a real node, so another tab would join its cluster. */
+  /** True if this tab runs a real node, so that another tab could join its cluster. */
   @property({ attribute: false }) hasNode = true;
   choice: StoryChoice | null = null;
   @state() private show: Show | null = null;
@@ -113,7 +113,7 @@ export class StoryDialog extends LitElement {
       </footer>`;
   }
 
-  /** `side` is null for the only side of a story. */
+  /** Renders the run with the rule on or off. `side` is null if the story has only one run. */
   #side(show: Show, { frame, at, take }: StoryScene, side: 'on' | 'off' | null): unknown {
     const caption = side !== null && show.hasSettled ? show.words[side] : undefined;
     return html`<div class="side ${side ?? ''}">

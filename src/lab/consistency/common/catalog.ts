@@ -5,7 +5,7 @@ export interface TestDescription {
   /** A description of the test for the user. */
   readonly about: string;
   readonly algorithms: readonly Algorithm[];
-  /** How many voters it needs. */
+  /** The minimum number of voters that the test needs. */
   readonly voters: number;
 }
 
@@ -53,7 +53,10 @@ export const SCENARIOS = [
   },
 ] as const;
 
-/** In the order that `tabraft client` runs them. Their code is in `runs.ts`, so that the page need not load it. */
+/**
+ * All tests, in the order that `tabraft client` runs them. Their implementations are kept separately in `runs.ts`, so
+ * that the page can list the tests without loading them.
+ */
 export const TESTS = [
   {
     name: 'read-after-write',
@@ -97,7 +100,7 @@ export const TESTS = [
 
 export type TestName = (typeof TESTS)[number]['name'];
 
-/** Returns an error message if there is no such test for this algorithm. */
+/** Looks up a test by name. Returns an error message if it does not exist or does not support the algorithm. */
 export function findTest(name: string, algorithm: string): (TestDescription & { name: TestName }) | string {
   const test = TESTS.find((candidate) => candidate.name === name);
   if (test === undefined)

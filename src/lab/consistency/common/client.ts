@@ -21,14 +21,14 @@ export interface RetryPolicy {
 export const DEFAULT_RETRY_POLICY: RetryPolicy = { attemptMs: 2000, totalMs: 30_000, backoffMs: [20, 500] };
 
 export interface TestClientParts {
-  /** The name of its process in the history. */
+  /** The client's process name in the history. */
   readonly name: string;
   readonly algorithm: Algorithm;
   readonly cluster: ClusterUnderTest;
   readonly random: Random;
   /** The members that the client may use. It picks one per attempt, and avoids those that failed recently. */
   members(): readonly string[];
-  /** Where the client records its operations. Null: nowhere. */
+  /** The history in which the client records its operations, or null to disable recording. */
   readonly history: HistoryEvent[] | null;
   /** Collects the recorded writes whose outcome is unknown. */
   readonly openWrites?: OpenWrite[];
@@ -73,7 +73,7 @@ export class TestClient {
     this.#retryPolicy = { ...this.#retryPolicy, attemptMs };
   }
 
-  /** For Raft only. Opens the session before the first write, with the default timeouts. False: that failed. */
+  /** Opens the Raft session ahead of the first write, using the default timeouts. Returns false on failure. */
   async connect(): Promise<boolean> {
     this.#session ??= await this.#openSession(DEFAULT_RETRY_POLICY);
     return this.#session !== null;
@@ -101,7 +101,7 @@ export class TestClient {
     );
   }
 
-  /** For Raft only. `failed` with the code `assertion`: the key had another value. */
+  /** Compare-and-swap, for Raft only. Fails with the code `assertion` if the key's value is not `expected`. */
   async cas(key: string, expected: string | null, value: string | null): Promise<WriteResult> {
     return this.#write({ f: 'cas', key, value: [expected, value] }, async (attempts) =>
       this.#transact(
@@ -133,7 +133,7 @@ export class TestClient {
     return this.#ended(result);
   }
 
-  /** For Raft only. Not recorded, because a history is about single keys. */
+  /** Runs a transaction, for Raft only. It is not recorded, because this client's history covers only single keys. */
   async transact(instructions: readonly LabInstruction[]): Promise<WriteResult> {
     return this.#ended(await this.#transact(instructions));
   }
@@ -172,8 +172,8 @@ export class TestClient {
   }
 
   /**
-   * Registers have no sessions. A retry would get a second, later tag, and might overwrite what came in between. So
-   * the client retries only attempts that certainly did not happen.
+   * Writes an ABD register, retrying only attempts that definitely failed. ABD has no sessions to deduplicate retries,
+   * so a repeated write would get a later tag and could overwrite another client's intervening write.
    */
   async #writeRegister(key: string, value: string | null, { tries }: Attempts): Promise<WriteResult> {
     return this.#try<WriteResult>(false, ({ abd }, timeoutMs) => abd.put(key, value, { timeoutMs }), tries);
@@ -205,7 +205,8 @@ export class TestClient {
         signal.aborted ||
         performance.now() + pauseMs >= deadline;
       if (isOver) {
-        // An assertion failure is definitive, because the session returns the same result for every attempt.
+        // If an earlier attempt may have succeeded, report `unknown` instead of `failed`. An assertion failure is the
+        // exception: the session returns the same result for every attempt, so none of them succeeded.
         const isDoubtful = isUncertain && failure.outcome === 'failed' && failure.code !== 'assertion';
         if (!isDoubtful) return failure;
         return {

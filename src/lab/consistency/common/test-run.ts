@@ -34,7 +34,7 @@ export class PropertyViolated extends TestFailure {
 /** The cluster did not recover in time. This fails the test only if there were no external faults. */
 export class Overdue extends Error {}
 
-/** The test could not do its job. */
+/** The test could not reach a verdict. */
 export class Inconclusive extends Error {}
 
 /** The test was cancelled. */
@@ -45,29 +45,29 @@ export interface TestOptions {
   readonly seed: number;
   /** How long the nemesis injects faults. */
   readonly durationMs: number;
-  /** For the nemesis: the kinds of faults. Empty: all that are possible here. */
+  /** The kinds of faults that the nemesis injects. An empty list selects all supported kinds. */
   readonly faults: readonly string[];
 }
 
 export interface TestProgress {
-  /** From 0 to 1. */
+  /** The test's progress, from 0 to 1. */
   readonly fraction: number;
   readonly text: string;
 }
 
 export interface TestRunDeps {
   readonly port: ClusterPort;
-  /** What `port.act` can do. */
+  /** The actions that `port.act` supports. */
   readonly actions: readonly MemberAction[];
   readonly random: Random;
   readonly signal: AbortSignal;
   onStep(text: string): void;
   onProgress(progress: TestProgress): void;
-  /** Absent: only the test can cause faults in this cluster. */
+  /** Returns the cluster's current state and fault rules. Omitted if only the test can cause faults. */
   condition?(): Promise<ClusterCondition>;
-  /** Absent: the cluster has no traces. */
+  /** Omitted if the cluster does not record traces. */
   readonly traces?: TraceMonitor;
-  /** Opens another tab and promotes it. Returns the function that removes it again. Absent: the test cannot open tabs. */
+  /** Opens a tab, promotes it to voter, and returns a function that removes it. Omitted if tabs cannot be opened. */
   addVoter?(): Promise<Undo>;
   onFault?(kind: string, member: string): void;
   onRepaired?(): void;
@@ -96,7 +96,10 @@ export class TestRun {
   sideFailure: TestFailure | null = null;
   readonly #clients: TestClient[] = [];
   readonly #keys = new Set<string>();
-  /** Part of all keys, so that a run never reads what another run wrote. `scriptOf` needs its leading digit. */
+  /**
+   * A random string included in every key, so that a run never reads another run's writes. It must start with a digit
+   * for `scriptOf` to recognize the keys.
+   */
   readonly #tag = Math.floor(Math.random() * 10 * 36 ** 5)
     .toString(36)
     .padStart(6, '0');
@@ -157,7 +160,7 @@ export class TestRun {
     return key;
   }
 
-  /** A client that may ask any open member, or only the named ones. */
+  /** Creates a client that sends requests to the members in `options.at`, or by default to any open member. */
   client(
     name: string,
     options: { at?: readonly string[]; isRecorded?: boolean; retryPolicy?: Partial<RetryPolicy> } = {},
@@ -289,11 +292,9 @@ export class TestRun {
     await this.deps.port.act(action, member);
   }
 
-  /**
-   * Removes a member through another one. Waits for other configuration changes, for example of a tab that joins.
-   */
+  /** Asks another voter to remove the member. Retries while a different configuration change is in progress. */
   async removeMember(name: string): Promise<WriteResult> {
-    // Choose the member once: the number of attempts must not change what the seed chooses next.
+    // Pick the voter outside the loop, so that the number of retries does not affect later seeded random choices.
     const { raft } = this.cluster.member(this.pick(this.voters.filter((other) => other !== name)));
     const deadline = performance.now() + SETTLE_TIMEOUT_MS;
     for (;;) {
@@ -304,7 +305,7 @@ export class TestRun {
     }
   }
 
-  /** `undo` runs when the test cleans up, however it has ended. */
+  /** Registers `undo` to run during cleanup, regardless of the test's outcome. */
   onEnd(undo: Undo): void {
     this.#atEnd.push(undo);
   }
@@ -330,7 +331,7 @@ export class TestRun {
     await this.repair();
   }
 
-  /** The test is inconclusive if the user has cleared one of its rules. */
+  /** Ends the test as inconclusive if the user has cleared one of the test's fault rules. */
   async needRules(claim = 'A fault rule was cleared while the test needed it.'): Promise<void> {
     const ids = this.#rules;
     const inForce = (await this.deps.condition?.())?.rules.map(({ id }) => id) ?? ids;

@@ -1,4 +1,4 @@
-/** All sleepers of a signal share one listener, because Node warns of more than ten. */
+/** Pending sleeps on a signal share one abort listener, because Node warns if a signal has more than ten. */
 const sleepersBySignal = new WeakMap<AbortSignal, Set<() => void>>();
 
 /** Resolves after `delayMs`, or at once when `signal` is aborted. */

@@ -8,11 +8,14 @@ import { mergeByCausality } from '../../../instruments/trace/merging/merge.ts';
 import type { TestViolation, TracePage } from '../../model/api.ts';
 
 export interface TraceMonitorOptions {
-  /** The member's events after number `after`. Null: its tab does not respond, its node has stopped, or tracing is off. */
+  /**
+   * Fetches the member's events with sequence numbers above `after`. Returns null if its tab does not respond, its node
+   * has stopped, or tracing is off.
+   */
   readonly page: (member: string, after: number) => Promise<TracePage | null>;
-  /** `now`: skip the events that a member has recorded before it is first read. */
+  /** With `now`, the monitor skips the events that a member recorded before the first read of its trace. */
   readonly from: 'start' | 'now';
-  /** Gets the events as they are read, as JSON lines. */
+  /** Called with each batch of events that is read, as JSON lines. */
   readonly onLines?: (member: string, lines: string) => void;
 }
 
@@ -26,7 +29,10 @@ export class TraceMonitor {
   readonly #violations = new Map<string, TestViolation>();
   /** The last event that was read from each member's tab. */
   readonly #cursors = new Map<string, number>();
-  /** The last event that was checked. A wiped tab has its old name for a moment, so its events can arrive twice. */
+  /**
+   * The sequence number of the last event checked for each member, used to skip duplicates. A wiped tab briefly keeps
+   * its old name, so its events can arrive twice.
+   */
   readonly #checkedSeqs = new Map<MemberId, number>();
   readonly #listeners = new Set<(event: TraceEvent) => void>();
   #reading: Promise<unknown> = Promise.resolve();
@@ -89,7 +95,7 @@ export class TraceMonitor {
 
   #checkAll(streams: ReadonlyMap<MemberId, readonly TraceEvent[]>): void {
     const iterators = new Map([...streams].map(([node, events]) => [node, events.values()]));
-    // Misordering events across nodes can hide a violation, but cannot cause a false one.
+    // Ordering contradictions are safe to ignore: a wrong order can hide a violation, but cannot cause a false one.
     const merged = mergeByCausality(iterators, {
       timeOf: ({ time }) => time,
       onContradiction: () => undefined,

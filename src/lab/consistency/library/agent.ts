@@ -4,7 +4,7 @@ import type { ReadResult } from '../../model/api.ts';
 /** Unused locks and watches expire, so that an abandoned test does not leak them. */
 const LOCK_IDLE_MS = 8000;
 const WATCH_IDLE_MS = 120_000;
-/** The size of a message between pages is limited. */
+/** The maximum number of watch batches per response, because messages between pages have a size limit. */
 const MAX_BATCHES = 50;
 
 /** A lock request or a watch. It ends when the test does not use it for a while. */
@@ -29,7 +29,7 @@ class Subscription {
   }
 }
 
-/** What a test can make a tab do. Each function gets the timeout first. The test chooses the ids. */
+/** The calls that a test can make in a tab. Each takes a timeout first. The test assigns the lock and watch ids. */
 function callsOf(cluster: Shared) {
   const subscriptions = new Map<string, Subscription>();
   const subscribe = (id: string, idleMs: number): Subscription => {
@@ -47,7 +47,7 @@ function callsOf(cluster: Shared) {
     transact: (timeoutMs: number, transaction: Transaction<string>) =>
       cluster.transact(transaction, { timeoutMs }),
 
-    /** Resolves with the token. Null: the lock was not granted in time. */
+    /** Resolves with the lock's fencing token, or with null if the lock was not granted in time. */
     acquire: (timeoutMs: number, id: string, name: string, mode: Lock['mode']) =>
       new Promise<number | null>((resolve) => {
         const request = subscribe(id, timeoutMs);
@@ -67,7 +67,7 @@ function callsOf(cluster: Shared) {
       request?.endIn(LOCK_IDLE_MS);
       return request?.lock?.signal.aborted === false;
     },
-    /** Ends a request or a watch. Resolves with whether it held a lock until now. */
+    /** Ends a lock request or a watch. Resolves with true if it was still holding a lock. */
     end: async (_timeoutMs: number, id: string) => {
       const subscription = subscriptions.get(id);
       const wasHeld = subscription?.lock?.signal.aborted === false;
@@ -85,7 +85,10 @@ function callsOf(cluster: Shared) {
       watch.done = read().catch(() => watch.end()); // the test starts another one
       return true;
     },
-    /** Returns the batches after the first `received`, so retrying is safe. Null if the watch does not exist. */
+    /**
+     * Acknowledges the first `received` batches and returns the next ones, which are kept in case the call is retried.
+     * Returns null if the watch does not exist.
+     */
     take: (_timeoutMs: number, id: string, received: number) => {
       const watch = subscriptions.get(id);
       if (watch === undefined) return null;

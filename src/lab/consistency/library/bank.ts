@@ -6,7 +6,7 @@ const ACCOUNTS = 4;
 const FIRST_BALANCE = 100;
 export const TOTAL = ACCOUNTS * FIRST_BALANCE;
 
-/** A value is a balance, followed by a name that makes it unique. */
+/** Parses an account's value, which consists of the balance and a suffix that makes the value unique. */
 export const balanceOf = (value: string): number => Number.parseInt(value);
 
 export function describeChanges(changes: readonly Pick<KeyChange<string>, 'key' | 'value'>[]): string {

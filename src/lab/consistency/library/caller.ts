@@ -15,7 +15,10 @@ const TIMEOUT_MS = 2000;
 /** One client of the library. It calls the agents of tabs, and never retries: the library does that. */
 export class Caller {
   readonly recorder: Recorder;
-  /** Records releases as a separate process, because a lock may be lost before its grant arrives. */
+  /**
+   * Records releases under a separate process name. A lock may be lost before its grant arrives, and the operations of
+   * one process must not overlap.
+   */
   readonly releases: Recorder;
   #names = 0;
 

@@ -41,7 +41,7 @@ export async function holdLock(caller: Caller, holding: Holding): Promise<boolea
     return true;
   };
   while (!holding.isDone(performance.now() - grantedAt) && (await isHeld('holds'))) await run.nap(PROBE_MS);
-  // A write with an unknown outcome may still be applied under the lock, so the release is then left open-ended.
+  // If the write's outcome is unknown, it may still be applied under the lock, so record `lose` instead of `release`.
   const isReleased = (await isHeld('end')) && written.outcome !== 'unknown';
   const ending = { f: isReleased ? 'release' : 'lose', key: name, value: token } as const;
   releases.record('invoke', ending, {}, heldAt);

@@ -14,7 +14,7 @@ const THINK_MS = 250;
 const WATCH_POLL_MS = 600;
 /** Most holders keep a lock briefly. The others keep it through a fault or two. */
 const HOLD_MS = { short: [0, 400], long: [3000, 12_000] } as const;
-/** Several times as long as a killed tab's lease plus an election. */
+/** The recovery timeout: several times as long as it takes to expire a killed tab's lease and elect a leader. */
 const RECOVERY_MS = 60_000;
 
 /** Clients that make the calls of an app: single keys, transactions, watches and locks. */
@@ -46,7 +46,7 @@ export class LibraryWorkload {
     return this.#history;
   }
 
-  /** Rejects if a watch has broken its guarantees. */
+  /** Stops the clients and merges their history into the run's. Rejects if a watch has broken its guarantees. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await Promise.allSettled(this.#loops);
@@ -85,7 +85,7 @@ export class LibraryWorkload {
     run.step(
       `library calls: ${plural(transfers, 'transaction')}, ${plural(grants, 'lock')}, ${plural(batches, 'watch batch', 'watch batches')}`,
     );
-    // A custom selection of faults may prevent all progress.
+    // Require progress only with the default faults, because a custom selection may prevent all progress.
     if (run.options.faults.length === 0)
       this.run.need(transfers > 0 && grants > 0, 'no transaction or no lock succeeded during the faults');
   }

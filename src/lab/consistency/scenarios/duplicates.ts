@@ -2,10 +2,13 @@ import { TRACE_INVARIANTS } from '../../../instruments/check/traces/trace-invari
 import { PropertyViolated, type TestRun } from '../common/test-run.ts';
 import { MAX_CAMPAIGNS, scenario, type Roles, type Scenario } from './scenario.ts';
 
-/** Among three voters, a candidate and one other voter are a majority, so counting that vote twice changes nothing. */
+/**
+ * The number of voters needed to test duplicated votes. With only three, a candidate and one supporter are already a
+ * majority, so counting that vote twice would change nothing.
+ */
 const VOTERS_FOR_A_MINORITY = 4;
 
-/** The network may delay and duplicate messages (§2). */
+/** Checks that Raft tolerates delayed and duplicated messages (§2). */
 export async function duplicatedReplies(run: TestRun): Promise<void> {
   if (run.voters.length < VOTERS_FOR_A_MINORITY) await run.addVoter();
   await scenario(async (stage, roles) => {
@@ -28,7 +31,7 @@ async function lateHeartbeat(stage: Scenario, { leader, rival }: Roles): Promise
   );
   const heal = await stage.fault('drop', ['heartbeat'], { to: rival });
   const index = await stage.write(leader);
-  // Without heartbeats, only the next append is certain to carry the commit index.
+  // Heartbeats are being dropped, so write again to send the new commit index in an append request.
   await stage.write(leader);
   await stage.untilCommitted([rival], index);
   await release();
@@ -64,11 +67,11 @@ async function duplicatedVotes(stage: Scenario, { rival, others }: Roles): Promi
     stage.need(attempt < MAX_CAMPAIGNS, `${attempt} elections of ${rival} timed out`);
   run.step(`${rival} received the vote of ${supporters.join(', ')} twice, and was not elected`);
   await heal();
-  // The last voter may be the extra tab, which closes next.
+  // Elect any voter but the last, which may be the tab that this test added and is about to close.
   await stage.elect(run.pick(run.voters.slice(0, -1)));
 }
 
-/** False: the election timed out before all duplicates had arrived. */
+/** Runs an election that the candidate must not win. Returns false if it times out before all duplicates arrive. */
 async function campaignInMinority(
   stage: Scenario,
   candidate: string,

@@ -1,15 +1,15 @@
 import type { Roles, Scenario } from './scenario.ts';
 
-/** §5.2: a second candidate requests votes in a term that has a winner. Its log is as good as the voters' logs. */
+/** §5.2: a second candidate, whose log is up to date, requests votes in a term that already has a winner. */
 export async function competingCandidates(stage: Scenario, { leader, rival, others }: Roles): Promise<void> {
   const { run, log } = stage;
   const winner = run.pick(others);
   const voters = [leader, ...others.filter((voter) => voter !== winner)];
   await stage.fault('drop', 'all', { to: rival });
-  // If the voters had the winner's first entry, they would reject the rival because of its log alone (§5.4.1).
+  // Drop the winner's first entry. Otherwise the voters would reject the rival just for its older log (§5.4.1).
   await stage.fault('drop', ['appendRequest']);
   const term = await stage.elect(winner, voters);
-  // The winner may have needed more than one term.
+  // The winner may have needed several elections, so nominate the rival until it reaches the same term.
   let rivalTerm = 0;
   while (rivalTerm < term) rivalTerm = (await stage.nominate(rival)).term;
   await stage.until(`the vote request of ${rival} to arrive`, () =>

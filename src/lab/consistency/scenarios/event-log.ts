@@ -46,7 +46,10 @@ export class ScenarioLog {
     return this.of(member, 'commit').at(-1)?.to ?? 0;
   }
 
-  /** A leader that was elected before the scenario has no `role` event in it. */
+  /**
+   * Uses the member's last `role` event. A leader elected before the scenario has no such event, and is recognized by
+   * its append requests instead.
+   */
   isLeader(member: string): boolean {
     const change = this.of(member, 'role').at(-1);
     if (change !== undefined) return change.role === 'leader';

@@ -1,11 +1,11 @@
 import { toBase64Url } from '../../../shared/base/base64url.ts';
 import type { Roles, Scenario } from './scenario.ts';
 
-/** Together they exceed a new leader's first append message, even if they are compressed. */
+/** Enough large entries that they do not all fit in a new leader's first append request, even when compressed. */
 const LARGE_ENTRIES = 4;
 const LARGE_ENTRY_BYTES = 45_000;
 
-/** §5.3: one entry of a new leader conflicts with the first of three uncommitted entries. All three must go. */
+/** §5.3: a new leader's entry conflicts with the first of three uncommitted entries. All three must be deleted. */
 export async function conflictingTails(stage: Scenario, { leader, rival }: Roles): Promise<void> {
   const { run, log } = stage;
   await stage.writeAlone(leader, 3);

@@ -19,12 +19,12 @@ type Links = Pick<FaultRule, 'from' | 'to'>;
 
 const STEP_TIMEOUT_MS = 20_000;
 const POLL_MS = 25;
-/** A candidate whose votes are slow times out and campaigns again, at most this often. */
+/** The maximum number of election attempts. A candidate campaigns again if it times out before its votes arrive. */
 export const MAX_CAMPAIGNS = 5;
-/** For an operation that a correct cluster cannot complete. */
+/** The retry policy for an operation that is expected to time out in a correct cluster. */
 const ONE_ATTEMPT = { attemptMs: 500, totalMs: 0 };
 
-/** Turns a script into a test. The script starts with equal logs, and the test ends with reads at all members. */
+/** Wraps a script as a test. All logs are identical when the script starts, and every member is read afterwards. */
 export function scenario(
   script: (stage: Scenario, roles: Roles) => Promise<void>,
 ): (run: TestRun) => Promise<void> {
@@ -137,7 +137,7 @@ export class Scenario {
     return resume;
   }
 
-  /** Makes the member a candidate. Returns its new term, and the number of that event. */
+  /** Makes the member a candidate. Returns its new term, and the trace sequence number of its first vote request. */
   async nominate(candidate: string): Promise<{ readonly term: number; readonly seq: number }> {
     await this.run.readTraces();
     const before = this.log.lastSeq(candidate);
@@ -209,8 +209,9 @@ export class Scenario {
   }
 
   /**
-   * The write must time out before the next step, or it would follow the next leader. However, a leader drops a large
-   * write that times out during its preload (docs/decisions/slow-networks.md), so slow links need a longer timeout.
+   * Makes the leader append a write, and waits for the write to time out so that it is not resent to the next leader. A
+   * large write that times out during its preload is never appended (docs/decisions/slow-networks.md), so on slow links
+   * this retries with longer timeouts.
    */
   async #append(client: TestClient, write: Write): Promise<void> {
     for (let timeoutMs = ONE_ATTEMPT.attemptMs; ; timeoutMs *= 2) {

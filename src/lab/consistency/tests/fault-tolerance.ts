@@ -1,7 +1,10 @@
 import type { TestRun } from '../common/test-run.ts';
 import { reasonOf, shown } from '../common/words.ts';
 
-/** Isolates each voter in turn. The others must continue, and it must read the latest value once it reconnects. */
+/**
+ * Isolates each voter in turn. The other voters must remain available, and the isolated voter must read the latest
+ * value once it reconnects.
+ */
 export async function faultTolerance(run: TestRun): Promise<void> {
   for (const [round, isolated] of run.voters.entries()) {
     await isolateOne(run, isolated);
@@ -23,7 +26,7 @@ async function isolateOne(run: TestRun, isolated: string): Promise<void> {
     run.need(written.outcome === 'ok', `${writer} could not write without ${isolated}: ${reasonOf(written)}`);
     for (const reader of rest) await expectMeanwhile(run, reader, key);
     run.step(`${writer} wrote a value, and ${rest.join(', ')} read it`);
-    // The isolated node may not answer at all. If it does, the checker judges the answer.
+    // Use a short timeout, because the isolated node need not respond. If it does, the checker verifies the value.
     const hasty = { attemptMs: 500, totalMs: 500 };
     const alone = await run.client(`reader at ${isolated}`, { at: [isolated], retryPolicy: hasty }).get(key);
     run.step(

@@ -19,12 +19,12 @@ const THINK_MS = 25;
  */
 const MAX_OVERTIME = 4;
 const MIN_LIMIT_PER_KIND_MS = 10_000;
-/** The required average over the whole run. A cluster that recovers between faults reaches it easily. */
+/** The minimum throughput, averaged over the run. A cluster that recovers between faults reaches it easily. */
 const MIN_COMPLETED_PER_SECOND = 100 / 3;
 /** The lower rate for a custom selection of faults, which may prevent almost all progress. */
 const MIN_UNDER_CHOSEN_FAULTS = 1;
 const RETURN_TIMEOUT_VOTERS = 3;
-/** A client gives up on a silent tab after this time. Its write is then unknown. */
+/** Short timeouts, so that clients move on from an unresponsive tab. A write that times out there is `unknown`. */
 const RETRY_POLICY = { attemptMs: 1000, totalMs: 6000 };
 
 /** Runs clients while injecting faults, and records their history. With Raft, some clients use the library's API. */
@@ -147,7 +147,7 @@ class Workload {
     this.#done = Promise.all(
       Array.from({ length: CLIENTS }, (_, number) => this.#work(`client ${number + 1}`)),
     );
-    // `stop` reports the error. Nothing awaits the promise before that.
+    // Prevent an unhandled rejection. `stop` awaits the promise later and reports the error.
     this.#done.catch(() => undefined);
   }
 
@@ -182,8 +182,8 @@ class Workload {
     const hasCas = this.run.options.algorithm === 'raft';
     if (hasCas && chance < 0.3) {
       const read = await client.get(key);
-      // Expects the current value, so that many comparisons succeed: only those reveal a transaction that was
-      // applied twice.
+      // Compare against the value just read, so that many swaps succeed. Only a successful swap can reveal that a
+      // transaction was applied twice.
       if (read.outcome === 'ok') await client.cas(key, read.value, value);
     } else if (chance < 0.6) {
       await client.get(key);

@@ -12,7 +12,7 @@ import { performanceFigures } from './performance.ts';
 import { readAfterWrite } from './read-after-write.ts';
 import { stateMachine } from './state-machine.ts';
 
-/** The code of each test. It throws if a claim does not hold. */
+/** The implementation of each test, which throws if one of its checks fails. */
 export const RUNS: Readonly<Record<TestName, (run: TestRun) => Promise<void>>> = {
   'read-after-write': readAfterWrite,
   'competing-candidates': scenario(competingCandidates),

@@ -103,7 +103,7 @@ class Sequence {
   }
 }
 
-/** 0, 1, 1, 2, 3, … */
+/** Returns the Fibonacci number at position `place` of the sequence 0, 1, 1, 2, 3, … */
 function fibonacci(place: number): string {
   let one = 0n;
   let next = 1n;

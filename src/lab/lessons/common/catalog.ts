@@ -8,16 +8,16 @@ export interface LessonDescription {
   /** A reference for further reading. */
   readonly source: string;
   readonly steps: number;
-  /** How long it takes to read and to watch. */
+  /** The estimated time to complete the lesson. */
   readonly minutes: number;
-  /** The second course is for people who know the first one. */
+  /** The course that the lesson belongs to. Course 2 builds on course 1. */
   readonly course: 1 | 2;
 }
 
-/** Each lesson is for this many voters. */
+/** The number of voters that every lesson requires. */
 export const LESSON_VOTERS = 3;
 
-/** Listed in the recommended order. Their code is in `scripts/`, so that the page need not load it. */
+/** All lessons, in the recommended order. Their scripts are in `scripts/`, so that they can be loaded on demand. */
 export const LESSONS = [
   {
     name: 'one-value',

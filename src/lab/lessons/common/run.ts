@@ -13,17 +13,17 @@ import * as text from '../texts/lessons/run.ts';
 /** The reader has left the lesson. */
 class Left extends Error {}
 
-/** Extra details for the stage. They are declared explicitly, because a lesson's text may be translated. */
+/** Extra details for the diagram to show. They cannot be inferred from a lesson's text, which may be translated. */
 interface WithDetails<T> {
-  /** The details that the step talks about before it is played. */
+  /** The details to show while the step is introduced. */
   readonly shows?: StageDetails;
-  /** The details that its result talks about. */
+  /** The details to show with the step's result. */
   readonly thenShows?: (found: T) => StageDetails;
 }
 
-/** One step: what is about to happen, and what was then seen. */
+/** One lesson step, consisting of an introduction, an action and a description of the result. */
 export interface LessonStep<T> extends WithDetails<T> {
-  /** Explains the step to somebody who has never seen it. */
+  /** The step's introduction, written for a beginner. */
   readonly tell: string;
   /** The label of the button that starts the step. */
   readonly button: string;
@@ -37,7 +37,7 @@ export interface Option {
   readonly label: string;
   /** Why this option is wrong. Absent for the expected answer; if that proves wrong, the actual result is shown. */
   readonly no?: string;
-  /** The details that `no` talks about. */
+  /** The details to show with the explanation in `no`. */
   readonly shows?: StageDetails;
 }
 
@@ -56,11 +56,11 @@ export type LessonScript = (run: LessonRun) => Promise<void>;
 interface Played<T> {
   readonly found: T;
   readonly span: TimelineSpan;
-  /** The cluster at the end. */
+  /** The cluster's state at the end of the step. */
   readonly picture: Picture;
 }
 
-/** What the reader may do now. */
+/** The user input that the lesson is waiting for, or null if it is not waiting for any. */
 type Awaited = { readonly kind: 'go-on' | 'answer'; readonly done: (option: number) => void } | null;
 
 /** One lesson, told step by step at the reader's pace. */
@@ -100,7 +100,7 @@ export class LessonRun {
       await script(this);
     })();
     try {
-      // The reader must be able to leave even if a step hangs.
+      // Race the script against the signal, so that the user can leave even if a step hangs.
       await Promise.race([playing, aborted(signal)]);
       return { end: 'done', text: text.thatWasIt };
     } catch (error) {

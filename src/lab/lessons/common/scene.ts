@@ -35,7 +35,7 @@ export interface Scene {
   readonly status: Status;
   readonly learners: number;
   readonly actors: readonly SceneMember[];
-  /** The counts since the tabs were opened, as the tabs last reported them. */
+  /** Each link's message counts since the tabs were opened, as last reported. */
   readonly links: readonly LinkCounters[];
 }
 
@@ -67,13 +67,13 @@ export function leaderIn({ actors }: Scene): SceneMember | null {
   return leaders.sort((a, b) => b.term - a.term)[0] ?? null;
 }
 
-/** Null: there is no such entry, or the node does not report terms that far back. */
+/** The term of the entry at `index`. Null if there is no such entry, or it is too old to be in the report. */
 export function termAt({ last, terms }: LogSummary, index: number): number | null {
   if (index > last) return null;
   return terms.findLast(([first]) => first <= index)?.[1] ?? null;
 }
 
-/** The index of the first entry that this node does not know to be committed. Null: there is none. */
+/** The index of the first entry that this node does not know to be committed, or null if there is none. */
 export function uncommitted({ log }: SceneMember): number | null {
   return log.last > log.commitIndex ? log.commitIndex + 1 : null;
 }

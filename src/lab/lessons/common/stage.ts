@@ -31,9 +31,9 @@ export interface Cast {
 
 export interface StageDeps {
   readonly port: ClusterPort;
-  /** The cluster's time. Absent: real time. */
+  /** The cluster's clock. Defaults to real time. */
   readonly clock?: Pick<Clock, 'now' | 'after'>;
-  /** Shows a call in the diagram. Absent: the cluster records all calls itself. */
+  /** Shows a call in the diagram. Omitted if the cluster records all calls itself. */
   readonly follow?: FollowCall;
   view(): PageView;
   /** Calls `listener` after every change to the view. Returns an unsubscribe function. */
@@ -45,7 +45,7 @@ export interface StageDeps {
     readonly valueBytes: number;
     readonly transactionInstructions: number;
   };
-  /** After this time, a learner takes the place of an unreachable voter. Null: never. */
+  /** The delay before a learner is promoted to replace an unreachable voter, or null if that is disabled. */
   readonly replaceVoterMs: number | null;
   /** Removes the lesson's time limit, because the cluster is not shared with other users. */
   readonly waitsForever?: true;
@@ -100,7 +100,7 @@ export class LessonStage {
     return sceneOf(view, timeOf(view));
   }
 
-  /** What the diagram shows now, without the messages. */
+  /** The cluster state that the diagram currently shows, without the messages. */
   get picture(): Picture {
     const { status, rules, nodes, live } = this.deps.view();
     return { status, rules, nodes, live: { ...live, events: [] } };
@@ -294,8 +294,8 @@ export class LessonStage {
   }
 
   /**
-   * After `heal`: waits until the cluster has recovered, and deletes the keys of the lesson. Resolves with what is
-   * still wrong.
+   * Waits until the cluster has recovered, and deletes the lesson's keys. Call this after `heal`. Resolves with
+   * descriptions of any remaining problems.
    */
   async restore(): Promise<string[]> {
     if (this.#cast === null) return [];
@@ -303,7 +303,7 @@ export class LessonStage {
       () => null,
       (error: unknown) => disorderIn(this.scene) ?? messageOf(error),
     );
-    // A majority is enough to delete keys.
+    // Delete the keys even if the cluster has not fully recovered, because that needs only a majority.
     const left = await this.#forgetKeys();
     return [
       ...(missing === null ? [] : [text.notInOrderYet(missing)]),
@@ -311,7 +311,7 @@ export class LessonStage {
     ];
   }
 
-  /** Resolves with the keys that are still there. */
+  /** Deletes the lesson's keys. Resolves with those that could not be deleted. */
   async #forgetKeys(): Promise<string[]> {
     const { raft, abd } = this.#keys;
     const options = { timeoutMs: CALL_MS };
@@ -342,13 +342,13 @@ export class LessonStage {
     const what = disks === LESSON_VOTERS ? text.allToHave : text.majorityToHave;
     return this.until(what, (scene) => {
       const held = holders(scene, index, term);
-      // A follower can learn of a commit before the leader does.
+      // Check the leader's commit index, because a follower can report a commit before the leader learns of it.
       const isCommitted = (leaderIn(scene)?.log.commitIndex ?? 0) >= index;
       return isCommitted && held.length >= disks ? { index, term, held } : null;
     });
   }
 
-  /** One entry sets the key to each of the values. Only the last one stays. */
+  /** Sets the key to each of the values in turn, in a single log entry, so only the last value remains. */
   async #write(
     at: string,
     name: string,
@@ -426,7 +426,7 @@ export class LessonStage {
       throw error;
     })) as R;
     onResult?.(result);
-    // The call never reached a node, so its result says nothing about an algorithm.
+    // End the lesson if the call never reached a node, because that failure demonstrates nothing about the algorithm.
     if (result.outcome === 'failed' && result.code === 'unreachable')
       throw new NotSeen(text.notThere(at, result.reason));
     return { ...result, ms: this.clock.now() - begun };

@@ -18,7 +18,7 @@ const ALONE_MS = 1000;
 /** How many reports of the leader must show that nothing has changed. */
 const STILL_TOLD = 6;
 
-/** The three servers by their names in the paper, S1, S2 and S5, and the entry in question. */
+/** The members that play S1, S2 and S5 in the paper's figure, and the entry that S1 writes while isolated. */
 interface Plot {
   readonly s1: string;
   readonly s2: string;
@@ -37,7 +37,7 @@ interface Plot {
 export async function figure8(run: LessonRun): Promise<void> {
   const { stage } = run;
   const { self } = stage.cast;
-  // This tab must lead, because the large write is made here: it would not fit into a message between pages.
+  // Make this tab the leader, because the large write must be local: it does not fit into a message between pages.
   await stage.handOver(self);
   const { index, term } = await writeAlone(run);
   const plot = await electAnother(run, index, term);

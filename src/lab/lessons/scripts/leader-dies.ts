@@ -5,7 +5,7 @@ import * as text from '../texts/lessons/scripts/leader-dies.ts';
 interface Election {
   readonly name: string;
   readonly term: number;
-  /** The other members that voted for it. */
+  /** The other members that voted for the new leader. */
   readonly voters: readonly string[];
 }
 

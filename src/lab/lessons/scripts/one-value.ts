@@ -11,7 +11,7 @@ const KEY = 'colour';
 export async function oneValue(run: LessonRun): Promise<void> {
   const { stage } = run;
   const { self, leader, followers } = stage.cast;
-  // The reader's own tab stays connected.
+  // Pick a follower in another tab to disconnect, so that the user's own tab stays connected.
   const away = self === leader ? followers[1] : followers.find((name) => name !== self);
   if (away === undefined) throw new Error('There is a follower in another tab.');
   await run.step({

@@ -9,7 +9,7 @@ import * as text from '../texts/lessons/scripts/raft-and-abd.ts';
 
 const KEY = 'x';
 const ALONE_MS = 1500;
-/** People do not notice a smaller difference. */
+/** Two durations that differ by less than this are treated as equal, because users would not notice. */
 const SAME_MS = 100;
 
 interface Both {

@@ -6,7 +6,7 @@ import { shownRead } from '../texts/lessons/words.ts';
 import * as text from '../texts/lessons/scripts/stale-read.ts';
 
 const KEY = 'colour';
-/** Long enough to watch how one of the reads waits. */
+/** A pause that is long enough for the user to see that one of the reads is blocked. */
 const WAIT_MS = 1000;
 
 type Read = ReadResult & { readonly ms: number };

@@ -19,7 +19,7 @@ interface Writes {
   /** The write at the old leader. */
   readonly alone: WriteResult;
   readonly index: number;
-  /** The members that have its entry. */
+  /** The members that have the old leader's entry. */
   readonly held: readonly string[];
   /** The write at the new leader. */
   readonly won: { readonly index: number; readonly term: number; readonly held: readonly string[] };
@@ -71,7 +71,7 @@ function leaderAfter({ actors }: Scene, before: number): Leader | null {
   return leader === undefined ? null : { name: leader.name, term: leader.term };
 }
 
-/** Pauses the old leader after a new one is elected. If it is still a leader, there were two at the same time. */
+/** Pauses the old leader after a new one is elected, and checks that it still considers itself the leader. */
 async function standStill({ stage }: LessonRun, old: Leader): Promise<void> {
   await stage.pause(old.name);
   const { now } = stage.scene;

@@ -4,26 +4,26 @@ import type { Act } from '../../../sim/steered/script.ts';
 import type { SteeredRun } from '../../../sim/steered/steered-run.ts';
 
 /**
- * A fault, a timeout or a client's call. A number is a wait in virtual milliseconds. No cue looks at the state of a node,
- * so only the rule can make two runs differ.
+ * One action in a story: a fault, a timeout, a client call, or a wait in virtual milliseconds. Cues never depend on
+ * node state, so any difference between a story's two runs is caused by the disabled safety rule.
  */
 export type Cue = number | ((run: SteeredRun) => Promise<void>);
 
 /** The duration of a disk write. All waits in the stories derive from this and the message delay of 100 ms. */
 export const DISK_MS = 20;
-/** From a timeout until the candidate has won, but before any follower has its no-op. */
+/** The time from an election timeout until the candidate has won, but no follower has its no-op yet. */
 export const VOTES_MS = 300;
-/** From a timeout until all followers know that the new leader's no-op is committed. */
+/** The time from an election timeout until all followers know that the new leader's no-op is committed. */
 export const ELECTION_MS = 700;
-/** From a write until the leader has committed it, but no follower knows that. */
+/** The time from a write until the leader has committed it, but no follower has learned of the commit. */
 export const COMMIT_MS = 250;
-/** From a call until it is answered, and the followers know of its commit. */
+/** The time from a call until the client has its response and the followers have learned of the commit. */
 export const CALL_MS = 450;
 /** Long enough for a node to receive a heartbeat, repair its log and finish its calls. */
 export const REPAIR_MS = 1100;
 /** Long enough to see a crash or a restart. */
 export const GLANCE_MS = 150;
-/** Longer than any story. */
+/** A duration longer than any story, for timeouts and disk writes that must never finish. */
 const NEVER_MS = 60_000;
 
 type Fault = Omit<FaultRule, 'id'>;
@@ -51,7 +51,7 @@ export function network(...faults: (Fault | Fault[])[]): Cue {
   };
 }
 
-/** Each letter of a group is a member: `cut('AB', 'C')`. */
+/** Drops all messages between two groups. Each letter names a member, as in `cut('AB', 'C')`. */
 export function cut(group: string, others: string): Fault[] {
   return [drop(group, others), drop(others, group)];
 }
@@ -60,7 +60,7 @@ export function drop(from: string, to: string, ...messages: string[]): Fault {
   return { kind: 'drop', from: from.split(''), to: to.split(''), ...(messages.length > 0 && { messages }) };
 }
 
-/** Loses the messages of a member that are in flight. A crash alone would let them arrive. */
+/** Drops a member's in-flight messages, which would still be delivered if it only crashed. */
 export function loseMessagesOf(name: string): Cue {
   return async (run) => {
     const sender = nodeOf(run, name).id;

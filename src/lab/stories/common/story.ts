@@ -21,7 +21,7 @@ export interface StoryCluster {
 
 export interface StoryStep {
   readonly words: StoryWords;
-  /** Both sides get the same cues at the same virtual times. */
+  /** The step's actions. They run at the same virtual times with the rule on and with it off. */
   readonly cues: readonly Cue[];
   /** Where the step starts: in a new cluster, or after an earlier step. Defaults to the previous step. */
   readonly from?: StoryCluster | StoryStep;

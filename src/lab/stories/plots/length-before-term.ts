@@ -15,8 +15,8 @@ import type { Story } from '../common/story.ts';
 import * as text from '../texts/plots/length-before-term.ts';
 
 /**
- * C must not learn of the commit: a follower refuses entries that contradict what it knows to be committed. B gets the
- * write as a candidate, so that its no-op and the write share one append.
+ * C must not learn of the commit, because a follower rejects entries that conflict with those it knows are committed. B
+ * receives the write while still a candidate, so that it sends its no-op and the write in one append.
  */
 export const lengthBeforeTerm: Story = [
   {

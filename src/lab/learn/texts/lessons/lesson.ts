@@ -22,7 +22,7 @@ export function nextLesson(title: string): string {
   return `Next: ${title}`;
 }
 
-/** How many have chosen each option. */
+/** Lists how many students chose each option. */
 export function tally(options: readonly string[], counts: readonly number[]): string {
   return `Class answers: ${options.map((option, at) => `${option} ${counts[at] ?? 0}`).join(' · ')}`;
 }

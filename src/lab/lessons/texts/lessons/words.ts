@@ -16,21 +16,21 @@ export function shownRead(result: ReadResult): string {
   return result.value === null ? 'nothing' : `“${result.value}”`;
 }
 
-/** A shorter sentence, such as “Right.”, is shown with the next one. */
+/** The minimum length of a sentence shown on its own. A shorter one, such as “Right.”, is joined to the next. */
 const LEAST_LENGTH = 12;
 
-/** `A and B`, `A, B and C`. */
+/** Formats a list, such as `A and B` or `A, B and C`. */
 export function listed(names: readonly string[], conjunction = 'and'): string {
   if (names.length < 2) return names.join('');
   return `${names.slice(0, -1).join(', ')} ${conjunction} ${names.at(-1) ?? ''}`;
 }
 
-/** What a lesson waits for. */
+/** A phrase for the message that says what a lesson is waiting for. */
 export function toFollow(name: string): string {
   return `${name} to become a follower`;
 }
 
-/** Splits a text into the sentences that a lesson shows one at a time. */
+/** Splits a string into the sentences that a lesson shows one at a time. */
 export function sentencesOf(text: string): string[] {
   const sentences: string[] = [];
   let short = '';
