@@ -24,7 +24,7 @@ export type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../n
 
 declare global {
   interface Window {
-    /** Appears once the lab's page has found its cluster. */
+    /** The lab's API. It is defined once the page has found its cluster. */
     tabraft: Tabraft;
   }
 }
@@ -35,7 +35,7 @@ export interface MemberStatus {
   id: string;
   name: string;
   kind: 'voter' | 'learner';
-  /** A message from this member has recently passed the fault proxies. Always true for this node. */
+  /** True if a message from this member arrived recently, despite any fault rules. Always true for this node. */
   reachable: boolean;
 }
 
@@ -65,13 +65,13 @@ export interface Status {
   members: MemberStatus[];
   peers: PeerStatus[];
   registers: RegisterStatus;
-  /** Why the node stopped. Null: it runs. */
+  /** The reason why the node stopped, or null if it is running. */
   stoppedReason: string | null;
   /** How often something was refused or lost since this node started, by kind. */
   counters: Record<string, number>;
   /** The storage space left for this site. When it is `short`, writes that need more fail. Absent until known. */
   room?: 'ample' | 'low' | 'short';
-  /** The other members whose browsers have no space left. Writes that add data fail meanwhile. Absent: there are none. */
+  /** The other members that are out of storage, if any. Writes that add data fail while there are such members. */
   fullMembers?: string[];
 }
 
@@ -90,7 +90,7 @@ export interface SessionUse {
 export interface LabInstruction {
   op: 'ASSERT' | 'SET';
   key: string;
-  /** Null: the key is missing (ASSERT), or is deleted (SET). */
+  /** The value to assert or set. Null asserts that the key is missing (ASSERT), or deletes the key (SET). */
   val: string | null;
 }
 
@@ -130,7 +130,7 @@ export interface TestObstacle {
 /** A safety property that a test has found violated. */
 export interface TestViolation {
   property: string;
-  /** Where the Raft paper states it. Null: the paper does not. */
+  /** The section of the Raft paper that states the property, or null if it is not from the paper. */
   section: string | null;
   detail: string;
 }
@@ -146,20 +146,20 @@ export interface TestReport {
   error?: string;
   /** The test was cancelled. */
   cancelled?: true;
-  /** The test could not do its job, and has found no broken guarantee. */
+  /** True if the test could not reach a verdict and found no violation. */
   inconclusive?: true;
   /** Faults that the test did not inject itself. Absent if there were none. */
   obstacles?: TestObstacle[];
   /** The number of operations checked, including library calls. Absent if none were checked. */
   checked?: number;
-  /** The trace events on which Raft's invariants were checked. 0: tracing is off. */
+  /** The number of trace events checked against Raft's invariants, or 0 if tracing is off. */
   traceEvents?: number;
   /** Absent if the test found no violations. */
   violations?: TestViolation[];
   seed: number;
-  /** The operations that succeeded. */
+  /** The number of operations that succeeded. */
   completed: number;
-  /** The checker's verdict on the history. Null: the test records none. */
+  /** The checker's verdict on the history, or null if the test records no history. */
   verdict: 'linearizable' | 'not linearizable' | 'unknown' | null;
   /** How often each kind of fault occurred. */
   faults: Record<string, number>;
@@ -169,20 +169,20 @@ export interface TestReport {
 export interface TestRunOptions {
   algorithm?: Algorithm;
   seed?: number;
-  /** For the nemesis: how long it causes faults. Absent: 30,000. */
+  /** How long the nemesis test injects faults. Defaults to 30,000. */
   durationMs?: number;
-  /** For the nemesis: the kinds of faults. Absent: all that a tab can cause. */
+  /** The kinds of faults that the nemesis test injects. Defaults to all that a tab can cause. */
   faults?: string[];
 }
 
-/** `crash`: kills the worker in the middle of its work. It stays dead until `restart`. */
+/** An action on a node. `crash` terminates the worker abruptly, and the node stays down until `restart`. */
 export type NodeAction = 'pause' | 'resume' | 'restart' | 'crash' | 'campaign' | 'wipe';
 
 interface Timeout {
   timeoutMs?: number;
 }
 interface WriteOptions extends Timeout {
-  /** Absent: the write runs in the node's own session, so repeating the call is another write. */
+  /** The session that deduplicates retries. Defaults to the node's own, where each call counts as a new write. */
   session?: SessionUse;
 }
 interface ReadOptions extends Timeout {
@@ -223,7 +223,7 @@ export interface Tabraft {
     clear(ids?: string[]): Promise<string[]>;
     list(): Promise<FaultRule[]>;
     preset(name: string, ...names: string[]): Promise<string[]>;
-    /** Counts of every directed link, as the nodes last reported them. */
+    /** Returns the message counts of every directed link, as last reported by the nodes. */
     links(): Promise<LinkCounters[]>;
   };
   /** Acts on this tab's node, or asks the named member's tab to do it. */

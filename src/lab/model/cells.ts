@@ -2,7 +2,7 @@ import type { LogSummary } from '../node/contract.ts';
 import { committedUpTo, termAt } from './seen-commits.ts';
 
 /**
- * How far an entry has got on one member.
+ * The state of an entry in one member's log.
  *
  * - `compacted`: its effect is in the snapshot, and the entry itself is gone.
  * - `stored`: it is on this member's disk, but not known to be committed.
@@ -12,7 +12,7 @@ export type CellKind = 'none' | 'compacted' | 'applied' | 'committed' | 'stored'
 
 export interface Cell {
   readonly kind: CellKind;
-  /** Null: there is no entry, or the member does not report terms that far back. */
+  /** The entry's term. Null if there is no entry, or it is too old to be in the member's report. */
   readonly term: number | null;
 }
 

@@ -18,7 +18,7 @@ export interface LessonScene {
   } | null;
 }
 
-/** What the teacher's page shows now. */
+/** The current state of the teacher's page, as sent to the students. */
 export interface ClassScene {
   type: 'scene';
   leader: string | null;

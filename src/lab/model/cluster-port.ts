@@ -14,13 +14,13 @@ export interface ClusterPort {
   setRules(rules: readonly FaultRule[]): Promise<void>;
   /** Clears the rules with these ids, ignoring any that are not active. */
   clearRules(ids: readonly string[]): Promise<void>;
-  /** The counts as the tabs know them. A link may appear more than once. */
+  /** Returns each link's message counts, as reported by the tabs. A link may appear more than once. */
   links(): Promise<LinkCounters[]>;
   /** Rejects if the action is impossible. */
   act(action: MemberAction, member: string): Promise<void>;
 }
 
-/** What a page shows of the cluster's faults, both the test's and the user's. */
+/** A page's view of the cluster's state and faults, whether the test or the user injected them. */
 export interface ClusterCondition {
   readonly status: Pick<Status, 'clusterId' | 'memberId' | 'name' | 'role' | 'members'>;
   /** This tab's node has crashed, and another tab runs its member. */

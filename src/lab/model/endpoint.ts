@@ -55,12 +55,12 @@ export function timeoutOf(args: readonly unknown[], otherwise: number): number {
   return otherwise;
 }
 
-/** The call never reached a node. */
+/** Creates the result for a call that never reached a node. */
 export function unreached(reason: string): Failure & { ok: false } {
   return { ok: false, outcome: 'failed', code: 'unreachable', reason };
 }
 
-/** The call may have reached the node. Its outcome is unknown. */
+/** Creates the result for a call that may have reached the node, so that its outcome is unknown. */
 export function unanswered(reason: string): Failure & { ok: false } {
   return { ok: false, outcome: 'unknown', code: 'timed-out', reason };
 }

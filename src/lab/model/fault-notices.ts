@@ -13,14 +13,14 @@ export class FaultNotices {
   /** The members that this tab's node has heard from since it started. */
   readonly #heard = new Set<string>();
 
-  /** This tab has closed its own links, because its node stops or restarts. */
+  /** Call this when this tab closes its own links to stop or restart its node, so that they don't count as faults. */
   onLinksClosed(): void {
     this.#heard.clear();
   }
 
-  /** What has changed since the last call. */
+  /** Returns notices for the faults that have started or ended since the last call. */
   take(now: PresentFaults): NewNotice[] {
-    // A node that starts knows neither the members nor the rules.
+    // Report nothing while the node is starting, because it does not know the members or rules yet.
     if (now.nodes.length === 0) return [];
     return [...this.#ofRules(now), ...this.#ofNodes(now)];
   }
@@ -46,7 +46,7 @@ export class FaultNotices {
       this.#states.set(name, state);
       notices.push(noticeOf(text.became(name, state), state !== 'running'));
     }
-    // A new member may get the name of a removed one.
+    // Forget removed members, because a new member may reuse one of their names.
     for (const known of this.#heard) {
       if (nodes.some(({ name }) => name === known)) continue;
       this.#heard.delete(known);

@@ -12,7 +12,7 @@ export interface Try {
 
 /** A write whose outcome is unknown to its client. The nodes' trace events reveal what happened to it. */
 export interface OpenWrite {
-  /** The position of its call in the history. */
+  /** The index of the write's invocation in the history. */
   readonly call: number;
   readonly tries: readonly Try[];
   /** Identifies the write's entry in any log. Null for a register write, which has no entry. */

@@ -23,11 +23,11 @@ export interface PageController {
   readonly carriedLink: string | null;
   /** Lets others follow this page. Calls `onChange` when a follower joins, leaves or answers. */
   openClass(onChange: () => void): Promise<Classroom>;
-  /** Calls `window.tabraft` in the tab of a member. Absent: the nodes are simulated. */
+  /** Calls `window.tabraft` in a member's tab. Absent for simulated nodes. */
   readonly callMember?: ClusterPort['call'];
   /** Reloads this tab and every other tab whose data survives a reload. Absent for simulated nodes. */
   reloadAll?(): void;
-  /** Moves this tab and all connected ones to a new, empty cluster. Absent: the nodes are simulated. */
+  /** Moves this tab and all connected ones to a new, empty cluster. Absent for simulated nodes. */
   startOver?(): void;
   /** Leaves this cluster, and creates another one. */
   newCluster(): Promise<void>;
@@ -37,7 +37,7 @@ export interface PageController {
   dismissDiscarded(): void;
   /** Performs the user's action in a lesson. The view shows the result. */
   lesson(act: LessonAct): void;
-  /** Shows a call of the page's client in the diagram. Absent: the cluster records all calls itself. */
+  /** Shows a call from the page's client in the diagram. Omitted if the cluster records all calls itself. */
   readonly follow?: FollowCall;
   /**
    * Sets whether the page displays heartbeats or their counts. If it does not, an idle cluster's heartbeats are

@@ -1,4 +1,4 @@
-/** How far the page's clock is ahead, after the device's clock was set back. */
+/** The offset of page time from device time. It grows whenever the device's clock is set back. */
 let aheadMs = 0;
 let last = 0;
 

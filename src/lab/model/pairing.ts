@@ -7,18 +7,18 @@ export interface ShownCode {
 }
 
 export type CodeProblem =
-  /** It is not a code, or a character is wrong. */
+  /** The input is not a pairing code, or contains a typo. */
   | 'damaged'
-  /** It belongs to another cluster. */
+  /** The code belongs to another cluster. */
   | 'foreign'
   /** This page created the code. */
   | 'own'
   | 'ended'
-  /** It answers an offer that this page is not currently showing. */
+  /** The code answers an offer that this page is not currently showing. */
   | 'stale'
   /** This device has no network. */
   | 'offline'
-  /** The devices do not reach each other. */
+  /** The devices cannot reach each other. */
   | 'unreachable';
 
 export type Entered =
@@ -31,7 +31,7 @@ export type Entered =
 
 /** Connects this tab to another device through codes that the user copies between them. */
 export interface CodeExchange {
-  /** The code for another device. Null: this device has no network. */
+  /** Creates a code for another device. Resolves with null if this device has no network. */
   offer(): Promise<ShownCode | null>;
   /** Accepts the code that the other device shows. */
   enter(text: string): Promise<Entered>;

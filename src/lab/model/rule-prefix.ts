@@ -7,7 +7,7 @@ export function isOfLesson({ id }: { readonly id: string }): boolean {
   return id.startsWith(LESSON_RULE_PREFIX);
 }
 
-/** Whether a running lesson will clear its rules itself. Among real tabs, it may run in another tab. */
+/** Whether any fault rules belong to a running lesson, which will clear them. The lesson may be in another tab. */
 export function isHeldByLesson({ rules, simulated }: Pick<PageView, 'rules' | 'simulated'>): boolean {
   return rules.some(isOfLesson) && simulated?.isInLesson !== false;
 }

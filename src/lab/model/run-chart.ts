@@ -31,10 +31,10 @@ export interface TimedRequest extends Period {
   readonly isAnswered: boolean;
 }
 
-/** Fixed, so that the chart's size does not depend on the length of the run. */
+/** The number of time slices per lane. It is fixed, so that a longer run does not make the chart larger. */
 export const SLICES = 72;
 
-/** The chart lasts from the first request until `toMs`. Null: there was no request. */
+/** Builds a chart from the first request until `toMs`. Returns null if there were no requests. */
 export function runChartOf(
   requests: readonly TimedRequest[],
   faults: readonly FaultPeriod[],

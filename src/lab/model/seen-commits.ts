@@ -16,7 +16,10 @@ export function withSeenCommits(detail: NodeDetail, seen: readonly LogSummary[])
   return { ...detail, log: { ...log, seenCommitted: Math.min(shared, restored.entries) } };
 }
 
-/** Logs with the same term at an index are identical up to it (§5.3), so they diverge only at term boundaries. */
+/**
+ * The highest index up to which `log` matches the committed entries of `other`. Logs with the same term at an index are
+ * identical up to it (§5.3), so only the ends of terms and of the common range need checking.
+ */
 function sharedCommits(log: LogSummary, other: LogSummary): number {
   const limit = Math.min(log.last, committedUpTo(other));
   const ends = [limit, ...[...log.terms, ...other.terms].map(([first]) => first - 1)];

@@ -9,19 +9,19 @@ export interface MessageView {
   readonly from: string;
   readonly to: string;
   readonly type: string;
-  /** The number of the event in which it was sent. */
+  /** The sequence number of the message's send event. */
   readonly sent: number | null;
   readonly arrivesInMs: number;
 }
 
 export interface SimulatedView {
   readonly setup: Setup;
-  /** The virtual time, and the latest one that this run has reached. */
+  /** The current virtual time. `endMs` is the furthest time that this run has reached. */
   readonly ms: number;
   readonly endMs: number;
   /** The virtual time in milliseconds since the epoch, as used in events. */
   readonly date: number;
-  /** Virtual time for each real second. */
+  /** The ratio of virtual time to real time. */
   readonly speed: number;
   readonly isPaused: boolean;
   /** The run is fast-forwarding to a target time. */

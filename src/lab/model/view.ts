@@ -20,7 +20,7 @@ import type { LiveRole } from '../node/live-role.ts';
 import type { NodeDetail } from '../node/contract.ts';
 
 /**
- * What the whole page says about this node, worst first:
+ * The overall state of this tab's node, from most to least severe:
  *
  * - `removed`: the cluster continues without it.
  * - `stopped`: it cannot continue.
@@ -50,8 +50,8 @@ export function hasEnded(phase: PagePhase): boolean {
 }
 
 /**
- * This node knows no leader, but reaches a majority: an election is in progress, or the leader's messages do not
- * arrive here. The others may well have a quorum.
+ * Whether this node can reach a majority but knows no leader. Either an election is in progress or the leader's
+ * messages are not arriving here, so the rest of the cluster may still be working.
  */
 export function hearsNoLeader({ phase, status: { role, members, memberId } }: PageView): boolean {
   const voters = members.filter(({ kind }) => kind === 'voter');
@@ -83,20 +83,20 @@ export interface Notice {
   time: number;
   level: 'info' | 'warning' | 'error';
   text: string;
-  /** It reports the start of a fault. */
+  /** True if the notice reports the start of a fault. */
   isFault?: boolean;
 }
 
-/** A consistency test of this page. It runs while `report` is null. */
+/** A consistency test started by this page. `report` is null while the test is running. */
 export interface TestView {
   name: string;
   algorithm: Algorithm;
   seed: number;
   steps: readonly string[];
-  /** `fraction` from 0 to 1. */
+  /** The test's progress. `fraction` ranges from 0 to 1. */
   progress: { readonly fraction: number; readonly text: string };
   isCancelling: boolean;
-  /** The options of the nemesis. */
+  /** `durationMs` and `faults` apply only to the nemesis test. */
   durationMs: number;
   faults: readonly string[];
   /** The active faults that the test did not inject. */
@@ -105,7 +105,7 @@ export interface TestView {
   /** The reports of the runs before this one: the last for each test and algorithm. */
   earlier: readonly TestReport[];
   chart: RunChart | null;
-  /** The checker's findings, for the picture. */
+  /** The linearizability checker's result, used to draw the history. */
   check: CheckResult | null;
   /** The page time at which the test history's clock started. */
   historyBegin: number;
@@ -131,7 +131,7 @@ export interface StageDetails {
 export interface LessonStepView {
   readonly tell: string;
   readonly seen: string | null;
-  /** When it happened, in milliseconds since the epoch. Null: not yet. */
+  /** The time range in which the step ran, in milliseconds since the epoch. Null if it has not run yet. */
   readonly span: TimelineSpan | null;
   /** The cluster's state when the step was introduced (`toldIn`) and when its result was observed (`seenIn`). */
   readonly toldIn?: Picture;
@@ -149,17 +149,17 @@ export interface TimelineSpan {
 
 export interface WrongAnswer {
   readonly option: number;
-  /** Why it is wrong. */
+  /** Explains why the answer is wrong. */
   readonly text: string;
   readonly shows?: StageDetails | undefined;
 }
 
-/** What a lesson waits for. */
+/** The current state of a lesson. */
 export type LessonMoment =
   /** The reader must start the newest step. */
   | { readonly kind: 'ready'; readonly button: string }
   | { readonly kind: 'busy'; readonly text: string }
-  /** The reader must answer. `wrong`: the last answer. */
+  /** The user must answer a question. `wrong` is their last incorrect answer, if any. */
   | {
       readonly kind: 'asking';
       readonly options: readonly string[];
@@ -177,7 +177,7 @@ export interface LessonView {
   readonly isAnswered: boolean;
 }
 
-/** What the reader of a lesson does. */
+/** A user action in a lesson. */
 export type LessonAct =
   | { readonly do: 'begin'; readonly name: string }
   | { readonly do: 'go-on' | 'leave' }
@@ -192,11 +192,11 @@ export interface LiveNode {
   readonly detail: NodeDetail;
   /** When the report came, in milliseconds since the epoch. */
   readonly at: number;
-  /** The number of the node's newest event that this state contains. */
+  /** The sequence number of the newest trace event that this state reflects. */
   readonly seq: number;
   /** The members according to the node's log. Absent if not requested or not reported. */
   readonly members?: readonly Omit<Status['members'][number], 'reachable'>[] | undefined;
-  /** The report is from before the tab's reload, or its node's restart. */
+  /** True if the report was saved before this tab reloaded or restarted its node. */
   readonly isRemembered?: true;
   /** The page stopped polling after this report, so the node's state may have changed. */
   readonly isStale?: true;
@@ -205,7 +205,7 @@ export interface LiveNode {
 /** A period in which the page missed a node's events, and the node's state at the end of it. */
 export interface EventGap extends TimelineSpan {
   readonly memberId: string;
-  /** The number of the node's newest event that the state reflects. */
+  /** The sequence number of the newest trace event that this state reflects. */
   readonly seq: number;
   readonly role: LiveRole;
   readonly isPaused: boolean;
@@ -213,7 +213,7 @@ export interface EventGap extends TimelineSpan {
   readonly rules: readonly string[];
 }
 
-/** What remains of a node's last report once the node has stopped: its persistent state. */
+/** Converts a node's last report to that of a stopped node, clearing its leader, timer, progress and campaign. */
 export function stopped(node: LiveNode): LiveNode {
   const detail = { ...node.detail, timer: null, progress: [], campaign: undefined };
   return { ...node, role: 'stopped', leader: null, detail };
@@ -236,20 +236,20 @@ export function stateOf(nodes: PageView['nodes'], name: string): ShownNodeState 
   return nodes.find((node) => node.name === name)?.state ?? 'gone';
 }
 
-/** The member has no running node. */
+/** Whether a member in this state has no running node. */
 export function isAway(state: ShownNodeState): boolean {
   return state === 'stopped' || state === 'asleep' || state === 'gone';
 }
 
 /** A client's request to a node, and the response. Times are in milliseconds since the epoch. */
 export interface ClientCall {
-  /** The name of the node. Null: it is not known. */
+  /** The name of the node that received the call, or null if it is unknown. */
   readonly at: string | null;
   readonly algorithm: Algorithm;
   /** `local-read`: the node answers from its own replica. */
   readonly kind: 'write' | 'read' | 'local-read';
   readonly key: string;
-  /** What a write stores, or what a read has returned. Null: the key is absent, or no read has returned. */
+  /** The value written or read. Null if the key is absent, or if the read has not returned yet. */
   readonly value: string | null;
   readonly askedAt: number;
   /** Null while the call is in flight. */
@@ -264,11 +264,11 @@ export type FollowCall = (
 /** The state and activity of all nodes while this page watches them. */
 export interface LiveNodesView {
   readonly nodes: readonly LiveNode[];
-  /** The page knows only what running nodes report. Absent for a simulation, whose state it reads directly. */
+  /** True for real tabs, where the page knows only what running nodes report. A simulation is read directly. */
   readonly isObserved?: true;
   /** The most recent events, sorted by time. */
   readonly events: readonly TraceEvent[];
-  /** Where `events` is incomplete, oldest first. A node's first report adds a gap of zero length. */
+  /** The periods in which events were missed, oldest first. A node's first report adds a gap of zero length. */
   readonly gaps?: readonly EventGap[];
   /** How many events the page did not get, because there were too many. */
   readonly skipped: number;
@@ -278,11 +278,11 @@ export interface LiveNodesView {
   readonly entries?: readonly LogEntryView[];
   /** The newest calls of this page's client, oldest first. */
   readonly calls?: readonly ClientCall[];
-  /** Absent: no invariant is violated. */
+  /** The items to highlight for an invariant violation, if there is one. */
   readonly marks?: Marks;
 }
 
-/** What the diagram points out when an invariant is violated. */
+/** The items that the diagram highlights when an invariant is violated. */
 export interface Marks {
   /** The names of the members that are involved. */
   readonly members: readonly string[];
@@ -292,7 +292,7 @@ export interface Marks {
   readonly term: number | null;
 }
 
-/** The page is a function of this object. Each change creates another one. */
+/** The immutable state from which the page is rendered. Every change creates a new object. */
 export interface PageView {
   phase: PagePhase;
   /** Explains the phase to the user. Null if no explanation is needed. */
@@ -302,7 +302,7 @@ export interface PageView {
   paused: boolean;
   /** The leader refuses to add this tab. `phaseDetail` says why. */
   isRefused: boolean;
-  /** This tab joins, and the leader is sending it the data. */
+  /** True while the leader is sending the cluster's data to this joining tab. */
   isSupplied: boolean;
   /** This member was a voter, but another member was promoted to replace it while it was away. */
   isReplaced: boolean;
@@ -321,9 +321,9 @@ export interface PageView {
   nodes: {
     name: string;
     state: ShownNodeState;
-    /** The paths of its links that are not direct, by member id. */
+    /** The paths of this node's indirect links, keyed by the other member's id. */
     paths?: Readonly<Record<string, IndirectPath>>;
-    /** The ids of the members to which it has a direct link. Null: its browser has no WebRTC. */
+    /** The ids of the members with a direct link to this node, or null if its browser has no WebRTC. */
     direct?: readonly string[] | null | undefined;
   }[];
   /** Each member's device. `text` is the description that its page has reported, if any. */
@@ -332,13 +332,13 @@ export interface PageView {
   joinLink: string;
   /** Newest last, at most 200. */
   notices: Notice[];
-  /** How many voters the cluster wants. */
+  /** The cluster's target number of voters. */
   targetVoters: number;
-  /** The last test of this page. Null: there was none. */
+  /** This page's most recent test, or null if none has started. */
   test: TestView | null;
-  /** The last lesson of this page. Null: there was none. */
+  /** This page's most recent lesson, or null if none has started. */
   lesson: LessonView | null;
-  /** A test or a lesson runs, in any tab. Absent: the nodes are simulated. */
+  /** True if a test or lesson is running in any tab. Absent for a simulated cluster. */
   isScripted?: boolean;
   /** This tab's data would survive a reload, and no test or lesson is running. */
   canReloadAll?: boolean;
@@ -346,9 +346,9 @@ export interface PageView {
   keeping: PersistenceView;
   /** The browser discarded this tab, and the user has not dismissed the notice yet. */
   wasDiscarded: boolean;
-  /** The observers that this page knows, and its own id if it is one of them. Absent: there are none. */
+  /** The number of known observers, and this tab's id if it is one of them. Absent if there are no observers. */
   observers?: { readonly count: number; readonly self: string | null };
-  /** Absent: the nodes are real tabs. */
+  /** The simulation's state. Absent for real tabs. */
   simulated?: SimulatedView;
 }
 
@@ -373,6 +373,9 @@ export interface PersistenceView {
    * - `kept`: only the user can delete the data.
    */
   readonly state: 'unknown' | 'evictable' | 'refused' | 'kept';
-  /** Safari deletes what a site has stored after seven days without a visit, except for installed pages. */
+  /**
+   * True if the browser deletes the site's data after seven days without a visit, as Safari does unless the page is
+   * installed.
+   */
   readonly isDeletedUnused: boolean;
 }

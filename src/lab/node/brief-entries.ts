@@ -8,7 +8,7 @@ import { shortenEntry, SHOWN_ENTRIES } from './shorten.ts';
 
 /** How many entries are reported when a log grows too fast to read. */
 const SHOWN_IF_BUSY = 16;
-/** How many earlier entries are searched for the first copy of a command. */
+/** How many earlier entries to search when checking whether a command is a duplicate. */
 export const LOOKED_BACK = 32;
 
 export function briefEntry(entry: LogEntry): BriefEntry {
@@ -35,14 +35,14 @@ export function entriesAfter(log: RaftLog, seen: LogPosition | null): BriefEntry
 }
 
 function unseenEntries(log: RaftLog, seen: LogPosition | null): LogEntry[] {
-  // If the term at `seen` has changed, earlier entries may have been replaced too (§5.3).
+  // If the term at `seen` has changed, treat all entries as unseen: earlier ones may have been replaced too (§5.3).
   const known = seen !== null && log.termAt(seen.index) === seen.term ? seen.index : 0;
   let limit = seen !== null && log.lastIndex - seen.index > SHOWN_ENTRIES ? SHOWN_IF_BUSY : SHOWN_ENTRIES;
   const entries: LogEntry[] = [];
   for (const entry of foldedEntries(log, SHOWN_IF_BUSY)) {
     if (entry.index <= known || entries.length === limit) break;
     entries.push(entry);
-    // A test has filled the log, but the page still needs the user's earlier writes.
+    // If a test or lesson filled the log, use the full limit so that the user's earlier writes are still reported.
     if (runUpTo(log, entry) !== undefined) limit = SHOWN_ENTRIES;
   }
   return entries.reverse();

@@ -11,22 +11,25 @@ import type { LiveRole } from './live-role.ts';
 
 /** A log without the contents of its entries. */
 export interface LogSummary {
-  /** The oldest entry in memory. `last + 1`: there is none. */
+  /** The index of the oldest entry in memory, or `last + 1` if there is none. */
   readonly first: number;
   readonly last: number;
   readonly snapshotIndex: number;
   readonly commitIndex: number;
-  /** The page has seen the entries up to this one committed. Absent: the node has forgotten no commit. */
+  /**
+   * The highest index of this log that the page has seen committed. Set only after a restart, when the node's own
+   * commit index may be too low.
+   */
   readonly seenCommitted?: number | undefined;
   readonly appliedIndex: number;
   /** Entries up to this one are on the node's disk. */
   readonly durableIndex: number;
-  /**
-   * `[index, term]`: entries from this index on have this term. Ascending; the oldest runs are left out if there are
-   * too many.
-   */
+  /** The terms, run-length encoded as ascending `[first index, term]` pairs. The oldest runs may be omitted. */
   readonly terms: readonly (readonly [number, number])[];
-  /** The newest entries, in a simulated run that has violated an invariant. Index and term may not identify them then. */
+  /**
+   * This log's newest entries. Present only in a simulation that has violated an invariant, where two logs may have
+   * different entries with the same index and term.
+   */
   readonly entries?: readonly LogEntryView[];
 }
 
@@ -40,7 +43,7 @@ export interface ProgressView {
 
 /** The votes that a node has collected, its own first. */
 export interface Campaign {
-  /** The node only asks whether it would be elected. Its term and its vote have not changed. */
+  /** True during the pre-vote phase, in which the node has not changed its term or vote yet. */
   readonly isPreVote: boolean;
   readonly granted: readonly string[];
 }
@@ -72,10 +75,10 @@ export interface RegisterDetail {
   readonly operation: Phases | null;
 }
 
-/** What a member's own state machine holds for one key. */
+/** The value of one key in a member's local state machine. */
 export interface Copy {
   readonly key: string;
-  /** A long value is shortened, and ends with an ellipsis. Null: the member does not have the key. */
+  /** The value, truncated with an ellipsis if it is long. Null if the member does not have the key. */
   readonly value: string | null;
 }
 
@@ -85,8 +88,8 @@ export interface Restored {
   readonly entries: number;
   readonly registers: number;
   /**
-   * The last loaded entry that changes the key in the node's `Copy` and is not applied yet. `value` is absent if the
-   * result cannot be computed without the state machine.
+   * The last entry loaded from disk that changes the displayed key (`NodeDetail.copy`) but is not applied yet. `value`
+   * is its result, if that can be computed without the state machine.
    */
   readonly unapplied?: { readonly index: number; readonly value?: string | null | undefined } | undefined;
 }
@@ -94,7 +97,7 @@ export interface Restored {
 /** The names of the voters in the node's active configuration. */
 export interface Voters {
   readonly current: readonly string[];
-  /** Null: the configuration is not joint. */
+  /** The old voters during joint consensus, or null otherwise. */
   readonly outgoing: readonly string[] | null;
 }
 
@@ -128,7 +131,7 @@ export interface LabStatus extends NodeStatus {
   readonly detail: NodeDetail;
 }
 
-/** The newest events after number `after`, up to `last`. `last` is 0 if the node keeps no trace. */
+/** The newest events with sequence numbers above `after` and up to `last`. `last` is 0 if tracing is off. */
 export interface WatchedEvents {
   readonly events: readonly TraceEvent[];
   readonly skipped: number;
@@ -153,7 +156,7 @@ export interface BriefChange {
 /** A log entry, shortened to fit a box in the log diagram. */
 export interface BriefEntry extends LogPosition {
   readonly kind: string;
-  /** Null for all but short transactions. */
+  /** The entry's changes, or null if it is not a transaction or is too long to decode. */
   readonly data: readonly BriefChange[] | null;
   /** The run of test or lesson entries that ends here, if any. Earlier releases do not report it. */
   readonly run?: ScriptRun | undefined;
@@ -161,13 +164,13 @@ export interface BriefEntry extends LogPosition {
 
 /** The newest write of a user. */
 export interface LastWrite extends LogPosition {
-  /** Null: the key is too long to send with each report. */
+  /** The written key, or null if it is too long to send with each report. */
   readonly key: string | null;
 }
 
 /** The log content that a page already has when it polls a node. */
 export interface KnownContent {
-  /** The last entry of this node's log in its previous report. Null: there was none. */
+  /** The position of the last log entry in the node's previous report, or null if there was none. */
   readonly logEnd: LogPosition | null;
   /** The newest write that the page has seen in any member's log, or null. */
   readonly lastWrite: LastWrite | null;
@@ -177,7 +180,7 @@ export interface KnownContent {
 export interface Content {
   /** The newest entries after `KnownContent.logEnd`. */
   readonly entries: readonly BriefEntry[];
-  /** Null: the node knows no write. */
+  /** The newest write that the node knows of, or null. */
   readonly lastWrite: LastWrite | null;
 }
 
@@ -223,14 +226,14 @@ export interface StatesCapture {
 }
 
 export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
-  /** Tells the worker whether the page is visible. It does not report log growth to a hidden page. */
+  /** Tells the worker whether the page is visible. The worker does not report log growth to a hidden page. */
   setSeen(isPageVisible: boolean): void;
-  /** May be called before the node runs, so that the rules apply from its first message on. */
+  /** Sets the fault rules. Call this before the node starts to apply them from its very first message. */
   setRules(rules: readonly FaultRule[]): void;
 
   openSession(timeoutMs: number): Promise<SessionResult>;
   log(from: number, to: number): LogEntryView[];
-  /** The first `limit` keys that contain `filter`, each with the start of its value. It may be behind the leader. */
+  /** The first `limit` keys that contain `filter`, with truncated values. This local read may be stale. */
   excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt>;
   captureStates(consistency: Consistency, timeoutMs: number): Promise<StatesCapture | Failure>;
   capturedStates(capture: number, from: number): StatesPage;
@@ -238,15 +241,13 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   ping(name: string, timeoutMs: number): Promise<PingResult>;
 
   /**
-   * About `limit` of this node's newest events after number `after`. Without `known`, the answer has no content and no
-   * copy. Null: the node does not run yet.
+   * Returns up to about `limit` of the newest events with sequence numbers above `after`, or null if the node has not
+   * started. If `known` is null, the response omits `content` and `detail.copy`.
    */
   watchEvents(after: number, limit: number, known: KnownContent | null): WatchedByPages | null;
-  /**
-   * One page of stored events. `after` is 0, then the `next` of the previous page. Null: the node keeps no trace.
-   */
+  /** Returns a page of stored events, or null if tracing is off. Pass 0 first, and then each page's `next`. */
   tracePage(after: number): TracePage | null;
-  /** The inputs of the node's cores, for a replay (JSON lines). Null: the node does not record them. */
+  /** The recorded inputs to the node's cores as JSON lines, for replay. Null if recording is off. */
   recording(): string | null;
 
   pause(): void;
@@ -259,10 +260,7 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   takeSnapshot(timeoutMs: number, awaited: number | null): Promise<Failure | number | null>;
 }
 
-/**
- * Messages between this node and one member, named by its id. All counts but `received` are for messages to that
- * member.
- */
+/** Message counts between this node and the member with id `peer`. All except `received` count outgoing messages. */
 export interface LinkTraffic extends FaultCounters {
   peer: string;
   sent: number;
@@ -281,10 +279,10 @@ export type PingResult = { ok: true; rttMs: number } | { ok: false; reason: stri
 
 /** The quorum registers' replica set, according to this node's applied log. Uses the members' display names. */
 export interface RegisterStatus {
-  /** 0: there are no registers yet. */
+  /** The version number of the replica set, or 0 if there is none yet. */
   epoch: number;
   replicas: string[];
-  /** The replicas that hold everything from earlier epochs. */
+  /** The replicas that have received all register data from earlier epochs. */
   ready: string[];
 }
 

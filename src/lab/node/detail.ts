@@ -66,7 +66,7 @@ export function registersOf({ held, hasMore, operation }: RegisterObserver, name
   };
 }
 
-/** Only a server that may be elected has an election timer, and a leader needs none. */
+/** The election timer's state. Returns null for leaders and non-voters, which do not start elections. */
 function timerOf(raft: Raft, deferredTicks: number): NodeDetail['timer'] {
   const isVoter = findMember(configurationInForce(raft).configuration, raft.id)?.kind === 'voter';
   if (!isVoter || raft.leadership !== null) return null;
@@ -92,7 +92,7 @@ function summaryOf(raft: Raft): LogSummary {
   };
 }
 
-/** Finds the start of each run by bisection, because terms never decrease along a log. */
+/** Finds the runs of entries with equal terms. Binary search works because terms never decrease along a log. */
 function termRuns(log: RaftLog): [number, number][] {
   const runs: [number, number][] = [];
   let last = log.lastIndex;

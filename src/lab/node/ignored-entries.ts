@@ -9,7 +9,7 @@ const MAX_COMMAND_BYTES = 16_384;
 interface Place {
   readonly session: number;
   readonly sequence: number;
-  /** The command that must have taken effect first. Null: none. */
+  /** The sequence number of the command that must take effect before this one, or null. */
   readonly after: number | null;
   readonly lowestPending: number;
 }
@@ -22,15 +22,15 @@ export function isTooLongToDecode({ payload }: LogEntry): boolean {
 
 /**
  * Finds the entries that have no effect: duplicates of a retried command, and commands that overtook an earlier one
- * (docs/decisions/writes.md). `entries` must be consecutive. An entry is returned only if they alone prove that it is
- * ignored.
+ * (docs/decisions/writes.md). `entries` must be consecutive. The result is conservative: it omits any entry that cannot
+ * be proven to be ignored from `entries` alone.
  */
 export function ignoredAmong(entries: readonly LogEntry[]): Set<LogEntry> {
   const ignored = new Set<LogEntry>();
   /** The numbers of the commands that have taken effect, by session. */
   const applied = new Map<number, number[]>();
   for (const entry of entries) {
-    // An entry that is not decoded could belong to any session.
+    // Forget all sessions after an entry that is too long to decode, because it could belong to any of them.
     if (isTooLongToDecode(entry)) applied.clear();
     const place = placeOf(entry);
     if (place === null) continue;

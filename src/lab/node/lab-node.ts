@@ -45,7 +45,7 @@ import { RestoredDisk } from './restored.ts';
 import { NodeTraffic } from './traffic.ts';
 
 export interface LabNodeParts extends Omit<HostedParts<PageConfig>, 'onNotice'> {
-  /** Null: this node keeps no trace. */
+  /** Null if tracing is off. */
   readonly tracer: Tracer | null;
   onNotice(notice: NodeNotice): void;
 }
@@ -144,7 +144,7 @@ export class LabNode implements HostedReplica<LabStatus> {
     return rttMs === null ? { ok: false, reason: `${name} did not respond in time.` } : { ok: true, rttMs };
   }
 
-  /** Leaves out compacted entries. */
+  /** Returns the log entries from index `from` to `to`, omitting any that have been compacted. */
   log(from: number, to: number): LogEntryView[] {
     const { log } = this.#node.core.raft;
     return log.range(from, Math.min(to, log.lastIndex)).map(describeEntry);
@@ -234,7 +234,7 @@ export class LabNode implements HostedReplica<LabStatus> {
     return { outcome: 'ok', index: raft.log.lastIndex, term: raft.term };
   }
 
-  /** The inputs of this node's cores, for a replay. Null: the node does not record them. */
+  /** The recorded inputs to this node's cores, for replay. Null if recording is off. */
   recording(): string | null {
     return this.plug.instruments.recording?.export(this.#node.nameOf(this.parts.memberId)) ?? null;
   }

@@ -29,7 +29,7 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
     try {
       this.#node = await LabNode.start({ ...parts, tracer });
     } catch (error) {
-      // The node did not start, so close the trace here. Open files cannot be deleted.
+      // The node failed to start, so close the trace here. Its files could not be deleted while they are open.
       tracer?.log.close();
       this.#tracer = null;
       throw error;

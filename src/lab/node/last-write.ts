@@ -14,10 +14,10 @@ import { newerWrite } from './newer-write.ts';
 import { foldedEntries, runUpTo } from './script-runs.ts';
 import { MAX_KEY_LENGTH, shortenValue, SHOWN_ENTRIES } from './shorten.ts';
 
-/** How many revisions the search in the state machine's history goes back. */
+/** The maximum number of revisions to search in the state machine's history. */
 const MAX_REVISIONS = 4096;
 
-/** Caches each state machine's last search result, so that it survives when a test overflows the history. */
+/** Caches each state machine's last known user write, because a test's writes can push it out of the history. */
 const searched = new WeakMap<
   KeyValueMachine,
   { readonly revision: number; readonly write: LastWrite | null }
@@ -78,14 +78,14 @@ function lastAmong(raft: Raft, changes: readonly StoredChange[]): LastWrite | nu
   const index = changes.at(-1)?.revision;
   const first = changes.find(({ revision }) => revision === index);
   if (first === undefined) return null;
-  // The snapshot's term stands in for that of a compacted entry.
+  // If the entry has been compacted, use the snapshot's term instead.
   const term = raft.log.termAt(first.revision) ?? raft.log.termAt(snapshotIndex(raft)) ?? 0;
   return writeOf(first.revision, term, first.key);
 }
 
 /**
- * Returns some of the newest user changes. The search range grows gradually, because the history decodes every change
- * that it returns, and shrinks if it extends beyond the retained history.
+ * Returns some of the newest user changes. Starts with one revision and widens the search gradually, because every
+ * change read must be decoded. Narrows it again if it reaches past the retained history.
  */
 function newestChanges(values: KeyValueMachine, revisions: number): StoredChange[] {
   let tooFew = 0;
@@ -102,7 +102,10 @@ function newestChanges(values: KeyValueMachine, revisions: number): StoredChange
   return [];
 }
 
-/** Hides the keys of tests and finished lessons. They get deleted, which would look like data loss on the cards. */
+/**
+ * Whether to show a key on the members' cards. Keys of tests and finished lessons are hidden, because their deletion
+ * would look like data loss.
+ */
 function isShown(key: string, isLessonOver: boolean): boolean {
   const script = scriptOf(key);
   return script === null ? !key.startsWith(RESERVED) : script === 'lesson' && !isLessonOver;

@@ -2,7 +2,10 @@ import type { MemberId } from '../../core/common/ids.ts';
 import type { DriverEvent } from '../../node/driver/driver.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 
-/** A joining node hears from the leader before it knows any names. "A member" could be misread as member A. */
+/**
+ * The fallback name, used when a joining node hears from the leader before it knows any names. It avoids "A member",
+ * which could be misread as member A.
+ */
 const UNNAMED = 'One of the members';
 
 /** Describes an event for the user. Returns null for events that appear only in traces. */

@@ -22,7 +22,7 @@ export class RestoredDisk {
   /** Cached because pages poll several times a second, and computing the result decodes entries. */
   #cached: { readonly question: string; readonly unapplied: Restored['unapplied'] } | null = null;
 
-  /** Call it when the node starts. */
+  /** Must be constructed when the node starts, so that it captures the state loaded from disk. */
   constructor(
     private readonly raft: Raft,
     private readonly registers: number,
@@ -31,7 +31,10 @@ export class RestoredDisk {
     this.#lastTerm = raft.log.termAt(this.#entries) ?? null;
   }
 
-  /** Undefined: the disk was empty, or a leader has replaced its entries, or the node has applied a newer write. */
+  /**
+   * Describes the restored state. Returns undefined if the disk was empty, a leader has replaced the restored entries,
+   * or the node has since applied a newer write.
+   */
   describe(values: Values, { content, copy }: ContentAnswer): Restored | undefined {
     const { log, appliedIndex } = this.raft;
     const entries = this.#entries;

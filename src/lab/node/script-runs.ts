@@ -7,11 +7,14 @@ import { scriptOf, type ScriptKind, type ScriptRun } from '../../shared/base/scr
 import { isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
 
-/** `clean-up`: a lesson deletes its keys. An entry that cannot be read counts as the user's. */
+/** The source of an entry. `clean-up` is a lesson deleting its keys. Unreadable entries count as `user`. */
 type Author = ScriptKind | 'clean-up' | 'cluster' | 'user';
 
 const authors = new WeakMap<LogEntry, Author>();
-/** An entry has the same predecessors in every log (§5.3), so its run never changes. */
+/**
+ * Caches the run of test or lesson entries that ends at each entry. The cache never goes stale, because an entry has
+ * the same predecessors in every log (§5.3).
+ */
 const runs = new WeakMap<LogEntry, ScriptRun>();
 
 /** The run of test or lesson entries that ends here. Undefined unless a test or a lesson's cleanup wrote `entry`. */

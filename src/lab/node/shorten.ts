@@ -4,14 +4,14 @@ import type { BriefChange, BriefEntry, KnownEntry } from './contract.ts';
 
 /** The maximum reported length of a key or value, in UTF-16 code units. The log diagram shows fewer. */
 export const MAX_TEXT_LENGTH = 32;
-/** Pages do not request the members' values for longer keys. */
+/** The maximum length of a key whose value a page requests from the members. */
 export const MAX_KEY_LENGTH = 256;
-/** A box shows the first change of a transaction, and whether there is another. */
+/** Two changes are enough, because a log cell shows only a transaction's first change and whether there are more. */
 export const MAX_CHANGES = 2;
 /** How many of each log's newest entries are shown with their content. */
 export const SHOWN_ENTRIES = 64;
 
-/** The start of a long value, with an ellipsis. It does not end within a surrogate pair. */
+/** Truncates a long value with an ellipsis, without splitting a surrogate pair. */
 export function shortenValue(value: string | null): string | null {
   if (value === null || value.length <= MAX_TEXT_LENGTH) return value;
   return `${value.slice(0, MAX_TEXT_LENGTH).replace(/[\ud800-\udbff]$/, '')}…`;
@@ -24,7 +24,7 @@ export function shortenEntry({ index, term, kind, data, run }: KnownEntry): Brie
   return { ...entry, data: changes.slice(0, MAX_CHANGES).map(shortenChange) };
 }
 
-/** Keeps the end of the key and the start of the value, as the box does. */
+/** Keeps the end of the key and the start of the value, which are the parts that the log diagram shows. */
 function shortenChange(instruction: Instruction): BriefChange {
   const val = 'val' in instruction ? (instruction.val?.slice(0, MAX_TEXT_LENGTH) ?? null) : null;
   return { op: instruction.op, key: instruction.key.slice(-MAX_TEXT_LENGTH), val };

@@ -9,12 +9,12 @@ export interface Flight {
   readonly from: string;
   readonly to: string;
   readonly type: MessageType;
-  /** The number of the event in which it was sent. Null: its sender keeps no trace. */
+  /** The sequence number of the send event, or null if the sender has tracing off. */
   readonly sent: number | null;
   readonly end: 'arrives' | 'dropped' | 'held';
   /** The fraction of the distance traveled, from 0 to 1. */
   readonly progress: number;
-  /** The small fields of the message. Absent: the page does not have the event in which it was sent. */
+  /** The message fields recorded in the trace. Absent if the page does not have the send event. */
   readonly facts?: MessageFacts | undefined;
 }
 
@@ -43,7 +43,7 @@ export const FLIGHT_MS = 450;
 /** A slow message's animation starts at most this long before its arrival. */
 const MAX_REAL_MS = 2000;
 const MAX_FLIGHTS = 48;
-/** The proxy decides immediately, so a message's `proxy` event closely follows its `send` event. */
+/** How far to search back from a `proxy` event for its `send` event. The proxy acts at once, so they are close. */
 const MAX_EVENTS_SINCE_SEND = 32;
 
 export function flightKind(type: MessageType): FlightKind {
@@ -65,7 +65,7 @@ export function algorithmOf({ type }: Pick<Flight, 'type'>): Algorithm {
 
 export interface InFlight {
   readonly flights: readonly Flight[];
-  /** How many were left out, because there were too many. */
+  /** The number of messages omitted because there were too many to draw. */
   readonly skipped: number;
 }
 

@@ -33,11 +33,14 @@ export function momentAt(
   return { ...moment, nodes: [...nodes.values()] };
 }
 
-/** A hidden page keeps its old reports, and a frozen page records no moments. Neither shows the state at `at`. */
+/**
+ * Marks members as unobserved if their reports were outdated at time `at`. This happens because a hidden page stops
+ * polling, and a frozen page records no moments at all.
+ */
 function withoutStaleReports(moment: Moment, at: number): Moment {
   const { members, nodes, states, isObserved } = moment;
   const running = members.filter(({ name }) => !isAway(stateOf(states, name)));
-  // Without a running node, even a visible page gets no reports.
+  // If no node is running, a lack of fresh reports is expected and does not mean that the page stopped polling.
   if (isObserved !== true || running.length === 0) return moment;
   const wasPolling = at - moment.at <= MAX_AGE_MS && nodes.some(({ isStale }) => isStale !== true);
   const stale = running.filter(({ id }) => nodes.find(({ memberId }) => memberId === id)?.isStale === true);

@@ -17,9 +17,9 @@ export interface Moment {
   readonly unobserved?: readonly string[];
 }
 
-/** Moments that are closer together are merged. */
+/** Moments that are less than this far apart are merged. */
 const LEAST_MS = 100;
-/** Enough for more than five minutes. */
+/** The number of moments to retain, which covers more than five minutes. */
 const MAX_MOMENTS = 4000;
 
 export function momentOf({ status, rules, nodes, live }: Picture, at: number): Moment {

@@ -6,7 +6,7 @@ import type { TimelineSpan } from '../model/view.ts';
 /** Events arrive in batches a few times a second. The view lags by this much so that animations are smooth. */
 export const LIVE_DELAY_MS = 500;
 
-/** The speeds of the view, as divisors of real time. */
+/** The available slow-motion factors. For example, 2 means half speed. */
 export const SPEEDS = [1, 2, 5, 10, 20, 50] as const;
 
 /** The target duration of a replay, which makes it slow enough to follow. */
@@ -24,14 +24,14 @@ export interface Present {
 /** The diagrams' clock, which can be live, slowed, paused or rewound. It does not affect the nodes. */
 export class Playback {
   #mode: Mode = 'live';
-  /** Real time is divided by this. */
+  /** The current slow-motion factor. */
   #slowness = 1;
   #anchor = { at: 0, wall: 0 };
   readonly #listeners = new Set<() => void>();
-  /** Ends a replay. */
+  /** The timer that ends the current replay. */
   #end: ReturnType<typeof setTimeout> | null = null;
 
-  /** `present`: the clock of a simulated cluster, which has no delay. Null: the nodes run in real time. */
+  /** Pass `present` to follow a simulated cluster's clock without any delay. Omit it for real tabs. */
   constructor(
     private readonly wall: () => number = pageTime,
     readonly present: Present | null = null,

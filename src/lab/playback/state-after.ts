@@ -61,7 +61,7 @@ function campaigning(node: LiveNode, campaign: Campaign | undefined): LiveNode {
   return { ...node, detail: { ...node.detail, campaign } };
 }
 
-/** Null: the message adds no vote to the node's tally. */
+/** Adds a granted vote to the node's tally. Returns null if the message is not a new vote for this campaign. */
 function afterGrant(
   node: LiveNode,
   { message, facts }: TraceEvent & { kind: 'receive' },
@@ -78,8 +78,8 @@ function afterGrant(
 const RESPONSES_WITH_TERM = ['voteResponse', 'appendResponse', 'heartbeatResponse', 'snapshotResponse'];
 
 /**
- * A follower adopts the newer term of a late response without sending anything. A granted pre-vote is excluded, because
- * its term may never start.
+ * Infers a term change from a received response, because a follower adopts a newer term without recording any other
+ * event. Granted pre-votes are excluded, because their term may never start.
  */
 function afterReceiving(
   node: LiveNode,
@@ -91,7 +91,7 @@ function afterReceiving(
   return hasTerm && typeof term === 'number' && term > node.term ? inTerm(node, term) : null;
 }
 
-/** A node can learn of a new term without an event of its own. The next message that it sends carries the term. */
+/** Infers a term change from a sent message, because a node can adopt a new term without recording an event. */
 function afterSending(node: LiveNode, event: TraceEvent & { kind: 'send' }, name: string): LiveNode | null {
   const { term } = event.facts;
   const isOwnTerm = !event.message.startsWith('preVote');
@@ -103,7 +103,7 @@ function afterSending(node: LiveNode, event: TraceEvent & { kind: 'send' }, name
     : next;
 }
 
-/** In a new term, a node has not voted yet. */
+/** Advances the node to `term` and clears its vote, if that term is newer. */
 function inTerm(node: LiveNode, term: number): LiveNode {
   return term > node.term ? { ...node, term, detail: { ...node.detail, votedFor: null } } : node;
 }

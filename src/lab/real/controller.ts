@@ -63,7 +63,7 @@ export class LabController implements PageController {
   #isStartingOver = false;
   #openClasses = 0;
   readonly #listeners = new Set<() => void>();
-  /** Called on every change. `#listeners` are called only for each new view, once a second in a hidden page. */
+  /** Callbacks that run on every change. In contrast, `#listeners` are throttled, to once a second in a hidden page. */
   readonly #awaiting = new Set<() => void>();
   readonly #refresher = new Refresher(() => {
     this.view = this.#buildView();
@@ -210,7 +210,10 @@ export class LabController implements PageController {
     this.#lessons.act(act);
   }
 
-  /** A read does not change any node's status, so its response has to trigger polling explicitly. */
+  /**
+   * Records a call, and polls the nodes when it completes. A read would otherwise not trigger polling, because it
+   * changes no node's status.
+   */
   readonly follow: FollowCall = (call) => {
     const onResult = this.#calls.follow(call);
     return (result) => {
@@ -238,7 +241,7 @@ export class LabController implements PageController {
       onChange: () => this.#changed(),
       onNotice: (notice) => this.#notify(notice),
       createHandle: (options) => {
-        // Watches and lock requests belong to one cluster.
+        // End all watches and lock requests if the tab has moved to another cluster.
         if (options.keys !== keys) this.tab.data.end(null);
         ({ keys } = options);
         this.#notices.onLinksClosed();
@@ -297,7 +300,7 @@ export class LabController implements PageController {
       stage: {
         port,
         follow: this.follow,
-        // `this.view` lags slightly, but a lesson's diagram must include the response that it has just received.
+        // Use the latest calls, because `this.view` may not include the response that the lesson just received.
         view: () => ({ ...this.view, live: { ...this.view.live, calls: this.#calls.list } }),
         subscribe: (listener) => this.subscribe(listener),
         transferLeadership: (name) => this.api.raft.transferLeadership(name),

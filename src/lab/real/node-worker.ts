@@ -11,7 +11,7 @@ function startWorker(): NodeWorker {
 
 let ready: NodeWorker | null = null;
 
-/** Starts a worker while the configuration is loading. Later, rendering would delay its startup. */
+/** Starts the worker early, while the configuration loads, so that its startup is not delayed by rendering. */
 export function prepareWorker(): void {
   ready = startWorker();
 }

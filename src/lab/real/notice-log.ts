@@ -49,7 +49,7 @@ export class NoticeLog {
     this.notices = [...this.notices, notice].slice(-MAX_NOTICES);
   }
 
-  /** Each server of `config.json` has a log level, which applies to the member of that name. */
+  /** Logs a notice, subject to the log level of the server in `config.json` that has this member's name. */
   #writeToConsole(level: NodeNotice['level'], text: string): void {
     const name = this.name();
     const server = this.servers.find((candidate) => candidate.name === name) ?? this.servers[0];

@@ -56,7 +56,7 @@ export function buildPageView(
   };
 }
 
-/** A crashed node's last status soon becomes stale, so the other nodes' reports override it. */
+/** The status to display. If this tab's node has crashed, the other nodes' reports override its stale status. */
 function shownStatus(member: LabHandle | null, view: Pick<PageView, 'status' | 'nodes' | 'live'>): Status {
   if (member === null) return view.status;
   if (!member.hasCrashed) return { ...view.status, members: [...member.members] };
@@ -123,7 +123,7 @@ function phaseAndDetail(member: LabHandle | null): Pick<PageView, 'phase' | 'pha
 
 function signalingView(member: LabHandle | null, url: string): PageView['signaling'] {
   const signaling = member?.signaling ?? { state: 'connecting', detail: null };
-  // The lab always has a signaling server.
+  // The state `none` should not occur, because the lab always has a signaling server. Treat it as a lost connection.
   if (signaling.state === 'none') return { state: 'lost', url, detail: null };
   if (signaling.state === 'connected') return { state: 'connected', url, detail: null };
   const rejection = signaling.state === 'lost' ? signaling.refusal : null;

@@ -20,8 +20,7 @@ export class Refresher {
   #atNextFrame(): void {
     let frame: number | undefined;
     const refresh = (): void => {
-      // The frame and the timer race, and the first one refreshes. The other must be cancelled, or it would be early
-      // for the next change.
+      // Cancel whichever of the frame and the timer has not fired, or it would refresh too early after the next change.
       clearTimeout(timer);
       if (frame !== undefined) cancelAnimationFrame(frame);
       this.#isPending = false;

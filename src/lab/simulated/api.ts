@@ -21,7 +21,7 @@ export interface SimulatedParts {
 const reject = (): Promise<never> =>
   Promise.reject(new ClusterError('invalid', 'failed', text.needsRealTabs));
 
-/** The calls of `window.tabraft` at one simulated node. Each call that changes the run becomes an act of its script. */
+/** Implements `window.tabraft` for one simulated node. Calls that change the run are recorded in its replay script. */
 export function createSimulatedApi(parts: SimulatedParts, name: string): Tabraft {
   const { player } = parts;
   const status = (): ReturnType<Tabraft['status']> => Promise.resolve(parts.observer().status(name));
@@ -34,7 +34,7 @@ export function createSimulatedApi(parts: SimulatedParts, name: string): Tabraft
     status,
     ready: status,
     startAnew: reject,
-    // Only `put` is ever called: for an ephemeral key.
+    // The page uses `cluster` only to put an ephemeral key, which the simulation does not support.
     cluster: { put: reject } as unknown as Tabraft['cluster'],
     node: {
       pause: act('pause'),

@@ -66,7 +66,7 @@ export class SimulatedController implements PageController {
   readonly #config = configOf();
   #lessons: LessonPlayer;
   #isInLesson = false;
-  /** The view of the latest position, from before the last rewind. A lesson sees it until the run has caught up. */
+  /** The view from just before the last rewind. A running lesson sees this view until the run catches up again. */
   #latestView: PageView | null = null;
   readonly #listeners = new Set<() => void>();
   /** Lesson callbacks, which run after each slice of virtual time. The page's `#listeners` run less often. */
@@ -198,7 +198,7 @@ export class SimulatedController implements PageController {
     this.#wasSolved = isSolved;
   }
 
-  /** Each lesson gets a new cluster of three that has elected its leader. */
+  /** Starts a lesson in a new cluster of three nodes, after fast-forwarding through its first election. */
   async #begin(name: string): Promise<void> {
     const { player } = this;
     const started = this.perform({ do: 'start', setup: FIRST_SETUP });
@@ -319,7 +319,7 @@ export class SimulatedController implements PageController {
     };
   }
 
-  /** The first violation stays in the notice for the rest of the run. */
+  /** The notice to display. Once an invariant is violated, that violation is shown for the rest of the run. */
   #notice(): SimulatedView['notice'] {
     const { run, isSeeking, notice } = this.player;
     const { violation, violatedAt, isOver, isAtViolation } = run;

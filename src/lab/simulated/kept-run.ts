@@ -5,7 +5,7 @@ import * as text from './texts/player.ts';
 /** The state of a run that survives a reload. Scripts are stored as links, so a later release validates them too. */
 export interface KeptRun {
   readonly present: string;
-  /** The run up to its latest position. Its hash is not known. */
+  /** The script up to the furthest position reached, which is past `present` after a rewind. It has no state hash. */
   readonly whole: string;
   readonly speed: number;
   readonly seat: string;

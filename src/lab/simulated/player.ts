@@ -14,26 +14,26 @@ export const FIRST_SETUP = { kind: 'free', seed: 1, nodes: 3, load: 'none', muta
 
 /** How often lessons inspect the cluster, in virtual time, regardless of the playback speed. */
 const SLICE_MS = 50;
-/** How far a jump looks ahead. */
+/** The maximum virtual time that a jump advances while searching for its target. */
 const JUMP_MS = 30_000;
 /** A long replay yields after this much real time, so that the page can render. */
 const YIELD_MS = 40;
 
 export interface PlayerHooks {
-  /** Another world has replaced the last one. */
+  /** Called when a new run replaces the current one. */
   onRun(run: SteeredRun): void;
-  /** The world has changed. */
+  /** Called after the simulation has advanced or changed. */
   onSlice(): void;
   onChange(): void;
-  /** The run is about to leave its latest position. */
+  /** Called just before the run is rewound from its latest position. */
   onRewind(): void;
-  /** What the lesson waits for. Null: no lesson runs. */
+  /** Whether the lesson is waiting for the cluster or for the user. Null if no lesson is running. */
   lessonAwaits(): 'cluster' | 'reader' | null;
 }
 
 /**
- * Plays, pauses and rewinds a simulated cluster. Calls run one at a time, in order. A lesson cannot be rewound, so the
- * past is read-only during one: each action first returns to the latest position.
+ * Plays, pauses and rewinds a simulated cluster. Calls run one at a time, in order. Lesson scripts cannot be rewound,
+ * so during a lesson the past is read-only, and every action first returns to the latest position.
  */
 export class Player {
   timeline: SteeredTimeline;
@@ -108,7 +108,10 @@ export class Player {
     });
   }
 
-  /** Advances in slices, so that the lesson can act between them. It must never see events that are then undone. */
+  /**
+   * Advances to the milestone in time slices, so that the lesson can act between them. The lesson must never see events
+   * that a rewind then undoes.
+   */
   async #nextInLesson(until: Milestone): Promise<void> {
     const paused = this.#jump(() => this.ms + JUMP_MS);
     const wish = this.#wishes;
@@ -221,7 +224,7 @@ export class Player {
     return false;
   }
 
-  /** The run is paused afterwards. */
+  /** Pauses playback and queues `work`, with `isSeeking` set while it runs. Playback stays paused afterwards. */
   #jump<T>(work: () => T | Promise<T>): Promise<T> {
     this.#wishes += 1;
     this.isPaused = true;
@@ -236,7 +239,7 @@ export class Player {
     });
   }
 
-  /** Waits for a new task afterwards, so that what a lesson does next is queued before the next slice. */
+  /** Queues `work`. Afterwards, yields to the event loop so that a lesson can act before the next time slice. */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     this.#queued += 1;
     const result = this.#queue.then(async () => {

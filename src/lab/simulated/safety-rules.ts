@@ -5,11 +5,11 @@ export interface SafetyRule {
   readonly rule: string;
   readonly without: string;
   readonly source: string;
-  /** Absent: the mutant changes nothing but the rule. */
+  /** Describes the mutant's side effects, if it changes more than this rule. */
   readonly also?: string;
 }
 
-/** The mutants that the Raft paper explains. */
+/** The safety rules from the Raft paper, each with the mutant that disables it. */
 export const SAFETY_RULES: readonly SafetyRule[] = (Object.keys(rules) as (keyof typeof rules)[]).map(
   (mutant) => ({
     mutant,

@@ -86,7 +86,7 @@ export class WorldView {
 
   picture(): Picture & { readonly status: { readonly members: MemberStatus[] } } {
     const { live, ...state } = this.#state();
-    // Faults can also be injected while the run is paused.
+    // Check for fault changes here too, because the user can inject faults while the run is paused.
     for (const notice of this.#faults.take(state)) this.#notify(notice);
     const marks = this.#marks();
     const events = this.#allEvents();
@@ -230,7 +230,7 @@ export class WorldView {
     return leaders.sort((one, other) => other.raft.term - one.raft.term)[0];
   }
 
-  /** The leader may know a configuration that is not committed yet. */
+  /** Lists the members, including those in the leader's configuration, which may not be committed yet. */
   #members(): MemberStatus[] {
     const { world } = this.run;
     const leader = this.#leader();
@@ -276,7 +276,7 @@ export class WorldView {
 
   #entries(marks: Marks | null): readonly LogEntryView[] {
     const marked = marks?.index ?? 0;
-    // The disk of a crashed node may have entries that its memory had replaced.
+    // For a crashed node, also read the log on disk, which may still have entries that were overwritten in memory.
     const rafts = this.run.world
       .members()
       .flatMap((node) => (node.isUp ? [node.raft] : [node.raft, shownRaft(node)]));
@@ -324,7 +324,7 @@ function shownRaft(node: SimNode): Raft {
   return node.isUp ? node.raft : raftAfterCrash(node);
 }
 
-/** A node that applies entries before they are durable loses a part of its state in a crash. */
+/** Whether the stored log contains every applied entry. A node may apply entries before they are durable. */
 function holdsAllApplied(stored: Raft, { log, appliedIndex }: Raft): boolean {
   if (appliedIndex <= snapshotIndex(stored)) return true;
   const term = stored.log.termAt(appliedIndex);

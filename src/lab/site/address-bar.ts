@@ -14,12 +14,12 @@ let visit: Visit | null = null;
 /** The URL fragment that this page is currently using. */
 let fragment = '';
 
-/** Null: the address names no view. */
+/** The view named in the URL, or null if there is none. */
 export function addressedView(): string | null {
   return new URLSearchParams(location.search).get(PARAMETER);
 }
 
-/** The path and the query for another view, or for none. All other options stay as they were typed. */
+/** The current path and query with the view replaced, or removed if `view` is null. Other options are unchanged. */
 export function pathTo(view: string | null): string {
   const options = location.search
     .slice(1)
@@ -54,7 +54,7 @@ export function followHistory(onMove: () => void): void {
       location.reload();
       return;
     }
-    // The tab may have created another cluster since this entry was added. Back must not return to the old one.
+    // Keep the current fragment, because this history entry may name a cluster that the tab has since left.
     replaceFragment(fragment);
     onMove();
   });

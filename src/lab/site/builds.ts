@@ -18,7 +18,7 @@ export class Builds {
   /** `folder` is the address of the page's folder. */
   constructor(private readonly folder: string) {}
 
-  /** The page of the newest build that is complete. */
+  /** The cached HTML page of the newest fully downloaded build. */
   async page(): Promise<Response | undefined> {
     return find(this.folder, pageCache(this.folder));
   }
@@ -49,13 +49,13 @@ export class Builds {
     const cache = await caches.open(cacheName);
     await Promise.all(
       Object.entries(files).map(async ([path, integrity]) => {
-        // An earlier attempt may have ended half-way.
+        // Skip files that an interrupted earlier attempt has already cached.
         if ((await cache.match(this.#address(path))) !== undefined) return;
         await cache.put(this.#address(path), await this.#get(path, { integrity }));
       }),
     ).catch(async (error: unknown) => {
       if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
-      // Free the space for the node, which stops if it cannot write.
+      // Delete the partial build to free space for the node, which stops if it cannot write.
       await caches.delete(cacheName);
       throw new Error('This site’s storage quota is exhausted', { cause: error });
     });
@@ -69,7 +69,10 @@ export class Builds {
     await cache.put(this.folder, page);
   }
 
-  /** `builds` includes the previous build, because a tab may have loaded its HTML but not acquired its lock yet. */
+  /**
+   * Deletes the cached builds that no tab has locked, except for `builds`. That list includes the previous build,
+   * because a tab may have loaded its HTML without having acquired its lock yet.
+   */
   async #deleteUnused(builds: readonly string[]): Promise<void> {
     const { held = [] } = await navigator.locks.query();
     const used = new Set([

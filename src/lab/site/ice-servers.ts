@@ -2,7 +2,7 @@ import { IceServers } from '../../tab/index.ts';
 import type { PageConfig } from '../../shared/config/schema.ts';
 import { loadConfig } from './load-config.ts';
 
-/** The host may put new credentials into config.json before the old ones expire. */
+/** Provides the ICE servers. If they have credentials, rereads config.json to pick up any that the host has renewed. */
 export function createIceServers(
   { iceServers }: Pick<PageConfig, 'iceServers'>,
   onFailure: (reason: string) => void,

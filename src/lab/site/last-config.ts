@@ -18,7 +18,7 @@ export async function freshOrLast(fresh: Promise<Config>): Promise<Config> {
   const last = await remembered();
   if (last === null) return remembering;
   const reached = remembering.catch(async (error: unknown) => {
-    // A newer build may have options that this one refuses.
+    // Also use the cache if this page is outdated, because it may have rejected an option meant for a newer build.
     if (error instanceof UnreachableError || (await isOutdated())) return null;
     throw error;
   });
@@ -40,7 +40,7 @@ async function remember(config: Config): Promise<void> {
   try {
     const cache = await caches.open(pageCache(folder()));
     const address = `${folder()}config.json`;
-    // A browser that is killed while it replaces an entry may keep neither the old nor the new one.
+    // Write only if the configuration changed, because a browser killed during the write may lose the entry entirely.
     const isKept = (await (await cache.match(address))?.text()) === JSON.stringify(config);
     if (!isKept) await cache.put(address, Response.json(config));
   } catch {

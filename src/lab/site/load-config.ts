@@ -13,14 +13,14 @@ export async function loadConfig(): Promise<PageConfig> {
   return overridden.config;
 }
 
-/** Reads `config.json` beside the page. A host without one gets the defaults. Throws a `StartError`. */
+/** Fetches `config.json` from the page's folder, using the defaults if it is missing. Throws a `StartError`. */
 async function fetchConfig(): Promise<Config> {
   const response = await fetch('config.json', { cache: 'no-store' }).catch((error: unknown) => {
     throw new UnreachableError('config.json cannot be loaded', [
       `The server is not responding: ${messageOf(error)}`,
     ]);
   });
-  // A static host sends the file in whatever encoding it was saved in.
+  // Detect the encoding, because a static host sends the file in whichever one it was saved in.
   const text = decodeText(new Uint8Array(await response.arrayBuffer()));
   const parsed = parseConfig(isMissing(response, text) ? {} : await parseAnswer(response, text));
   if (!parsed.ok) throw new StartError('config.json is not valid', parsed.problems);
@@ -31,7 +31,7 @@ async function fetchConfig(): Promise<Config> {
   return parsed.config;
 }
 
-/** Some hosts serve index.html for any missing file. */
+/** Whether the file is missing. HTML counts as missing, because some hosts serve index.html for unknown paths. */
 function isMissing({ ok, status }: Response, text: string): boolean {
   return status === 404 || status === 410 || (ok && text.trimStart().startsWith('<'));
 }
@@ -39,7 +39,7 @@ function isMissing({ ok, status }: Response, text: string): boolean {
 async function parseAnswer({ ok, status, statusText }: Response, text: string): Promise<unknown> {
   let json: unknown;
   try {
-    // JSON.parse would accept the placeholder for invalid bytes inside a string.
+    // Check the encoding first: JSON.parse would accept the placeholder for invalid bytes inside a string.
     if (indexOfInvalid(text) !== -1) throw new SyntaxError(INVALID_REASON);
     json = JSON.parse(text);
   } catch (error) {
@@ -54,7 +54,7 @@ async function parseAnswer({ ok, status, statusText }: Response, text: string): 
     await warnOfRepeatedKeys(text, json);
     return json;
   }
-  // tabraft's own server lists the problems.
+  // If the error response comes from tabraft's own server, it lists the problems with the configuration.
   const { problems } = (json ?? {}) as { problems?: unknown };
   if (!Array.isArray(problems)) {
     const Problem = isGatewayError(status) ? UnreachableError : StartError;
@@ -64,7 +64,10 @@ async function parseAnswer({ ok, status, statusText }: Response, text: string): 
   throw new StartError(title, problems.map(String));
 }
 
-/** Static hosts do not validate the file. Loads the parser only if `json` has fewer keys than the text. */
+/**
+ * Warns of duplicate keys, because static hosts do not validate the file. The parser that finds them is loaded only if
+ * `json` has fewer keys than the source text.
+ */
 async function warnOfRepeatedKeys(text: string, json: unknown): Promise<void> {
   const keyEnd = /"\s*:/;
   if (text.split(keyEnd).length === JSON.stringify(json).split(keyEnd).length) return;

@@ -16,7 +16,7 @@ const FOLDER = new URL('.', location.href).href;
 export class OfflineCopy {
   view: OfflineView = { state: 'preparing', detail: null, update: null };
   onChange: () => void = () => undefined;
-  /** The build that this page runs. Null: the page comes from the dev server. */
+  /** The id of this page's build, or null if the page comes from the dev server. */
   readonly #build = document.documentElement.dataset['build'] ?? null;
   /** The active configuration. Null until the node has started. */
   #config: PageConfig | null = null;
@@ -26,7 +26,7 @@ export class OfflineCopy {
     if (this.#build === null) return;
     // Hold the lock for the tab's lifetime, so that the service worker retains this build's files.
     const untilGone = (): Promise<never> => new Promise(() => undefined);
-    // WebKit rejects the request when the page enters the back/forward cache.
+    // Ignore errors, because WebKit rejects the request when the page enters the back/forward cache.
     navigator.locks
       .request(buildCache(FOLDER, this.#build), { mode: 'shared' }, untilGone)
       .catch(() => undefined);
@@ -91,7 +91,7 @@ async function askWorker(request: KeepRequest): Promise<KeepResponse> {
   const answered = new AbortController();
   return new Promise<KeepResponse>((resolve) => {
     port1.onmessage = ({ data }: MessageEvent<KeepResponse>) => resolve(data);
-    // A new worker may take over before the old one receives the request.
+    // Resend the request if a new worker takes over, because the old one may never have received it.
     const askAgain = (): void => {
       if (worker.state === 'redundant') resolve(askWorker(request));
     };
@@ -110,8 +110,8 @@ function reasonOf(error: unknown): string {
 }
 
 /**
- * `npm start` may have served this address before. Its tabs keep their worker until they are closed, and new tabs have
- * none.
+ * Removes a service worker that `npm start` installed at the dev server's address. Tabs that are already open keep
+ * using it until they close.
  */
 async function removeWorker(): Promise<void> {
   if (!('serviceWorker' in navigator)) return;

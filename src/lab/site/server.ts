@@ -13,7 +13,7 @@ export async function ask(request: Request | string, init?: RequestInit): Promis
   }
 }
 
-/** The server's newest build. Null: the server does not answer, or it has no build. */
+/** The id of the server's newest build, or null if the server does not respond or has no build. */
 export async function newestBuild(): Promise<string | null> {
   const response = await ask('build.json', { cache: 'no-cache' });
   if (response?.ok !== true) return null;
@@ -22,14 +22,14 @@ export async function newestBuild(): Promise<string | null> {
 }
 
 /**
- * How long to wait for the server before using the cache. A network that drops packets never responds. Localhost gets
- * more time, because it refuses immediately if the server is down, so a delay only means that it is busy.
+ * How long to wait for the server before using the cache, since a network that drops packets causes no error. Localhost
+ * gets longer: a stopped local server refuses connections at once, so a slow one is merely busy.
  */
 export function serverTimeoutMs(hostname: string): number {
   return /^(?:localhost|.*\.localhost|127\.[\d.]+|\[::1\])$/.test(hostname) ? 10_000 : 1000;
 }
 
-/** Resolves with null if the promise takes longer. */
+/** Resolves with the promise's value, or with null if that takes longer than `limitMs`. */
 export async function within<T>(limitMs: number, promise: Promise<T>): Promise<T | null> {
   let timer: ReturnType<typeof setTimeout> | undefined;
   const late = new Promise<null>((resolve) => {

@@ -3,7 +3,7 @@ import { Builds } from './builds.ts';
 import { buildIn, type KeepResponse } from './offline-contract.ts';
 import { ask, serverTimeoutMs, within } from './server.ts';
 
-// Opens the page without its server. docs/internals/lab.md has the design.
+// The service worker that lets the page load offline. See docs/internals/lab.md for the design.
 
 /** The part of a service worker's scope that this script uses. TypeScript's library for pages does not have it. */
 interface ServiceWorkerScope {
@@ -52,7 +52,7 @@ scope.addEventListener('fetch', (event) => {
 
 scope.addEventListener('message', (event) => {
   const { type } = event.data as { type?: unknown };
-  // A newer page may ask for something else.
+  // Ignore unknown requests, which may come from a newer release.
   if (type === 'keep') event.waitUntil(keep().then((response) => event.ports[0]?.postMessage(response)));
 });
 
@@ -68,7 +68,8 @@ async function servePage(event: FetchEvent): Promise<Response> {
   const response = await within(timeoutMs, ask(request));
   if (response === null) return kept;
   const build = response.ok ? buildIn(await response.clone().text()) : null;
-  // Null: a login page, an error, the dev server, or another program at this address.
+  // Pass on a response without a build id, such as a login page, an error, or a page from the dev server or another
+  // program.
   if (build === null || (await builds.isComplete(build))) return response;
   const keeping = builds.keepNewest().then(
     () => builds.page(),
@@ -81,7 +82,7 @@ async function servePage(event: FetchEvent): Promise<Response> {
 
 async function keep(): Promise<KeepResponse> {
   try {
-    // The worker does not control the page yet after a first visit or a hard reload.
+    // Claim the page, because the worker does not control it after a first visit or a hard reload.
     await scope.clients.claim();
     await builds.keepNewest();
     return { isReady: true, problem: null };

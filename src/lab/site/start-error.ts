@@ -14,7 +14,7 @@ export class StartError extends Error {
 /** The server is stopped, or cannot be reached. */
 export class UnreachableError extends StartError {}
 
-/** What the page shows instead of the cluster. */
+/** Converts a startup error to the message that the page shows instead of the cluster. */
 export function fatalOf(error: unknown): Fatal {
   if (!(error instanceof StartError)) return { title: 'This tab cannot start', problems: [messageOf(error)] };
   const { title, problems, advice } = error;

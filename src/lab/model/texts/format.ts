@@ -25,7 +25,7 @@ export function formatValue(value: string | null, length = value?.length ?? 0): 
   return `"${value.slice(0, SHOWN_CHARACTERS)}…" (${formatCount(length)} characters)`;
 }
 
-/** `3 voters`, `1 voter`. */
+/** Formats a count with its noun, such as `3 voters` or `1 voter`. */
 export function plural(count: number, noun: string): string {
   return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 }

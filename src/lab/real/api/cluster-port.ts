@@ -5,7 +5,7 @@ import { CALL_METHODS, type CallResponse, type CallMethod } from '../tabs/messag
 import { strangerAmong } from '../../../instruments/proxy/rules.ts';
 import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 
-/** How long to wait beyond a call's timeout. The other tab answers by then, even if the call itself times out. */
+/** Extra time beyond a call's timeout, so that the other tab's own timeout result can still arrive. */
 const GRACE_MS = 3000;
 const OTHERWISE_MS = 10_000;
 
@@ -34,7 +34,7 @@ export async function invoke(
 ): Promise<CallResponse> {
   if (method === 'ping') return api.ping(String(args[0]));
   const [group, name] = method.split('.') as ['raft' | 'abd' | 'trace' | 'tests' | 'node', string];
-  // All `CALL_METHODS` exist. Each method checks its own arguments.
+  // The cast is safe, because every method in `CALL_METHODS` exists and validates its own arguments.
   const target = api[group] as unknown as Record<
     string,
     (...all: unknown[]) => Promise<CallResponse | undefined>

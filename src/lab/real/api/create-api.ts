@@ -15,7 +15,7 @@ import { createTrace } from './trace.ts';
 
 export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'isCreating' | 'onChange'> {
   readonly config: PageConfig;
-  /** Null: no member was started yet. */
+  /** This tab's member, or null if none has been started yet. */
   member(): LabHandle | null;
   status(): Status;
   readonly data: SharedData<string>;
@@ -83,7 +83,10 @@ export function createApi(deps: ApiDeps): Tabraft {
   };
 }
 
-/** Few pages take part in a test, so the agent is loaded on demand. A reload may interrupt that. */
+/**
+ * Loads the test agent on first use, because few pages need it. If loading fails, for example because the page is
+ * reloading, the call fails as `unreachable`.
+ */
 function agentOnDemand(data: SharedData<string>): Agent {
   let agent: Agent | undefined;
   return async (...call) => {
@@ -94,7 +97,7 @@ function agentOnDemand(data: SharedData<string>): Agent {
   };
 }
 
-/** The cluster for tests and lessons. They reach every member by its name, from this tab. */
+/** Creates the interface through which this tab's tests and lessons call any member by name. */
 export function createPort(deps: ApiDeps, api: Tabraft): ClusterPort {
   return createClusterPort({
     api,
@@ -108,7 +111,7 @@ export function createPort(deps: ApiDeps, api: Tabraft): ClusterPort {
   });
 }
 
-/** Throws without a member. Fault rules belong to the page, so they remain while its node is crashed or stopped. */
+/** Returns the member, or throws if there is none. Its node need not be running, because the page holds the rules. */
 function present(member: LabHandle | null): LabHandle {
   if (member === null) throw new Error(NO_NODE);
   return member;

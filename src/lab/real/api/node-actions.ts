@@ -3,7 +3,7 @@ import type { NodeAction, Tabraft } from '../../model/api.ts';
 import { NO_NODE, type LabHandle } from '../tabs/lab-handle.ts';
 
 export interface NodeActionDeps {
-  /** Null: no member was started yet. */
+  /** This tab's member, or null if none has been started yet. */
   readonly member: () => LabHandle | null;
   readonly restart: (wipe: boolean) => Promise<void>;
 }
@@ -52,7 +52,7 @@ async function actHere({ member, restart }: NodeActionDeps, action: NodeAction):
       return;
     case 'crash': {
       const crashing = running(member());
-      // Reads the node's counts once more, because a hidden page may not have the latest ones.
+      // Fetch the node's message counts before the crash, because a hidden page may not have the latest ones.
       await crashing.refresh();
       crashing.crash();
       return;

@@ -33,7 +33,7 @@ import type { LabHandle } from '../tabs/lab-handle.ts';
 
 const LONGEST_SNAPSHOT_MS = 600_000;
 
-/** The parts of the page that the operations use. Null: no node is running. */
+/** The parts of the page that the operations use. `running` and `snapshot` return null if there is no node. */
 export interface OperationDeps {
   readonly config: PageConfig;
   readonly calls: Pick<DataCalls, 'write' | 'call'>;
@@ -45,7 +45,7 @@ export interface OperationDeps {
   links(): Promise<LinkCounters[]>;
   /** Waits in the cluster's time, which is virtual in a simulated one. */
   sleep(ms: number): Promise<void>;
-  /** A voter that is linked to both this node and the member. Null if the two are, or should be, linked directly. */
+  /** A voter through which this node can reach the named member. Null if they are expected to link directly. */
   between(name: string): RemoteMember | null;
   call(
     member: RemoteMember,
@@ -106,7 +106,9 @@ type WithNode = <T>(
   call: (node: Remote<LabNodeApi>) => Promise<T | Failure>,
 ) => Promise<T | Failure>;
 
-/** An adapter over the calls that apps use. It returns failures as values, and takes raw instructions. */
+/**
+ * Implements `tabraft.raft` on top of the library's calls. It takes raw instructions and returns failures as values.
+ */
 function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
   const { config, calls } = deps;
   const { limits, timing } = config;
@@ -288,7 +290,7 @@ function checkKeys(keys: unknown, maxBytes: number): string | null {
 function checkInstructions(given: unknown, limits: PageConfig['limits']): string | null {
   if (!Array.isArray(given) || given.length === 0)
     return 'transaction: expected a list of instructions that is not empty';
-  // A missing value must be rejected, so each instruction gets the field.
+  // Add a missing `val` field as undefined, so that validation sees it and rejects it.
   const instructions = Array.from(
     given as (object | null)[],
     (each) => ({ val: undefined, ...each }) as unknown as LabInstruction,

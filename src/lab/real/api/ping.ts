@@ -4,9 +4,9 @@ import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 export interface PingDeps {
   /** Sends a ping from this tab's node. */
   ping(name: string): Promise<PingResult>;
-  /** A voter that is linked to both this node and the member. Null if the two are, or should be, linked directly. */
+  /** A voter through which this node can reach the named member. Null if they are expected to link directly. */
   between(name: string): RemoteMember | null;
-  /** Has another tab's node send a ping. */
+  /** Asks the node of `member` to ping the member called `name`. */
   pingFrom(member: RemoteMember, name: string): Promise<RemoteCallOutcome>;
 }
 

@@ -8,7 +8,7 @@ const LINK_GRACE_MS = 3000;
 const CHECK_PERIOD_MS = 50;
 
 export interface ReadyDeps {
-  /** The newest view. The rendered one may still show the previous run. */
+  /** Returns an up-to-date view. The rendered view may still be from before the node restarted. */
   view(): PageView;
   status(): Promise<Status>;
   /** When this tab's member was started (`performance.now`). */
@@ -26,7 +26,7 @@ export async function untilReady(deps: ReadyDeps, timeoutMs: number): Promise<St
   const deadline = performance.now() + timeoutMs;
   for (;;) {
     await untilViewIsReady(deps, deadline, timeoutMs);
-    // The view may be seconds old on a busy page. The status comes from a new report, which also renews the view.
+    // The view may be seconds old on a busy page, so fetch the status, which also refreshes the view, and check again.
     const status = await deps.status();
     if (isReady(deps)) return status;
   }

@@ -17,9 +17,9 @@ export interface TraceDeps {
   self(): string;
   /** The other members of the cluster. */
   others(): readonly RemoteMember[];
-  /** The newest event before `time` that this page has seen from a node. Null: it has seen none. */
+  /** The last event before `time` that this page has seen from a node, or null. */
   lastBefore(memberId: string, time: number): Seen | null;
-  /** The first event after `time` that this page has seen from a node. Null: it has seen none. */
+  /** The first event after `time` that this page has seen from a node, or null. */
   firstAfter(memberId: string, time: number): Seen | null;
   call(
     member: RemoteMember,
@@ -48,7 +48,7 @@ export async function exportTraces(
   const seen = deps.firstAfter(deps.self(), span.from) ?? before(deps.self());
   const read = async (memberId: string, pageOf: PageOf): Promise<string> =>
     pagesFrom(
-      // Read that earlier event, too: the length of a sleep counts from the last event before it.
+      // Include the earlier event itself, because a device's sleep is measured from the last event before it.
       Math.max(0, (before(memberId)?.seq ?? 0) - 1),
       deps.firstAfter(memberId, span.to + MARGIN_MS)?.seq ?? Number.POSITIVE_INFINITY,
       pageOf,

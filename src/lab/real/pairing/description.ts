@@ -2,8 +2,8 @@ import { DecodeError, type Reader, type Writer } from '../../../core/common/byte
 import { fromBase64Url, toBase64Url } from '../../../shared/base/base64url.ts';
 
 /**
- * What one side of a WebRTC connection must know of the other. A session description needs about 500 characters, most
- * of which are the same for every connection with data channels. The rest fits in about 80 bytes.
+ * The parts of a WebRTC session description that vary between connections. They fit in about 80 bytes, whereas the full
+ * SDP has about 500 characters, most of which are the same for every data channel connection.
  */
 export interface Description {
   readonly fragment: string;
@@ -23,9 +23,9 @@ interface Candidate {
 const KINDS = ['host', 'srflx', 'relay'] as const;
 type CandidateKind = (typeof KINDS)[number];
 
-/** Higher is better (RFC 8445, section 5.1.2.2). */
+/** The ICE type preference of each kind of candidate. Higher is better (RFC 8445, section 5.1.2.2). */
 const PREFERENCE: Readonly<Record<CandidateKind, number>> = { host: 126, srflx: 100, relay: 0 };
-/** More would make the code too large for a camera. Browsers list the best first. */
+/** More ICE candidates would make the QR code too large to scan. Browsers list the best ones first. */
 const MAX_CANDIDATES = 6;
 const FINGERPRINT_BYTES = 32;
 const MAX_NAME_BYTES = 64;
@@ -53,7 +53,7 @@ export function parseDescription(sdp: string): Description | null {
   };
 }
 
-/** TCP candidates are left out: between two browsers they find no path that UDP does not. */
+/** Parses an ICE candidate. Skips TCP candidates, which offer no path between two browsers that UDP lacks. */
 function candidateOf(line: string): Candidate[] {
   const [, , protocol = '', , address = '', port, , kind] = line.trim().split(/\s+/);
   const known = KINDS.find((each) => each === kind);
@@ -154,7 +154,7 @@ function readAddress(reader: Reader, form: number): string {
   if (form === AddressForm.ipv4) return readRaw(reader, 4).join('.');
   if (form === AddressForm.text) {
     const text = reader.text(MAX_NAME_BYTES);
-    // The address becomes part of a line of a session description.
+    // Restrict the characters, because the address is inserted into a line of SDP.
     if (!/^[0-9A-Za-z.:%-]+$/.test(text)) throw new DecodeError('an invalid address');
     return text;
   }

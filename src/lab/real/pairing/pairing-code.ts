@@ -15,7 +15,7 @@ export type PairingMessage =
       readonly endsAtMs: number;
       readonly description: Description;
     }
-  /** `to`: the id of the offer that it answers. */
+  /** `to` is the id of the offer being answered. */
   | {
       readonly kind: 'answer';
       readonly page: string;
@@ -35,7 +35,7 @@ const ANSWER = 2;
 /** Separates pairing codes from signaling messages, which are encrypted with the same key. */
 const ENVELOPE = { from: 'pairing', to: 'pairing' };
 
-/** Identifies an offer. Each connection has a certificate of its own. */
+/** Derives an offer's id from its certificate fingerprint, which is unique to each connection. */
 export function offerIdOf({ fingerprint }: Description): string {
   return toBase64Url(fingerprint.subarray(0, OFFER_ID_BYTES));
 }
@@ -106,7 +106,10 @@ function toBase32(bytes: Uint8Array): string {
   return bits === 0 ? text : text + ALPHABET.charAt((rest << (5 - bits)) & 31);
 }
 
-/** Accepts lower case, spaces, hyphens and letters that look like digits. Any other character yields no bytes. */
+/**
+ * Decodes base 32, allowing lower case, spaces, hyphens and letters that look like digits. Returns an empty array if
+ * the input contains any other invalid character.
+ */
 function fromBase32(text: string): Uint8Array<ArrayBuffer> {
   const bytes: number[] = [];
   let bits = 0;

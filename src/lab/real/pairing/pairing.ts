@@ -15,11 +15,11 @@ export interface PairingHost {
   giveUp(connection: Connection): void;
 }
 
-/** Copying each code to the other device takes about a minute, and the user may have to find a camera first. */
+/** How long an offer is valid. Transferring each code takes about a minute, plus the time to find a camera. */
 const LIFETIME_MS = 10 * 60_000;
 /** How far the clocks of two devices may be apart. */
 const CLOCK_ERROR_MS = 2 * 60_000;
-/** Without a network interface, Chromium gathers candidates forever. */
+/** The timeout for gathering ICE candidates, which never finishes in Chromium without a network interface. */
 const DESCRIBE_TIMEOUT_MS = 5000;
 
 type MessageOf<K extends PairingMessage['kind']> = Extract<PairingMessage, { kind: K }>;
@@ -27,13 +27,13 @@ type MessageOf<K extends PairingMessage['kind']> = Extract<PairingMessage, { kin
 interface Handshake {
   readonly connection: Connection;
   readonly connected: Promise<boolean>;
-  /** The page at the other end. The side that offers learns it from the answer. */
+  /** The other page's id. On the offering side, it is null until the answer arrives. */
   page: string | null;
 }
 
 interface Offer {
   readonly handshake: Handshake;
-  /** Names the offer in its answer. */
+  /** The id by which an answer refers to this offer. */
   readonly id: string;
   readonly code: ShownCode;
 }
@@ -135,7 +135,7 @@ function rejected(problem: CodeProblem): Entered {
   return { kind: 'refused', problem };
 }
 
-/** Null: the browser finds no network. */
+/** Waits for the connection's local description. Resolves with null if the browser finds no network. */
 async function describe({ connection, connected }: Handshake): Promise<Description | null> {
   const described = new Promise<Description | null>((resolve) => {
     connection.onSignal = (data) => {

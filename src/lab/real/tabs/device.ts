@@ -1,6 +1,6 @@
 import type { TabDevice } from './messages.ts';
 
-/** What a browser says about itself. Only Chromium has `userAgentData`, which is more precise. */
+/** The parts of `navigator` that identify the browser. Only Chromium has the more precise `userAgentData`. */
 export interface Navigator {
   readonly userAgent: string;
   readonly maxTouchPoints: number;
@@ -11,7 +11,7 @@ export interface Navigator {
   };
 }
 
-/** The first of these that is among the brands wins, because all of these browsers also name Chromium. */
+/** Display names by brand. The first match wins, because all of these browsers also list Chromium as a brand. */
 const BRANDS: Readonly<Record<string, string>> = {
   'Microsoft Edge': 'Edge',
   Opera: 'Opera',
@@ -23,7 +23,7 @@ const BRANDS: Readonly<Record<string, string>> = {
   Chromium: 'Chromium',
 };
 
-/** The first match wins, because most browsers also claim to be those below them. */
+/** Order matters, because most browsers' user agent strings also match the patterns below their own. */
 const BROWSERS: readonly (readonly [RegExp, string])[] = [
   [/Firefox\/|FxiOS\//, 'Firefox'],
   [/Edg(A|iOS)?\//, 'Edge'],

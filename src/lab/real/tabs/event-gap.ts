@@ -16,7 +16,7 @@ export function gapBefore(
   const isFirst = previous === undefined || previous.isRemembered === true;
   if (events[0]?.kind === 'start' && (isFirst || previous.isStale !== true)) return null;
   let { isPaused, rules } = faults;
-  // The node may have recorded a change that has not reached this page yet.
+  // Prefer the node's own events, which may include a fault change that this page has not learned of yet.
   for (const event of events) {
     if (event.kind === 'faults') rules = event.own;
     if (event.kind === 'paused' || event.kind === 'resumed') isPaused = event.kind === 'paused';

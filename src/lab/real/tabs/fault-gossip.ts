@@ -11,7 +11,7 @@ export interface GossipDeps {
   readonly self: string;
   readonly saved: Pick<SavedFaults, 'load' | 'save'>;
   connectedPages(): readonly string[];
-  /** Includes the pages that `send` reaches indirectly. */
+  /** All other pages, including those that `send` reaches only indirectly. */
   allPages(): readonly string[];
   send(page: string, entries: readonly RuleEntry[], token: number): void;
   confirm(page: string, token: number): void;
@@ -68,7 +68,7 @@ export class FaultGossip {
     const left = [...this.#entries.values()].filter(
       ({ id, author }) => isTransient(id) && gone.includes(author),
     );
-    // This fails only if this tab's node has failed. The node receives the rules again when it restarts.
+    // Ignore errors: they only mean that this tab's node has failed, and it gets the rules again when it restarts.
     this.clear(left.map(({ id }) => id)).catch(() => undefined);
   }
 
@@ -82,7 +82,7 @@ export class FaultGossip {
       this.#apply();
       this.#passOn(page, news);
     }
-    // Earlier rules may still be on their way to the node.
+    // Wait before confirming, because earlier rules may not have reached the node yet.
     await this.#applied;
     this.deps.confirm(page, token);
   }
@@ -100,7 +100,7 @@ export class FaultGossip {
     await Promise.all([this.#applied, this.#spread(entries)]);
   }
 
-  /** Returns the entries that were new. */
+  /** Merges the entries into the map, and returns those that changed it. */
   #merge(entries: readonly RuleEntry[]): RuleEntry[] {
     return entries.filter((entry) => {
       const isNews = this.#isNewer(entry);
@@ -138,7 +138,7 @@ export class FaultGossip {
     if (known === undefined) return true;
     if (entry.version !== known.version) return entry.version > known.version;
     if (entry.author !== known.author) return entry.author > known.author;
-    // Two tabs started with different configurations. Any order will do, if all tabs use the same.
+    // A tie arises if two tabs started with different configurations. Break it arbitrarily but deterministically.
     return JSON.stringify(entry.rule) > JSON.stringify(known.rule);
   }
 

@@ -2,7 +2,7 @@ import { FEW_TABS } from '../../../tab/index.ts';
 
 /** How many other tabs a visible page polls at once. Polling more would keep a whole classroom's tabs busy. */
 export const AT_ONCE = 4;
-/** The number of turns needed to poll every learner, small enough that nodes still have their events in memory. */
+/** Every learner is polled once in this many turns, which is often enough that its events are still in memory. */
 const ROUND_TURNS = 30;
 
 /** Selects a few items at a time, round-robin. */
@@ -24,7 +24,7 @@ export class InTurn {
 export class WatchTurns {
   readonly #voters = new InTurn();
   readonly #others = new InTurn();
-  /** How many learners are due, times `ROUND_TURNS`. */
+  /** The fractional number of learners due for polling, multiplied by `ROUND_TURNS` to keep it an integer. */
   #due = 0;
 
   take<T>(all: readonly T[], isVoter: (one: T) => boolean): readonly T[] {

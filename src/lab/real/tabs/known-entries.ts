@@ -51,7 +51,7 @@ export class KnownEntries {
     this.#ids = new Set(this.list.map(idOf));
   }
 
-  /** The member has left the cluster. */
+  /** Discards the log state of a member that has left the cluster. */
   forget(memberId: string): void {
     this.#logs.delete(memberId);
   }
@@ -65,7 +65,10 @@ export class KnownEntries {
   }
 }
 
-/** Earlier releases report an entry without its run. The id includes the run, so that both forms are kept. */
+/**
+ * An entry's deduplication key. It includes `run`, so that a copy from an earlier release, which lacks that field, does
+ * not hide a copy that has it.
+ */
 function idOf({ index, term, run }: BriefEntry): string {
   return `${index} ${term} ${run?.by ?? ''}`;
 }

@@ -41,15 +41,15 @@ import {
 } from './remote-nodes.ts';
 
 export interface LabHandlers {
-  /** Another tab calls this page's `window.tabraft`. */
+  /** Handles another tab's call to this page's `window.tabraft`. */
   onCall(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
-  /** The consistency test or the lesson that this page runs. Null: none. */
+  /** The name of the test or lesson running in this page, or null. */
   runningTest(): string | null;
   /** Whether the page displays individual heartbeats or their counts. */
   showsHeartbeats(): boolean;
   /** This tab's visibility state. */
   sight(): TabVisibility;
-  /** A tab that ran a consistency test or a lesson closed before the end. */
+  /** Called when a tab closes while running a test or lesson. */
   onTestAbandoned(): void;
   /** Whether this page can reload without losing its data. */
   canReload(): boolean;
@@ -59,10 +59,10 @@ export interface LabHandlers {
 
 type ReportedPaths = Pick<RemoteNodeReport, 'paths' | 'direct'>;
 
-/** If the worker is busy for longer, the page keeps the last report. */
+/** The timeout for polling this tab's worker. If it expires, the page keeps the previous report. */
 const WATCH_TIMEOUT_MS = 1000;
 const EXCERPT_TIMEOUT_MS = 5000;
-/** With a shorter heartbeat interval, the events would not fit in the responses at the idle polling rate. */
+/** The minimum heartbeat interval for slow polling. More frequent heartbeats would not fit in the poll responses. */
 const MIN_IDLE_HEARTBEAT_MS = 100;
 
 export const NO_NODE = 'This tab has no running node.';
@@ -76,7 +76,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   readonly live: LiveFeed;
   /** The node was crashed on purpose. */
   hasCrashed = false;
-  /** After the crash, another tab has taken the member over. This page only watches. */
+  /** True if another tab took over the member after the crash. This page then only watches the cluster. */
   isTakenOver = false;
   protected override readonly messages = this.#createMessages();
   #hasVoted = false;
@@ -107,7 +107,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     this.live = this.#createLive();
   }
 
-  /** This page has seen the member as a voter, and it is a learner now. */
+  /** Whether the member has been demoted from voter to learner while this page has been running it. */
   get isReplaced(): boolean {
     return this.#hasVoted && this.status?.role === 'learner';
   }
@@ -143,7 +143,10 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return cleared;
   }
 
-  /** Throws without a mesh: rules apply in every tab or in none. */
+  /**
+   * Returns the object that replicates the fault rules. Throws if this page has no mesh, because a rule change would
+   * then apply only in this tab.
+   */
   #spreading(): FaultGossip {
     if (this.#gossip === null || this.mesh === null) throw new Error(NO_NODE);
     return this.#gossip;
@@ -161,7 +164,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
 
   // ── Other tabs ────────────────────────────────────────────────────────────────────────────────
 
-  /** The state of a member's node, as its page last reported it. Null: there is no report. */
+  /** The state of a member's node as its page last reported it, or null if there is no report. */
   stateOf(memberId: string): RemoteNodeReport['state'] | null {
     if (this.#isOwn(memberId)) return this.#state;
     return this.mesh === null ? null : (this.#remotes?.reportOf(memberId)?.state ?? null);
@@ -212,7 +215,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return this.#remotes?.call(member, method, args, timeoutMs) ?? { kind: 'unsent', reason: NO_NODE };
   }
 
-  /** A voter through which this node can reach the member. Null if the two are, or should be, linked directly. */
+  /** A voter through which this node can reach the named member. Null if they are expected to link directly. */
   between(name: string): RemoteMember | null {
     const { members = [], links = [] } = this.status ?? {};
     const id = members.find((member) => member.name === name)?.id;
@@ -297,7 +300,9 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     this.#newsKey = key;
   }
 
-  /** Under a fault rule or without a quorum, this tab's node may not notice what happens to the others. */
+  /**
+   * Whether this tab's node may miss changes in the cluster: it is not running, has no quorum, or faults are active.
+   */
   get #isOutOfTouch(): boolean {
     return this.#state !== 'running' || this.status?.hasQuorum !== true || this.rules().length > 0;
   }
@@ -418,8 +423,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   }
 
   /**
-   * The next tab to open takes over a crashed node's member. If both pages reported for that member, their reports
-   * would conflict, so this page reconnects with an id that belongs to no member.
+   * Releases a crashed member that a newly opened tab has taken over. This page reconnects with an id that belongs to
+   * no member, because two pages would otherwise send conflicting reports for the same one.
    */
   #giveMemberUp(): void {
     this.markStopped(

@@ -29,7 +29,7 @@ const MAX_EVENTS_OF_ONE = 80;
 const MAX_KEPT = 20_000;
 /** Events are evicted in batches of this size, because eviction scans the whole list. */
 const SPARE = 1000;
-/** How many gaps are retained. Events are evicted with their gaps, or they would appear complete. */
+/** How many gaps are retained. Evicting a gap also evicts the events before it, which would otherwise look complete. */
 const MAX_GAPS = 2000;
 /** The maximum total length of the events in one message, in characters. */
 const MAX_LINES_LENGTH = 60_000;
@@ -37,23 +37,23 @@ const MAX_LINES_LENGTH = 60_000;
 type Live = LabMessage & { type: 'live' };
 type Watch = LabMessage & { type: 'watch' };
 type Report = Omit<LiveNode, 'seq'>;
-/** An event, or a node whose log may have changed because some of its events were missed. */
+/** Input for the invariant checker: an event, or the id of a node whose log is uncertain because events were missed. */
 type News = TraceEvent | MemberId;
 
 export interface LiveDeps {
-  /** Absent: the page remembers nothing from earlier runs. */
+  /** Stores the reports across reloads and restarts. If omitted, nothing is stored. */
   readonly lastSeen?: LastSeen;
-  /** Null: this tab runs no node now. */
+  /** The status of this tab's node, or null if it is not running. */
   snapshot(): LabStatus | null;
-  /** Asks this tab's node. Null: it does not answer. */
+  /** Polls this tab's node. Resolves with null if it does not respond. */
   watch(after: number, limit: number, known: KnownContent | null): Promise<WatchedByPages | null>;
   /** The other members that can be asked, and the pages that run them. */
   others(): readonly { readonly page: string; readonly memberId: string }[];
   faultsOf(memberId: string): NodeFaults;
   send(page: string, message: LabMessage): boolean;
-  /** The page needs every event on time, or its own node may not notice what the others do. */
+  /** Whether to poll fast even when idle, because events must appear promptly or this tab's node may miss changes. */
   needsQuickPace(): boolean;
-  /** This tab's node may not notice what the others do. */
+  /** Whether this tab's node may miss changes in the cluster, for example because it is paused or isolated. */
   isOutOfTouch?(): boolean;
   onChange(): void;
   onRejected(reason: string): void;
@@ -69,24 +69,24 @@ export class LiveFeed {
   /** Timestamps are converted to the page's clock. */
   #events: readonly TraceEvent[] = [];
   /**
-   * Events not yet merged into `#events`. They are merged on read, because they arrive more often than they are read,
-   * and merging one costs as much as merging many.
+   * Events not yet merged into `#events`. Merging is deferred until the next read, because reads are less frequent than
+   * arrivals, and merging a batch costs no more than merging a single event.
    */
   #newEvents: TraceEvent[] = [];
   #gaps: readonly EventGap[] = [];
   #skipped = 0;
   /** Loaded on demand, because a hidden page does not need it. */
   #parse: typeof parseTrace | null = null;
-  /** Null: not loaded yet. */
+  /** Converts timestamps to page time. Null until its module has loaded. */
   #times: NodeTimes | null = null;
-  /** Null: not loaded yet. */
+  /** The log entries seen so far. Null until the module has loaded. */
   #entries: KnownEntries | null = null;
-  /** Null until loaded. It then checks the events that arrived earlier. */
+  /** The invariant checker, or null until its module has loaded. It then catches up on the earlier events. */
   #invariants: TraceInvariants | null = null;
   /** The events that `#invariants` has not checked yet. */
   #unjudged: News[] = [];
   #isLoading = false;
-  /** The number of the last event taken from each node. */
+  /** The sequence number of the last event received from each node. */
   readonly #taken = new Map<string, number>();
   /** When each pending poll was sent, so that a slow node is not flooded with requests. */
   readonly #asked = new Map<string, number>();
@@ -130,19 +130,19 @@ export class LiveFeed {
     return this.#events;
   }
 
-  /** A node's newest known event before `time`, by the device's clock. Null: none is known. */
+  /** A node's last known event before `time` on the device's clock, or null if there is none. */
   lastBefore(memberId: string, time: number): Seen | null {
     const isBefore = (event: TraceEvent): boolean => deviceTime(event.time) < time;
     return seenOf(this.#allEvents().findLast((event) => event.node === memberId && isBefore(event)));
   }
 
-  /** The first known event after `time`, by the device's clock. Null: none is known. */
+  /** A node's first known event after `time` on the device's clock, or null if there is none. */
   firstAfter(memberId: string, time: number): Seen | null {
     const isAfter = (event: TraceEvent): boolean => deviceTime(event.time) > time;
     return seenOf(this.#allEvents().find((event) => event.node === memberId && isAfter(event)));
   }
 
-  /** Whether this page watches the nodes. */
+  /** Starts or stops polling the nodes. */
   setWatching(isWatching: boolean): void {
     if (isWatching === this.#isWatching) return;
     if (isWatching) {
@@ -198,7 +198,7 @@ export class LiveFeed {
 
   onLive(memberId: string, { role, term, leader, detail, members, lines, askedAt, ...watched }: Live): void {
     this.#asked.delete(memberId);
-    // This page no longer watches, or cannot read the answer yet. It will ask for the events again.
+    // Drop the response if polling has stopped or the parser has not loaded. A later poll requests the events again.
     if (!this.#isWatching || this.#parse === null) return;
     const { events, problem } = this.#parse(lines);
     if (problem !== null) this.deps.onRejected(problem);
@@ -250,7 +250,10 @@ export class LiveFeed {
     }
   }
 
-  /** Larger clusters are polled round-robin, which is already slow enough for each node. */
+  /**
+   * Whether polling may slow down when idle. It may not in larger clusters, where round-robin polling already reaches
+   * each node less often.
+   */
   #maySlowDown(): boolean {
     return this.deps.others().length <= AT_ONCE && !this.deps.needsQuickPace();
   }
@@ -259,7 +262,7 @@ export class LiveFeed {
     const own = this.deps.snapshot();
     if (own !== null && this.#mayAsk(own.memberId)) void this.#askOwn(own.memberId, rounds);
     const voters = own?.members.filter(({ kind }) => kind === 'voter');
-    // Without its node, this page does not know who votes.
+    // If this tab's node is not running, the voters are unknown, so treat every member as a voter.
     const isVoter = ({ memberId }: { memberId: string }): boolean =>
       voters?.some(({ id }) => id === memberId) ?? true;
     for (const { page, memberId } of this.#turns.take(this.deps.others(), isVoter))

@@ -29,7 +29,10 @@ const Secret = v.pipe(
 
 export const Rule = v.custom<FaultRule>((input) => parseFaultRule(input).ok, 'expected a fault rule');
 
-/** One rule in the replicated set. Null: it was cleared. The higher version wins, then the higher author. */
+/**
+ * One entry in the replicated rule map. `rule` is null if it was cleared. In a conflict, the higher version wins, and
+ * the higher author id breaks ties.
+ */
 export const RuleEntrySchema = v.pipe(
   v.object({
     id: v.pipe(v.string(), v.maxLength(64)),
@@ -37,7 +40,7 @@ export const RuleEntrySchema = v.pipe(
     author: Id,
     rule: v.nullable(Rule),
   }),
-  // A rule under another id could never be cleared.
+  // The ids must match, because a rule stored under a different id could never be cleared.
   v.check(({ id, rule }) => rule === null || rule.id === id, 'expected the rule’s own id'),
 );
 export type RuleEntry = v.InferOutput<typeof RuleEntrySchema>;
@@ -93,11 +96,11 @@ const LinkTrafficSchema = v.object({
 
 /** Restricted to short, plain text, because it comes from another page and is displayed next to this page's text. */
 const Words = v.pipe(v.string(), v.regex(/^[A-Za-z0-9][A-Za-z0-9 ._+-]{0,23}$/));
-/** What a page says about its device. */
+/** A page's description of its device. */
 const DeviceSchema = v.object({ browser: Words, system: Words });
 export type TabDevice = v.InferOutput<typeof DeviceSchema>;
 
-/** The result of the call. Null: it has none. */
+/** The result of a remote call, or null if it returns nothing. */
 const AnswerSchema = v.nullable(
   v.union([
     v.object({ outcome: v.literal('ok'), value: v.nullable(v.string()) }),
@@ -235,7 +238,7 @@ const LabMessageSchema = v.variant('type', [
     canReload: v.optional(v.boolean()),
     /** The paths of the sender's links that are not direct, by member. */
     paths: v.optional(v.record(Id, v.picklist(['turn', 'server', 'local'])), {}),
-    /** The members to which the sender has a direct WebRTC link. Null: its browser has no WebRTC. Absent: it runs an earlier version. */
+    /** The members with a direct WebRTC link to the sender. Null if it lacks WebRTC. Absent in earlier releases. */
     direct: v.optional(v.nullable(v.array(Id))),
   }),
   /** Polls the receiver's node for its state and recent events. */
@@ -244,7 +247,9 @@ const LabMessageSchema = v.variant('type', [
     after: Version,
     /** The time of the request on the sender's clock, echoed in the response. */
     askedAt: v.optional(v.nullable(Time), null),
-    /** Null: the sender runs an earlier version, which reads no content. */
+    /**
+     * The log content that the sender already has. Null if it runs an earlier release that does not use log content.
+     */
     known: v.optional(v.nullable(KnownContentSchema), null),
     /** Requests the member list, which the sender's own node may not know. */
     wantsMembers: v.optional(v.boolean()),
@@ -263,7 +268,7 @@ const LabMessageSchema = v.variant('type', [
     askedAt: v.optional(v.nullable(Time), null),
     /** The time of the node's own clock after these events. */
     now: v.optional(v.nullable(Time), null),
-    /** Null: one of the two pages runs an earlier version. */
+    /** The new log content. Null if either page runs an earlier release. */
     content: v.optional(v.nullable(ContentSchema), null),
   }),
   /** Requests a call. The response echoes `token`. */
@@ -277,7 +282,7 @@ const LabMessageSchema = v.variant('type', [
     type: v.literal('answer'),
     token: Version,
     answer: AnswerSchema,
-    /** The error of the call, in place of an answer. */
+    /** The error message if the call threw, or null otherwise. */
     problem: v.nullable(v.pipe(v.string(), v.maxLength(MAX_PROBLEM_LENGTH))),
   }),
 ]);
@@ -290,7 +295,7 @@ export function isLabMessage(value: object): boolean {
   return 'type' in value && TYPES.includes(value.type);
 }
 
-/** Null: the value is none of these messages, or its fields are invalid. */
+/** Returns null if the value is not a valid lab message. */
 export function parseLabMessage(value: object): LabMessage | null {
   const result = v.safeParse(LabMessageSchema, value);
   return result.success ? result.output : null;

@@ -6,12 +6,15 @@ import type { Offset } from '../../../instruments/trace/merging/offsets.ts';
 
 /** The assumed maximum gap between a connected node's events. Used for earlier releases, which report no time. */
 const SILENCE_MS = 1000;
-/** How many clock offsets are kept per node. An in-flight message may predate one sleep, but not many. */
+/**
+ * How many clock offsets are kept per node. The offset changes when a device sleeps, and older offsets are needed only
+ * for messages that were sent before a recent sleep.
+ */
 const MAX_STRETCHES = 8;
 
 /** The timing of one poll. `askedAt` and `heardAt` are on this page's clock. */
 export interface TimesAnswer {
-  /** Null: unknown. */
+  /** The time at which the poll was sent, or null if it is unknown. */
   readonly askedAt: number | null;
   readonly heardAt: number;
   /** The node's clock when it responded. Null if not reported. */
@@ -21,7 +24,7 @@ export interface TimesAnswer {
 /** The clock of one run of a node. */
 interface Clock {
   readonly run: number;
-  /** How far it is ahead of this page's clock. */
+  /** Bounds on how far the node's clock is ahead of this page's. */
   readonly lead: ClockLead;
   readonly stretches: Offset[];
 }
@@ -31,7 +34,7 @@ export class NodeTimes {
   readonly #clocks = new Map<MemberId, Clock>();
   readonly #common = new CommonTime();
 
-  /** The new events of one node, in the page's time. */
+  /** Converts the timestamps of one node's new events to page time. */
   take(node: MemberId, events: readonly TraceEvent[], response: TimesAnswer): TraceEvent[] {
     const last = events.at(-1);
     if (last === undefined) return [];
@@ -68,8 +71,8 @@ export class NodeTimes {
   }
 
   /**
-   * Tabs on one device have nearly the same clock, so nodes share an offset where possible. The diagram then shows the
-   * message latencies that their own clocks measured.
+   * Picks a clock offset within the bounds, preferring zero or one that is already in use. Tabs on one device have
+   * nearly the same clock, so sharing an offset preserves the message latencies that they measured.
    */
   #offsetWithin({ least, most }: ClockLead, current: number): number {
     const others = [...this.#clocks.values()].map(({ stretches }) => stretches.at(-1)?.offsetMs ?? 0);

@@ -2,7 +2,7 @@ import type { MemberStatus } from '../../model/api.ts';
 import type { LabStatus, LogSummary } from '../../node/contract.ts';
 import { stateOf, type LiveNode, type PageView } from '../../model/view.ts';
 
-/** What a page learns from the other nodes while its own one is crashed, paused or cut off. */
+/** Derives the cluster's state from other nodes' reports, for when this tab's node is crashed, paused or isolated. */
 
 /** The members according to the newest known log. `reachable` still comes from this tab's node. */
 export function observedMembers(
@@ -12,7 +12,7 @@ export function observedMembers(
   let newest: Pick<LiveNode, 'members' | 'detail'> = own;
   for (const report of reports)
     if (report.members !== undefined && isNewer(report.detail.log, newest.detail.log)) newest = report;
-  // A tab that has not joined shows no cluster.
+  // Ignore the other nodes' reports until this tab has joined, so that it shows no members before then.
   if (newest === own || own.members.length === 0) return own.members;
   return (newest.members ?? []).map((member) => ({
     ...member,
@@ -28,7 +28,7 @@ function isNewer(one: LogSummary, other: LogSummary): boolean {
   return term > otherTerm;
 }
 
-/** The running leader of the highest term. Null: the page sees none. */
+/** The running leader of the highest term, or null if the page knows of none. */
 export function observedLeader({
   status,
   nodes,

@@ -12,9 +12,9 @@ import { NO_TRAFFIC } from '../../node/traffic.ts';
 const ASK_PERIOD_MS = 1000;
 /** While the cluster is idle, reports are requested only once in this many periods. */
 const IDLE_PERIODS = 5;
-/** How long a caller who needs reports now waits for tabs that may be frozen. */
+/** How long `askNow` waits for reports. A frozen tab never responds. */
 const REPORT_TIMEOUT_MS = 1000;
-/** A restart may have to wait for a worker that hangs. */
+/** The timeout for a remote node action. It is long, because a restart may have to wait for a hung worker. */
 const ACT_TIMEOUT_MS = 10_000;
 /** A restart, or a crash in Firefox, disconnects a page. Actions wait this long for it to reconnect. */
 const RECONNECT_TIMEOUT_MS = 5000;
@@ -33,7 +33,7 @@ export interface RemoteNodesDeps {
   report(): RemoteNodeReport;
   /** Calls this page's own `window.tabraft`. */
   invoke(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
-  /** A page that ran a consistency test or a lesson closed before the end. */
+  /** Called when a page closes while running a test or lesson. */
   onTestAbandoned(): void;
 }
 
@@ -54,8 +54,8 @@ export type RemoteCallOutcome =
 interface Calling {
   readonly page: string;
   /**
-   * Firefox closes the data channels of a terminated worker, which can end the connection before the answer arrives. The
-   * page then reconnects and reports its node as stopped, so that report also confirms a crash.
+   * True if the call crashes a node, so that a report of the node as stopped also counts as its response. The real
+   * response may be lost, because Firefox closes a terminated worker's data channels and the page must reconnect.
    */
   readonly awaitsCrash: boolean;
   readonly done: (outcome: RemoteCallOutcome) => void;
@@ -71,7 +71,7 @@ export class RemoteNodes {
   readonly #lastVisibility = new Map<string, TabVisibility | null>();
   readonly #calling = new Map<number, Calling>();
   readonly #awaiting = new Set<RollCall>();
-  /** The members whose pages have disconnected. Each wait ends with the member's next report. */
+  /** For each disconnected member, a wait that ends when it reports again or times out. */
   readonly #reconnecting = new Map<string, RollCall>();
   readonly #turns = new InTurn();
   #asking: ReturnType<typeof setInterval> | null = null;
@@ -117,7 +117,7 @@ export class RemoteNodes {
     this.#awaiting.delete(reports);
   }
 
-  /** Another page asks for a report. */
+  /** Handles another page's request for a report. */
   async onAsk(page: string): Promise<void> {
     await this.deps.refresh();
     this.deps.send(page, this.deps.report());
@@ -140,7 +140,7 @@ export class RemoteNodes {
     this.deps.send(page, this.deps.report());
   }
 
-  /** The newest report about a member whose page is connected. Null: there is none. */
+  /** The newest report from a connected member, or null if there is none. */
   reportOf(memberId: string): RemoteNodeReport | null {
     return this.#reports.get(memberId) ?? null;
   }
@@ -189,7 +189,7 @@ export class RemoteNodes {
       ?.done(problem === null ? { kind: 'answered', answer } : { kind: 'threw', reason: problem });
   }
 
-  /** A page has connected or disconnected. */
+  /** Called when a page connects or disconnects. */
   onPages(): void {
     const connected = this.deps.connectedPages();
     for (const { page, awaitsCrash, done } of this.#calling.values()) {
@@ -204,7 +204,7 @@ export class RemoteNodes {
       const page = this.deps.pageOf(memberId);
       if (page !== null && connected.includes(page)) continue;
       this.#reports.delete(memberId);
-      // A stopped node disconnects even though its tab is awake.
+      // A stopped node disconnects while its tab is awake, so forget the visibility to avoid showing it as asleep.
       this.#lastVisibility.set(memberId, state === 'stopped' ? null : sight);
       if (sight !== 'closing')
         this.#reconnecting.set(memberId, new RollCall([memberId], RECONNECT_TIMEOUT_MS));
@@ -226,8 +226,8 @@ export class RemoteNodes {
   }
 
   /**
-   * An earlier crash may have ended the connection before the request arrived. Each run of a node has a new page ID, so
-   * a stopped node that reconnects with the same ID did not receive it.
+   * Resends an action that was lost because an earlier crash ended the connection. Each run of a node has a new page
+   * ID, so a node that reconnects with the same ID and is still stopped never received the action.
    */
   async #resendIfLost(member: RemoteMember, action: NodeAction, page: string | null): Promise<void> {
     await this.#reconnecting.get(member.id)?.missing;

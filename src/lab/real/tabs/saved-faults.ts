@@ -33,7 +33,10 @@ export class SavedFaults {
   }
 }
 
-/** Version 0 comes from the configuration, which may change. Tests and lessons end with their page, and so must their rules. */
+/**
+ * Whether the user set this rule, so that it should survive a reload. Excludes rules from the configuration (version
+ * 0), which may change, and those of tests and lessons, which end when their page unloads.
+ */
 function isOfUser({ id, version }: RuleEntry): boolean {
   return version > 0 && !isTransient(id) && !isOfLesson({ id }) && !id.startsWith(RULE_PREFIX);
 }

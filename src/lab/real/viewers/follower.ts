@@ -56,7 +56,7 @@ export class Follower {
     this.onChange();
   }
 
-  /** Sends the answer again after a new connection, because the last one may have lost it. */
+  /** Resends the answer after reconnecting, because it may have been lost with the previous connection. */
   #repeat(): void {
     if (this.answer === null) return;
     for (const page of this.#mesh?.connectedPages() ?? [])

@@ -3,8 +3,8 @@ import { SECRET_BYTES } from '../../../tab/index.ts';
 import { fromBase64Url, toBase64Url } from '../../../shared/base/base64url.ts';
 
 /**
- * All followers know the secret of their class, so it cannot prove who the teacher is. The teacher's page has a key pair.
- * The secret is a hash of its public key, and each message of the teacher is signed with its private key.
+ * Authenticates the teacher's messages. The class secret alone cannot do that, because all followers know it. The
+ * teacher's page therefore signs each message with a private key, and the secret is a hash of the public key.
  */
 
 const KEY = { name: 'ECDSA', namedCurve: 'P-256' } as const;
@@ -19,7 +19,7 @@ const SignedSchema = v.object({
 });
 export type Signed = v.InferOutput<typeof SignedSchema>;
 
-/** What the teacher's page has signed. */
+/** The signed content of a teacher's message. */
 const ContentSchema = v.object({
   /** Increases with each message, to prevent replay. */
   number: v.pipe(v.number(), v.safeInteger(), v.minValue(1)),
@@ -77,7 +77,7 @@ export class TeacherVerifier {
     private readonly page: string,
   ) {}
 
-  /** Null: it does not come from the teacher, is for another page, or is old. */
+  /** Returns the verified message, or null if it is not from the teacher, is for another page, or is a replay. */
   async open(signed: Signed): Promise<object | null> {
     const content = await this.#verified(signed).catch(() => null); // invalid key or JSON
     if (content === null || content.number <= this.#lastNumber) return null;

@@ -9,11 +9,11 @@ import { enterRoom, type ClassNetwork } from './room.ts';
 const PAUSE_MS = 300;
 const GROUP_SIZE = 3;
 
-/** The teacher's side of a class: shows to others what this page shows, and counts their answers. */
+/** The teacher's side of a class. It broadcasts this page's scene to the followers, and counts their answers. */
 export class Teacher implements Classroom {
   #mesh: Mesh | null = null;
   #scene: ClassScene | null = null;
-  /** What was sent last, in its signed form and as text. */
+  /** The last scene sent, as a signed message (`#signed`) and as a string (`#sent`). */
   #signed: Signed | null = null;
   #sent = '';
   #timer: ReturnType<typeof setTimeout> | null = null;

@@ -10,10 +10,10 @@ export interface Challenge {
 }
 
 const SAFE = ['noViolation', 'linearizable'] as const;
-/** A disk that is slower than a round trip lets an early acknowledgement reach the client before the write ends. */
+/** A disk latency longer than a round trip, so that a premature acknowledgement arrives before the write is durable. */
 const SLOW_DISK_MS = 300;
 
-/** Changing a challenge's setup invalidates all existing links to its solutions. */
+/** Defines a challenge. Changing its setup invalidates all existing links to its solutions. */
 function challenge(
   name: ChallengeName,
   conditions: readonly ChallengeCondition[],

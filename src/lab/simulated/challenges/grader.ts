@@ -8,7 +8,7 @@ import type { SteeredRun } from '../../../sim/steered/steered-run.ts';
 import type { ChallengeCondition, Grade } from '../../model/grade.ts';
 import type { Challenge } from './catalog.ts';
 
-/** Limits the checker by counting its clock reads. A real time limit would make the grade depend on the machine. */
+/** How many times the checker may read its clock. A limit in real time would make the grade depend on the machine. */
 const CHECKER_BUDGET = 100;
 
 /**
@@ -72,7 +72,7 @@ export class Grader {
     const acknowledged = ended('write', 'ok');
     const unknown = ended('write', 'unknown');
     const verdict = this.#verdict();
-    // The write has happened if the history cannot be explained without it.
+    // A write took effect if a read returned its value, and the history is not linearizable without that write.
     const hasHappened = (write: SteeredCall): boolean =>
       reads.some(({ key, value }) => key === write.key && value === write.value) &&
       this.#verdict(write) === 'not linearizable';
@@ -103,13 +103,16 @@ function isLinearizableCall({ kind, algorithm }: SteeredCall): boolean {
   return kind !== 'local-read' && algorithm === 'raft';
 }
 
-/** The history records one key per call, so a transaction could make the checker report a false violation. */
+/**
+ * Whether the history can represent this action exactly. It records only one key per call, so a larger transaction
+ * could make the checker report a false violation.
+ */
 function isRecordedInFull(act: Act): boolean {
   if (act[0] === 'write') return act[2].length === 1 && act[2][0]?.op === 'SET';
   return act[0] !== 'read' || act[2].length === 1;
 }
 
-/** A crashed node has only what is on its disk. */
+/** The last index in a node's log. For a crashed node, only the entries on disk count. */
 function lengthOf({ isUp, raft, disk }: SimNode): number {
   return isUp ? raft.log.lastIndex : (disk.image.entries.at(-1)?.index ?? snapshotIndex(raft));
 }
