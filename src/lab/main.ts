@@ -68,7 +68,7 @@ async function start(): Promise<void> {
 /** If the link contains another device's pairing code, opens the Join section to answer it. */
 function openFirstView(app: LabApp, { carriedLink }: LabController): void {
   const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
-  // Release 0.4.0 stored the current section only in `sessionStorage`, not in the URL.
+  // After a reload, fall back to the section in `sessionStorage`, because release 0.4.0 did not put it in the URL.
   const name = addressedView() ?? (navigation?.type === 'reload' ? app.here : null);
   const first = destinationOf(carriedLink === null ? name : 'join');
   replaceView(viewName(first));
@@ -78,7 +78,7 @@ function openFirstView(app: LabApp, { carriedLink }: LabController): void {
 async function showAddressed(real: LabApp): Promise<void> {
   const needsSimulator = real.hidden !== false || destinationOf(addressedView()).isSimulated;
   const simulator = needsSimulator ? await import('./shell/simulated-page.ts') : null;
-  // The user may have moved on while the simulator was loading.
+  // Read the URL again, because the user may have navigated while the simulator was loading.
   const { isSimulated, place } = destinationOf(addressedView());
   if (simulator === null) real.showPlace(place);
   else if (isSimulated) await simulator.showSimulated(real, { place });
@@ -95,14 +95,14 @@ function onConnected(controller: LabController, act: () => void): void {
   });
 }
 
-// The page came out of the back/forward cache. Its connections are closed, and another tab may hold its lock.
+// Reload a page restored from the back/forward cache: its connections are closed, and another tab may hold its lock.
 addEventListener('pageshow', (event) => {
   if (event.persisted) location.reload();
 });
 guardDoubleClicks(document.body);
 followHistory(() => {
   closeDialogs(document);
-  // A class follower's page has no views.
+  // Skip navigation on a student's page, which has no views to switch between.
   if (classLinkIn(location.hash) === null) void withApp(showAddressed);
 });
 document.body.addEventListener('tabraft-arrived', ({ detail }) => pushView(viewName(detail)));

@@ -3,7 +3,7 @@ import type { PageOperation } from '../model/operation.ts';
 import type { Steer } from '../model/simulation.ts';
 import type { LessonAct } from '../model/view.ts';
 
-/** Something done to the cluster, the node or the rules. */
+/** A command that acts on the cluster, a node or the fault rules. */
 export type PageCommand =
   | { kind: 'isolate' | 'heal' | 'promote' | 'lead' | 'remove'; name: string }
   | { kind: 'snapshot' | 'reload-all' }
@@ -36,13 +36,13 @@ export function isAsked(command: PageCommand): command is PageCommand & { kind: 
   return (ASKED as readonly string[]).includes(command.kind);
 }
 
-/** A request from a component. The app component performs it, because no other has access to the controller. */
+/** A request from a component. The app component performs it, because only the app has access to the controller. */
 export type Action =
   | PageCommand
   | { kind: 'operation'; operation: PageOperation }
   /** Explains why an operation's outcome is `unknown`. */
   | { kind: 'explain'; id: number }
-  /** Waits for the lock, and keeps it until it is released. */
+  /** `take-lock` waits for the named lock, and holds it until `release-lock`. */
   | { kind: 'take-lock' | 'release-lock'; name: string }
   /** Starts a test. The view shows its progress. */
   | { kind: 'run-test'; name: string; options: TestRunOptions }
@@ -64,7 +64,7 @@ export type Action =
   | { kind: 'steer'; steer: Steer }
   | { kind: 'dismiss-discarded' };
 
-/** Crosses shadow roots up to the app. */
+/** Carries an action to the app component, bubbling through shadow roots. */
 export class ActionEvent extends CustomEvent<Action> {
   constructor(action: Action) {
     super('tabraft-action', { detail: action, bubbles: true, composed: true });

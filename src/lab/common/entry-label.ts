@@ -6,36 +6,39 @@ import type { KnownEntry } from '../node/contract.ts';
 import * as text from './texts/entry-label.ts';
 
 /**
- * What a box of a log says about its entry.
+ * The label of a log entry. `kind` says where the entry came from:
  *
  * - `write`: a client asked for it.
- * - `scripted`: a test wrote it, or a lesson cleaned up with it.
+ * - `scripted`: a test wrote it, or a lesson wrote it during cleanup.
  * - `internal`: the cluster wrote it for itself, such as a no-op or a configuration.
  * - `unknown`: this page does not know its content.
  */
 export interface EntryLabel {
   readonly kind: 'write' | 'scripted' | 'internal' | 'unknown';
   readonly text: string;
-  /** The run that ends with a scripted entry. */
+  /** The run of consecutive scripted entries that ends with this entry. */
   readonly run?: ScriptRun;
 }
 
-/** `term`: null if it is not known. `own`: the entries of the log in question, if they are known. */
+/**
+ * Returns the label of the entry at `index`. `term` is null if it is unknown. `own` lists the entries of the log being
+ * drawn, if they are available.
+ */
 export type LabelOf = (index: number, term: number | null, own?: readonly LogEntryView[]) => EntryLabel;
 
 const UNKNOWN: EntryLabel = { kind: 'unknown', text: '' };
 /**
- * The combined length limit for a key and its value, in UTF-16 code units. Nodes report slightly more of each, so that
- * truncation can be detected.
+ * The combined length limit for a key and its value, in UTF-16 code units. Nodes report slightly longer keys and values
+ * than a label can show, so that the page can tell when to add an ellipsis.
  */
 const ROOM = 30;
 /** The key's maximum share of `ROOM`. */
 const KEY_ROOM = 16;
 
-/** Stands for the prefix of a lesson's key. A footnote of the stage explains it. */
+/** Replaces the prefix of a lesson's keys in labels. A footnote on the stage explains the symbol. */
 export const LESSON_MARK = '†';
 
-/** Finds entries by index and term, which identify an entry in every log (§5.3). */
+/** Returns a function that looks up labels by index and term. That pair identifies an entry in every log (§5.3). */
 export function labelsOf(entries: readonly KnownEntry[] = []): LabelOf {
   const found = new Map<string, EntryLabel>();
   return (index, term, own) => {
@@ -52,23 +55,23 @@ export function labelsOf(entries: readonly KnownEntry[] = []): LabelOf {
   };
 }
 
-/** `value`: null if the write deletes the key. */
+/** Formats a write for display. `value` is null if the write deletes the key. */
 export function writeLabel(key: string, value: string | null): string {
   return value === null ? text.deleted(shortKey(key)) : assignment(key, value);
 }
 
-/** Keys often share a prefix, so their ends tell them apart. */
+/** Shortens a key for display. Keeps the end, because keys often share a prefix. */
 export function shortKey(stored: string): string {
   const key = stored.startsWith(LESSON_KEY) ? LESSON_MARK + stored.slice(LESSON_KEY.length) : stored;
   return endOf(key, KEY_ROOM);
 }
 
-/** The result does not start within a surrogate pair. */
+/** Truncates the start of `key` to fit `room` characters, without splitting a surrogate pair. */
 export function endOf(key: string, room: number): string {
   return key.length <= room ? key : `…${key.slice(key.length + 1 - room).replace(/^[\udc00-\udfff]/, '')}`;
 }
 
-/** How many of `room` characters a key may take. Its value keeps up to 60% of them. */
+/** How many of `room` characters are left for a key, after reserving up to 60% of them for its value. */
 export function keyRoomBeside(value: string, room: number): number {
   return room - Math.min(value.length, Math.floor(0.6 * room));
 }
@@ -107,7 +110,7 @@ function contentLabel({ kind, data }: LogEntryView): EntryLabel {
   return { kind: 'write', text: second === undefined ? first : text.andMore(first) };
 }
 
-/** Null: the instruction is unknown, is a condition, or cleans up after a session. */
+/** Formats an instruction's change. Returns null for conditions, session cleanup and unknown instructions. */
 function changeOf(instruction: Instruction): string | null {
   if (!isKnownOp(instruction.op) || !isChange(instruction)) return null;
   const { key } = instruction;
@@ -131,12 +134,12 @@ function assignment(key: string, value: string): string {
   return `${shown}=${startOf(value, ROOM - shown.length)}`;
 }
 
-/** The result does not end within a surrogate pair. */
+/** Truncates the end of `value` to fit `room` characters, without splitting a surrogate pair. */
 export function startOf(value: string, room: number): string {
   return value.length <= room ? value : `${value.slice(0, room - 1).replace(/[\ud800-\udbff]$/, '')}…`;
 }
 
-/** Whether a sentence names the write with this label. A lesson names its keys without their prefix. */
+/** Whether `label` matches one of the writes that a sentence mentions. Sentences omit the prefix of lesson keys. */
 export function isAmong(writes: readonly string[], label: string): boolean {
   return writes.some((write) => label === write || label === LESSON_MARK + write);
 }

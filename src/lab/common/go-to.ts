@@ -1,4 +1,4 @@
-/** What the page shows. */
+/** A navigation target: a place in the page, with either the real or the simulated cluster. */
 export interface Destination {
   readonly isSimulated: boolean;
   readonly place: string;

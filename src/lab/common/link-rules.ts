@@ -2,22 +2,22 @@ import { PRESETS, type PresetName } from '../../instruments/proxy/presets.ts';
 import type { FaultRule } from '../model/api.ts';
 import type { Action } from './action.ts';
 
-/** What a fault does to messages, regardless of the link. */
+/** Fault rules that have not yet been given an id or assigned to a link. */
 export type LinkEffects = readonly Omit<FaultRule, 'id'>[];
 
-/** The effects of a preset that applies to all links if it is given no names. */
+/** Returns a preset's rules. Throws if the preset requires member names. */
 export function effectsOfPreset(name: PresetName): LinkEffects {
   const rules = PRESETS.find((preset) => preset.name === name)?.rules({ names: [], members: [] });
   if (!Array.isArray(rules)) throw new Error(`The preset ${name} needs names.`);
   return rules;
 }
 
-/** The id of the first rule that the user has set on one direction of a link. Further rules append their kind. */
+/** The id of the user's first rule on one direction of a link. Other rules on it use this id plus their kind. */
 export function linkRuleId(from: string, to: string): string {
   return `link:${from}>${to}`;
 }
 
-/** The actions that replace the fault set on one direction of a link. Without `effects`, they clear it. */
+/** Returns the actions that replace the fault on one direction of a link. Empty `effects` clear the fault. */
 export function setLinkFault(
   active: readonly FaultRule[],
   from: string,

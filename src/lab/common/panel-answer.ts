@@ -8,7 +8,7 @@ export function panelAnswer(sentence: string, detail = ''): TemplateResult {
   </div>`;
 }
 
-/** The panel's name for screen readers. Other people see it on the panel's tab. */
+/** A heading for screen readers only. Sighted users see the name on the panel's tab. */
 export function panelHeading(name: string): TemplateResult {
   return html`<h2 id="heading" class="hidden-text">${name}</h2>`;
 }

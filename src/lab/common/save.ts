@@ -1,4 +1,7 @@
-/** Safari reads the file some time after the click, and saves nothing if the URL has been revoked by then. */
+/**
+ * The delay before the blob URL is revoked. Safari reads the file some time after the click, and saves nothing if the
+ * URL has been revoked by then.
+ */
 const ADDRESS_LIFE_MS = 60_000;
 
 /** Downloads `text` as a file. */

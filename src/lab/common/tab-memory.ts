@@ -2,7 +2,7 @@ import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { areInputsForgotten } from '../model/forget-inputs.ts';
 
-/** Leaves space for the member's identity, which is also in `sessionStorage`. */
+/** Limits the size of a saved value, to leave space in `sessionStorage` for the member's identity. */
 const MAX_CHARACTERS = 100_000;
 
 /**
@@ -10,7 +10,7 @@ const MAX_CHARACTERS = 100_000;
  * saved, so change `name` whenever their format changes.
  */
 export class TabMemory<T extends object> implements ReactiveController {
-  /** What `read` returned before the reload. Empty in a new tab. */
+  /** The state that was saved before the reload. Empty in a new tab. */
   readonly before: Partial<T>;
   readonly #key: string;
 
@@ -26,7 +26,7 @@ export class TabMemory<T extends object> implements ReactiveController {
 
   hostConnected(): void {
     addEventListener('pagehide', this.#save);
-    // A hidden tab may be discarded without a further event.
+    // Also save when the tab is hidden, because the browser may then discard it without firing `pagehide`.
     document.addEventListener('visibilitychange', this.#saveHidden);
   }
 

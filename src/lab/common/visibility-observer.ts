@@ -1,6 +1,6 @@
 import type { LitElement, ReactiveController } from 'lit';
 
-/** Tells whether a component is in the visible part of the page. */
+/** Tracks whether a component is in the viewport. */
 export class VisibilityObserver implements ReactiveController {
   value = false;
   readonly #observer: IntersectionObserver;

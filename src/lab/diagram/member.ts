@@ -24,7 +24,7 @@ export class MemberCard extends LitElement {
   @property({ attribute: false }) isSelf = false;
   @property({ attribute: false }) isLeader = false;
   @property({ attribute: false }) isIsolated = false;
-  /** Whether this tab's node runs, and so knows which members it reaches. */
+  /** Whether this tab's node is running. Otherwise the page cannot tell which members are reachable. */
   @property({ attribute: false }) isLive = true;
   @property({ attribute: false }) isOnly = false;
   @property({ attribute: false }) nodeState: ShownNodeState = 'gone';
@@ -107,7 +107,7 @@ export class MemberCard extends LitElement {
     `;
   }
 
-  /** Members in other browsers get no label, because they may be on this device or on another one. */
+  /** Labels a member in this tab or browser. Others get no label, because the page cannot tell their device. */
   #placeText(): unknown {
     const place = this.isSelf ? text.thisTab : this.device?.isThisBrowser === true ? text.thisBrowser : null;
     return place === null ? nothing : html`<span class="small soft">${place}</span>`;

@@ -21,9 +21,9 @@ const EVER: TimelineSpan = { from: Number.NEGATIVE_INFINITY, to: Number.POSITIVE
 @customElement('tabraft-playback-bar')
 export class PlaybackBar extends LitElement {
   @property({ attribute: false }) playback: Playback | null = null;
-  /** Sorted by time. */
+  /** The recorded events, sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
-  /** The earliest moment that can be shown. Null: there is none yet. */
+  /** The earliest time that can be shown, or null if nothing has been recorded yet. */
   @property({ attribute: false }) first: number | null = null;
   /** Whether to show the step and speed controls. */
   @property({ attribute: false }) showsDetails = false;
@@ -182,7 +182,7 @@ export class PlaybackBar extends LitElement {
     if (this.#election !== null) this.playback?.replay(this.#election);
   }
 
-  /** What happens at the shown moment, in a few words. The timeline has more. */
+  /** Briefly describes the events at time `at`. The timeline shows their details. */
   #eventsAt(at: number): string {
     const { events } = this;
     const told: string[] = [];

@@ -24,7 +24,7 @@ const TRIM_MS = 1000;
  */
 @customElement('tabraft-notice-list')
 export class NoticeList extends LitElement {
-  /** The newest comes last. */
+  /** The notices, oldest first. */
   @property({ attribute: false }) notices: Notice[] = [];
   @query('.scroller') private readonly scroller!: HTMLElement;
 
@@ -125,7 +125,10 @@ export class NoticeList extends LitElement {
     this.#lastScrollTop = this.scroller.scrollTop;
   }
 
-  /** Only an upward scroll stops following. Scroll events arrive a frame late, when rows may already have grown. */
+  /**
+   * Stops following new notices only on an upward scroll. Being away from the end is not enough, because scroll events
+   * arrive a frame late, when the list may already have grown.
+   */
   #onScroll(): void {
     const { scrollTop, clientHeight, scrollHeight } = this.scroller;
     if (scrollTop + clientHeight > scrollHeight - END_REACH) this.#isAtEnd = true;

@@ -19,7 +19,7 @@ interface Found {
 /** Searches all nodes' events by word, key or number. Selecting a result moves playback to that moment. */
 @customElement('tabraft-search')
 export class Search extends LitElement {
-  /** Sorted by time. */
+  /** The events to search, sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   @property({ attribute: false }) playback: Playback | null = null;
   /** A query supplied by another component. */
@@ -54,7 +54,7 @@ export class Search extends LitElement {
   }
 
   override updated(changed: PropertyValues<this>): void {
-    // The control that asked for the search is in another panel, which is hidden now.
+    // Focus the search field, because the control that requested the search is in a panel that is now hidden.
     if (changed.has('wanted') && this.wanted !== '') this.renderRoot.querySelector('wa-input')?.focus();
   }
 

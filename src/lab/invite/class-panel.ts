@@ -11,7 +11,7 @@ import type { QrDialog } from './qr-dialog.ts';
 /** Controls for hosting a class, in which others get a read-only view of this page. */
 @customElement('tabraft-class-panel')
 export class ClassPanel extends LitElement {
-  /** Null: there is no class. */
+  /** The open class, or null if there is none. */
   @property({ attribute: false }) view: ClassView | null = null;
   @query('tabraft-qr-dialog') private readonly dialog?: QrDialog;
 

@@ -15,7 +15,7 @@ export class ScannedEvent extends CustomEvent<string> {
   }
 }
 
-/** Finds the text of a QR code in a picture. Null: there is none. */
+/** Decodes a QR code in the current video frame. Resolves with null if there is none. */
 type Detect = (video: HTMLVideoElement) => Promise<string | null>;
 
 /** Shows the camera's video and scans it for QR codes while the element is connected. */
@@ -124,7 +124,7 @@ function problemOf(error: unknown): string {
   }
 }
 
-/** Not in TypeScript's types yet: Chromium has it on Android, ChromeOS and macOS. */
+/** The `BarcodeDetector` API, which TypeScript's types lack. Chromium has it on Android, ChromeOS and macOS. */
 interface NativeDetector {
   detect(source: HTMLVideoElement): Promise<{ readonly rawValue: string }[]>;
 }

@@ -26,7 +26,7 @@ const LOOKS: Readonly<Record<Copied, { icon: IconName | null; tone: string; text
   },
 };
 
-/** How another tab, browser or person joins. */
+/** The panel for inviting another tab, browser or person to the cluster. */
 @customElement('tabraft-join')
 export class Join extends LitElement {
   @property({ attribute: false }) link = '';
@@ -143,7 +143,7 @@ export class Join extends LitElement {
     `;
   }
 
-  /** `carried`: a link with the other device's code. */
+  /** Opens the pairing dialog. `carried` is a link that contains the other device's code, if there is one. */
   async #connectDevice(carried: string | null): Promise<void> {
     this.problem = null;
     try {

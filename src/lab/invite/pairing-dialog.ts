@@ -226,7 +226,7 @@ export class PairingDialog extends LitElement {
     const shown: Shown = { kind, code, text: content, picture: await drawQrCode(content) };
     this.step = { kind: 'showing', shown };
     const isConnected = await code.connected;
-    // Another code may be shown by now.
+    // Ignore the result if another code is shown by now.
     if (this.#shows(shown)) this.step = { kind: isConnected ? 'connected' : 'ended' };
   }
 
@@ -266,7 +266,7 @@ export class PairingDialog extends LitElement {
         return;
       case 'refused':
         this.problem = PROBLEMS[entered.problem];
-        // Nothing is shown yet if the page was opened with the code.
+        // Show this device's own code if none is shown yet, as when the rejected code came from the page's URL.
         if (this.step.kind !== 'showing') void this.#offer();
     }
   }

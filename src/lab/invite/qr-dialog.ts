@@ -55,7 +55,7 @@ export class QrDialog extends LitElement {
     this.dialog?.showModal();
     try {
       const code = await drawQrCode(link);
-      // Another link may have been requested meanwhile.
+      // Discard the code if another link was requested in the meantime.
       if (this.link === link) this.code = code;
     } catch (error) {
       this.problem = messageOf(error);
@@ -89,7 +89,10 @@ export class QrDialog extends LitElement {
     return html`<div class="code">${pictureOf(code, text.codeOf(this.link, this.follows))}</div>`;
   }
 
-  /** Closes on a click on the backdrop. Such a click targets the dialog itself, as a click on its padding does. */
+  /**
+   * Closes the dialog on a backdrop click. Checks the coordinates, because clicks on the backdrop and on the dialog's
+   * padding have the same target.
+   */
   readonly #onClick = ({ target, clientX, clientY }: MouseEvent): void => {
     const { dialog } = this;
     if (dialog === undefined || target !== dialog) return;

@@ -76,7 +76,7 @@ export class Challenges extends LitElement {
   /** Scrolls to the verdict when the challenge is solved. On a phone, the verdict and link are off screen. */
   override updated(changed: PropertyValues<this>): void {
     if (!isSolved(this.view) || !changed.has('view') || isSolved(changed.get('view'))) return;
-    // The diagram above may still change its height.
+    // Wait a frame, because the height of the diagram above may still change.
     requestAnimationFrame(() =>
       this.renderRoot.querySelector('[role="status"]')?.scrollIntoView({ block: 'nearest' }),
     );
@@ -148,7 +148,7 @@ function challengeIn(
   </div>`;
 }
 
-/** A button that changes its action, such as from Crash to Restart, keeps its position and therefore its focus. */
+/** Renders a node's buttons. Each keeps its position and focus when its action changes, as from Crash to Restart. */
 function nodeRow(view: PageView, name: string, isOver: boolean): unknown {
   const buttons = movesAt(view, name).map(([move, act]) => {
     const shown = move === 'write' ? text.write(KEY, nextValue(view)) : text.moves[move];

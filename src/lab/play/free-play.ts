@@ -22,7 +22,7 @@ const LOADS = ['none', 'raft', 'abd'] as const;
 @customElement('tabraft-free-play')
 export class FreePlay extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
-  /** The newest comes first. */
+  /** The user's operations, newest first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
 
@@ -70,7 +70,7 @@ export class FreePlay extends LitElement {
     </section>`;
   }
 
-  /** Each change starts another run. */
+  /** Renders the setup controls. Changing the setup starts a new simulation. */
   #setup({ status }: PageView, { setup, seat }: SimulatedView): unknown {
     const free = setup.kind === 'free' ? setup : FIRST_SETUP;
     const start = (change: Partial<Setup & { kind: 'free' }>): void =>

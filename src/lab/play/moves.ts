@@ -4,7 +4,7 @@ import { isolationRules } from '../common/action.ts';
 import { stateOf, type PageView } from '../model/view.ts';
 
 export const KEY = 'x';
-/** Long enough for a commit on slow disks, and short enough to wait for. */
+/** The client's timeout, which allows a commit on slow disks without making the user wait long for a failure. */
 const TIMEOUT_MS = 2000;
 
 export type Move = 'write' | 'read' | 'elect' | 'crash' | 'restart' | 'cutOff' | 'heal';

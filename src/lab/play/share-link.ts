@@ -8,7 +8,7 @@ import * as text from '../simulated/texts/free-play.ts';
 /** Offers a link to the simulation's current state. */
 @customElement('tabraft-share-link')
 export class ShareLink extends LitElement {
-  /** Null: the run is not paused. */
+  /** The link to share, or null unless the simulation is paused. */
   @property({ attribute: false }) link: string | null = null;
   /** The result of the last attempt to copy the link. */
   @state() private copied: { readonly link: string; readonly text: string } | null = null;

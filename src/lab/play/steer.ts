@@ -7,7 +7,7 @@ export function steer(from: EventTarget | null, what: Steer): void {
   from?.dispatchEvent(new ActionEvent({ kind: 'steer', steer: what }));
 }
 
-/** `spoken` is for screen readers, where several buttons look the same. */
+/** Renders a simulation control. `spoken` is its accessible name, which distinguishes buttons with the same label. */
 export function steerButton(shown: string, what: Steer, spoken = shown, isDisabled = false): unknown {
   return html`<wa-button
     appearance="outlined"

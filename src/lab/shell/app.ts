@@ -75,7 +75,10 @@ export class LabApp extends LitElement {
     () => this.controller,
     () => !this.isSimulated && this.#views.isVisible('data'),
   );
-  /** The URL names only the visible section. This also remembers it behind Present or while the other cluster shows. */
+  /**
+   * Saves the selected section across reloads. The URL is not enough, because it does not name the section in
+   * presentation mode, or while the other cluster (real or simulated) is shown.
+   */
   readonly #memory = new TabMemory(this, this.isSimulated ? 'simulated-place' : 'place', () => ({
     here: this.here,
   }));
@@ -90,12 +93,12 @@ export class LabApp extends LitElement {
   @state() private wanted = '';
   /** The visible lesson screen, or null if there is none. */
   @state() private said: TurnToEvent['detail'] = null;
-  /** Null: it is not loaded yet, or the cluster is simulated. */
+  /** Null until the tour's module has loaded, and always for a simulated cluster. */
   #tour: TourRecorder | null = null;
   #isSeen = false;
   #isExporting = false;
 
-  /** A page with a simulated cluster is an element of its own, so that it shares no state with the real one. */
+  /** The simulated cluster gets a separate instance of this element, so that it shares no state with the real one. */
   constructor(private readonly isSimulated = false) {
     super();
     this.#own.playback.subscribe(() => this.requestUpdate());
@@ -134,7 +137,8 @@ export class LabApp extends LitElement {
 
   /** Loads the current view once the page is visible. Joining the cluster does not need it. */
   override firstUpdated(): void {
-    // Load these now: the server may be gone when the tab becomes visible, and the tour tracks hidden tabs too.
+    // Load the cluster watchers even in a hidden tab. The tour tracks hidden tabs too, and the server may be
+    // unreachable by the time the tab becomes visible.
     if (!this.isSimulated) void this.#load(() => this.#watch());
     whenVisible(() => {
       this.#isSeen = true;
@@ -163,7 +167,7 @@ export class LabApp extends LitElement {
   }
 
   override willUpdate(changed: Map<PropertyKey, unknown>): void {
-    // The page was opened by a link with another device's code.
+    // Open the Join section if the page's link contains another device's pairing code.
     if (changed.has('controller') && (this.controller?.carriedLink ?? null) !== null) this.here = 'join';
     if (changed.has('here') && this.#isSeen) void this.#load();
     const view = this.controller?.view ?? null;
@@ -290,7 +294,7 @@ export class LabApp extends LitElement {
       const scroller = this.renderRoot.querySelector('.scroller');
       if (scroller === null) return;
       scroller.scrollTo(0, 0);
-      // On a narrow screen, the panel may begin above the window or at its lower edge.
+      // On a narrow screen, also scroll the window if the panel's top is above it or near its lower edge.
       const { top } = scroller.getBoundingClientRect();
       if (top < 0 || top > innerHeight - MIN_SHOWN_PX) scroller.scrollIntoView();
     });
@@ -343,7 +347,7 @@ export class LabApp extends LitElement {
   async #reveal({ node, seq }: EventPlace): Promise<void> {
     this.arriveAt('timeline');
     await this.#load();
-    // While hidden, the timeline may not have received the newest events.
+    // Refresh the timeline, which may have missed the newest events while it was hidden.
     this.#views.renew('timeline');
     await this.updateComplete;
     await this.timeline?.updateComplete;

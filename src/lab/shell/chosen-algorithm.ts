@@ -4,7 +4,7 @@ import { busyAlgorithm } from '../common/busy-algorithm.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import type { PageView } from '../model/view.ts';
 
-/** The position of the switch between Raft and ABD. The stage, the forms and the tour's test follow it. */
+/** The algorithm selected with the Raft/ABD switch, which the stage, the forms and the tour's test all use. */
 export class ChosenAlgorithm {
   #algorithm: Algorithm;
   /** The current simulation's setup as JSON, used to detect a new run. Undefined for real tabs. */

@@ -18,7 +18,7 @@ export function guardDoubleClicks(root: HTMLElement): void {
   root.addEventListener('click', onClick, { capture: true });
 }
 
-/** Uses the outermost control, because the native button within a `wa-button` has no text. */
+/** The clicked control's label. Uses the outermost control, because the native button in a `wa-button` has no text. */
 function labelAt(event: Event): string | null {
   const control = event
     .composedPath()

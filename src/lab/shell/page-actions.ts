@@ -181,7 +181,7 @@ export class PageActions implements ReactiveController {
   async #isConfirmed(command: PageCommand): Promise<boolean> {
     if (!isAsked(command)) return true;
     const { confirmationOf, startOver } = await this.#loadLater();
-    // An older translation's `confirmationOf` has no text for this command.
+    // Use a separate string for `start-over`, because older translations of `confirmationOf` do not handle it.
     return this.deps.ask(command.kind === 'start-over' ? startOver : confirmationOf(command));
   }
 

@@ -54,7 +54,7 @@ export async function perform(command: PageCommand, controller: PageController):
       await api.faults.clear([command.id]);
       return null;
     case 'clear-all-rules': {
-      // Keep a lesson's rules: it clears them itself, and would end without them.
+      // Keep a running lesson's rules, because clearing them would end the lesson.
       const { rules } = controller.view;
       if (isHeldByLesson(controller.view))
         await api.faults.clear(rules.filter((rule) => !isOfLesson(rule)).map(({ id }) => id));
@@ -88,7 +88,7 @@ async function bringBack({ api, view }: PageController): Promise<void> {
   const mend = async ({ name, state }: PageView['nodes'][number]): Promise<void> => {
     if (state === 'paused' || state === 'stopped') await api.node[back[state]](name);
   };
-  // A restart of this tab's node ends the connections that carry the other calls, so it comes last.
+  // Restart this tab's node last, because that closes the connections needed to reach the other nodes.
   const last = view.nodes.find(({ name }) => name === view.status.name && view.simulated === undefined);
   try {
     await Promise.all(view.nodes.filter((node) => node !== last).map(mend));

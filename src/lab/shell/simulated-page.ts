@@ -52,7 +52,7 @@ export async function showSimulated(real: LabApp, { lesson, place, link }: Simul
 
 /** Shows the real cluster again. */
 export async function showReal(real: LabApp, place: string): Promise<void> {
-  // A page opened from a simulation link has no node yet.
+  // A page opened from a simulation link has no node, so load the normal page to start one.
   if (real.controller === null) {
     location.assign(pathTo(null));
     return;
@@ -107,7 +107,7 @@ async function swap(from: LabApp, to: LabApp): Promise<void> {
   scrollTo(0, 0);
 }
 
-/** Virtual time stands still while the page or the simulated cluster is hidden. */
+/** Advances the simulation on each animation frame. It pauses while the page or the simulated cluster is hidden. */
 function runFrames(app: LabApp, controller: SimulatedController): void {
   let last = performance.now();
   let refreshedAt = 0;

@@ -30,7 +30,8 @@ export async function splitVote(controller: PageController): Promise<void> {
     await Promise.all(cuts.map((rule) => api.faults.set(rule)));
     await Promise.all(rivals.map((name) => api.node.campaign(name)));
     await api.faults.clear([RULE]);
-    // A request is sent only once the candidate's vote is durable, so keep the leader isolated until the term ends.
+    // Vote requests wait for a disk write, so some may not have been sent yet. Keep the leader isolated until the
+    // contested term is over.
     await untilTerm(controller, term + 2);
   } finally {
     await api.faults.clear([RULE, ...cuts.map(({ id }) => id)]);

@@ -11,7 +11,7 @@ import { haltedIn, openTabsIn, TOUR_TABS, type EvidenceVerdict } from './evidenc
 import { startStyles } from './styles.ts';
 import * as text from './texts/check.ts';
 
-/** The last fault and the recovery from it take about three more seconds. */
+/** The tour's test. It takes about three seconds longer than `durationMs`, for the last fault and the recovery. */
 const SHORT_TEST: TestRunOptions = { durationMs: 7000, faults: ['isolate', 'crash'] };
 
 export const VERDICT_TONES = { passed: 'good', inconclusive: 'doubt', failed: 'bad' } as const;
@@ -83,7 +83,7 @@ export class Check extends LitElement {
     `;
   }
 
-  /** One button runs and cancels the test, so that it keeps the focus. */
+  /** Renders a single button for both Run and Cancel, so that it keeps focus when the test starts or ends. */
   #button(view: PageView, running: TestView | null): unknown {
     const isLoud = this.isCurrent && running === null;
     const label = isBroken(view) ? text.healAndRun : this.verdict === null ? text.run : text.again;
@@ -96,7 +96,7 @@ export class Check extends LitElement {
     >`;
   }
 
-  /** Only the page that ran the test has its history. */
+  /** Links to the Tests section. The label offers details only if this page ran the test and so has its history. */
   #detailsLink({ test }: PageView): unknown {
     return html`<button class="text-button" @click=${() => this.dispatchEvent(new GoToEvent('tests'))}>
       ${(test?.check ?? null) === null ? text.moreTests : text.details}
@@ -124,7 +124,7 @@ function isBroken(view: PageView): boolean {
   return view.rules.length > 0 || haltedIn(view).length > 0;
 }
 
-/** Why the test cannot begin now. Null: it can. */
+/** Returns the reason why the test cannot start now, or null if it can. */
 function whyCannotStart(view: PageView): string | null {
   if (view.isScripted === true) return text.busy;
   return openTabsIn(view) < TOUR_TABS ? text.needsTabs : null;

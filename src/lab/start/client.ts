@@ -19,15 +19,15 @@ import * as text from './texts/client.ts';
 const SHOWN_CALLS = 3;
 /** How many characters of a read's call and value fit on one line. */
 const LINE_ROOM = 24;
-/** A longer key would push its value out of the line. */
+/** The maximum displayed length of a key, which leaves space for its value on the same line. */
 const KEY_ROOM = 9;
 const FIRST_KEY = 'x';
 const FIRST_VALUE = 'hello';
 
-/** Put and Get, and the newest calls of this tab. */
+/** A form with Put and Get buttons, and a list of this tab's latest calls. */
 @customElement('tabraft-client')
 export class ClientPanel extends LitElement {
-  /** The newest comes first. */
+  /** The user's operations, newest first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) heading = text.client;
@@ -144,7 +144,7 @@ export class ClientPanel extends LitElement {
     </section>`;
   }
 
-  /** `wa-button` submits the form through a native button with the same value. */
+  /** Runs the chosen operation. `event.submitter` is a native button to which `wa-button` has copied its value. */
   readonly #submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const { key, value } = this.#typed;

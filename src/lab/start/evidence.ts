@@ -8,13 +8,13 @@ import { cellAt } from '../model/cells.ts';
 import { isOfLesson } from '../model/rule-prefix.ts';
 import { isAway, type LiveNode, type PageView } from '../model/view.ts';
 
-/** The smallest cluster that can lose a member. */
+/** The size of the smallest cluster that stays available after losing a member. */
 export const TOUR_TABS = 3;
 
 /** The summary of a consistency test that the tour stores. */
 export interface EvidenceVerdict {
   readonly end: 'passed' | 'inconclusive' | 'failed';
-  /** False: the test ended before the checker had a history to judge. */
+  /** False if the test ended without a verdict from the linearizability checker. */
   readonly isJudged: boolean;
   readonly operations: number;
   readonly faults: number;
@@ -85,7 +85,7 @@ export function hasUserFault(view: Pick<PageView, 'nodes' | 'rules'>, byScript: 
   );
 }
 
-/** `formerId`: this tab's member before it was reloaded. Null: the page was not loaded by a reload. */
+/** Whether this tab is running as the same member as before a reload. `formerId` is null if it was not reloaded. */
 export function isBackAfterReload(
   { phase, status }: Pick<PageView, 'phase' | 'status'>,
   formerId: string | null,

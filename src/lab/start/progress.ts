@@ -7,7 +7,7 @@ export type TourStep = (typeof STEPS)[number];
 /** The tour's progress in one cluster. */
 export interface TourProgress {
   readonly done: readonly TourStep[];
-  /** The newest consistency test. Null: none has ended. */
+  /** The result of the most recent consistency test, or null if none has finished. */
   readonly verdict: EvidenceVerdict | null;
 }
 

@@ -15,9 +15,9 @@ import './tour.ts';
 export class Start extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
-  /** The newest comes first. */
+  /** The user's operations, newest first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
-  /** Undefined: it is not known yet. */
+  /** The tour's progress, or undefined until it has loaded. */
   @property({ attribute: false }) progress: TourProgress | undefined;
 
   static override readonly styles = [

@@ -25,7 +25,7 @@ export class TourRecorder implements ReactiveController {
   #clusterId = '';
   #haltedByScript: readonly string[] = [];
   #recordedReport: TestReport | null = null;
-  /** This tab's member before the reload. Null: the page was not loaded by a reload. */
+  /** This tab's member id before the reload, or null if the page was not reloaded. */
   readonly #formerId: string | null;
 
   constructor(

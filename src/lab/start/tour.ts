@@ -129,7 +129,7 @@ export class Tour extends LitElement {
     </li>`;
   }
 
-  /** A test that did not pass gets no green tick. */
+  /** Renders a completed step's icon. For the test step, the icon shows the verdict. */
   #tick(step: TourStep): unknown {
     const end = (step === 'check' ? this.progress.verdict?.end : undefined) ?? 'passed';
     return html`<span class="disc" data-tone=${VERDICT_TONES[end]}>${icon(MARKS[end])}</span>`;

@@ -1,6 +1,6 @@
 // The part of translation.ts that runs in a translated page.
 
-/** A translated table of texts, with the English text for each key that it lacks, at any depth. */
+/** Recursively fills in the missing keys of a translated string table from the English one. */
 export function withFallback(translated: unknown, english: unknown): unknown {
   if (!isTable(translated) || !isTable(english)) return translated === undefined ? english : translated;
   const keys = Object.keys({ ...english, ...translated });
@@ -12,7 +12,7 @@ export function withFormerBanners<B extends { readonly id: string }>(translated:
   return english.map((banner) => translated.find(({ id }) => id === banner.id) ?? banner);
 }
 
-/** A Lit template is also a plain object, but counts as a single text. */
+/** Whether the value is a nested string table. Lit templates are plain objects too, but count as single strings. */
 function isTable(value: unknown): value is Record<string, unknown> {
   return value instanceof Object && value.constructor === Object && !('_$litType$' in value);
 }

@@ -1,11 +1,11 @@
-// Released translations import these values, which the page no longer has in this form.
+// Compatibility exports for translations written for earlier releases. The page itself no longer uses them.
 
 /** Whether a node has stopped because its cluster or its storage is newer than its page. */
 export function isNewerVersion(reason: string): boolean {
   return reason.includes('newer version');
 }
 
-/** Returns its argument, because the page already converts times before it passes them to texts. */
+/** Returns its argument, because the page now converts times before passing them to the `texts` modules. */
 export function deviceTime(at: number): number {
   return at;
 }

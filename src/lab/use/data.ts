@@ -18,11 +18,11 @@ import * as views from '../common/texts/views.ts';
 /** The Data section: key-value operations, their outcomes, and this tab's replica. */
 @customElement('tabraft-data')
 export class Data extends LitElement {
-  /** The newest comes first. */
+  /** The user's operations, newest first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) states: StatesView = { kind: 'empty' };
-  /** Null: this kind of cluster offers no locks. */
+  /** The cluster's locks, or null if this kind of cluster does not support them. */
   @property({ attribute: false }) locks: LocksView | null = { rows: [], notice: null };
   @property({ attribute: false }) keeping: PersistenceView | null = null;
 
@@ -52,7 +52,7 @@ export class Data extends LitElement {
   override render(): unknown {
     const latestOf = (isTransaction: boolean): OperationRecord | null =>
       this.records.find(({ operation }) => (operation.kind === 'transaction') === isTransaction) ?? null;
-    // The replica table, transactions and locks all depend on Raft's log.
+    // ABD has no replica table, transactions or locks, because they all depend on Raft's log.
     const isAbd = this.algorithm === 'abd';
     return html`
       <section aria-labelledby="heading">

@@ -152,7 +152,7 @@ export class KeyValueForm extends LitElement {
     this.renderRoot.querySelector<WaButton>(`wa-button[value="${kind}"]`)?.click();
   }
 
-  /** `wa-button` submits the form through a native button with the same value. */
+  /** Runs the chosen operation. `event.submitter` is a native button to which `wa-button` has copied its value. */
   readonly #submit = (event: SubmitEvent): void => {
     event.preventDefault();
     const kind = event.submitter instanceof HTMLButtonElement ? event.submitter.value : 'get';

@@ -12,7 +12,7 @@ const MAX_RECORDS = 20;
 
 /** The latest operations of this page's user. They are still there after a reload. */
 export class OperationRecords {
-  /** The newest first. */
+  /** The operations, newest first. */
   list: readonly OperationRecord[];
   #nextId: number;
 

@@ -50,7 +50,7 @@ async function putCutOff(
   { raft, abd, faults, status }: Algorithms,
 ): Promise<PageOutcome> {
   const { name } = await status();
-  // Fault rules name members. An observer and a joining tab have no name.
+  // An observer or a joining tab cannot be isolated, because it has no name for fault rules to refer to.
   if (name === null) return { outcome: 'failed', code: 'error', reason: onlyMembers };
   const cuts = transientIsolation(name);
   try {

@@ -49,7 +49,7 @@ export function whyView(record: OperationRecord): unknown {
     }`;
 }
 
-/** Says which store served a read, which would otherwise look stale after a write with the other algorithm. */
+/** Says whether Raft or ABD served a read. They hold separate data, so the value might otherwise look stale. */
 export function storeOfRead({ operation, result }: OperationRecord): string | null {
   return operation.kind === 'get' && result?.outcome.outcome === 'ok'
     ? text.readFrom[operation.algorithm]

@@ -7,7 +7,7 @@ import type { Algorithms } from './operation.ts';
 
 /** The node that handles the user's operation. */
 interface PageClient {
-  /** Null: the node has no name. */
+  /** The node's name, or null if it has none. */
   readonly at: string | null;
   readonly api: Algorithms;
 }
@@ -18,7 +18,8 @@ export function clientFor(operation: PageOperation, { view, api, callMember }: P
     operation.kind === 'put' && (operation.isEphemeral === true || operation.isCutOff === true);
   const at = view.phase === 'crashed' && !isAboutThisTab ? runningMember(view) : null;
   if (at === null || callMember === undefined) return { at: view.status.name, api };
-  // Call this tab first, to validate the input. It rejects a valid call as `not-running`, with no side effects.
+  // Call this tab's API first, to validate the input. Because the node has crashed, a valid call fails as `not-running`
+  // without side effects, and is then forwarded to the running member.
   const orThere = async <R extends ReadResult | WriteResult>(
     here: Promise<R>,
     method: Method,

@@ -8,7 +8,7 @@ import { formatValue } from '../model/texts/format.ts';
 import type { StatesView } from './local-states.ts';
 import * as text from './texts/states-table.ts';
 
-/** Asks for the keys that contain the text. */
+/** Asks the page to show only the keys that contain the given string. */
 export class FilterKeysEvent extends CustomEvent<string> {
   constructor(filter: string) {
     super('tabraft-filter-keys', { detail: filter, bubbles: true, composed: true });

@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** What all dialogs look like. */
+/** Styles shared by all dialogs. */
 export const dialogFrame = css`
   dialog {
     border: 1px solid var(--line-strong);

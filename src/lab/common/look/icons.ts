@@ -2,7 +2,7 @@ import { nothing, svg, type TemplateResult } from 'lit';
 
 const CIRCLE = 'M8 1.8a6.2 6.2 0 1 1 0 12.4A6.2 6.2 0 0 1 8 1.8z';
 
-/** Paths in a box of 16 by 16, drawn with the text's colour. */
+/** SVG paths on a 16 by 16 grid, drawn in the text colour. */
 const PATHS = {
   ok: 'M2.5 8.5 6.3 12.3 13.5 4',
   failed: 'M3.5 3.5l9 9M12.5 3.5l-9 9',

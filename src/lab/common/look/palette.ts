@@ -1,7 +1,7 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import { onThemeInForce } from './theme.ts';
 
-/** The colour of a token of theme.css. */
+/** Returns the colour of a design token defined in theme.css. */
 export type ColourOf = (token: string) => string;
 
 /** Caches the theme's colours for a canvas. Reading computed styles in each frame would cost as much as painting. */

@@ -1,7 +1,7 @@
 /**
- * Keeps all components up to date after something else has replaced their text nodes, as page translation does. Lit
- * writes a new text into the node that follows its marker, and may use a fixed text as the end of a value's place.
- * It has no public hook for either, so this module wraps the method that sets a value.
+ * Keeps components updating after their text nodes have been replaced, for example by page translation. Lit relies on
+ * those nodes in two ways: it writes a new string into the node after its marker, and it may use a static text node to
+ * mark where a binding ends. Neither has a public hook, so this module wraps Lit's method for setting a value.
  */
 import { nothing, render, type ChildPart } from 'lit';
 import { clearPart, getCommittedValue } from 'lit/directive-helpers.js';
@@ -9,13 +9,14 @@ import { clearPart, getCommittedValue } from 'lit/directive-helpers.js';
 type SetValue = (this: ChildPart, value: unknown, ...rest: unknown[]) => void;
 
 const prototype = Object.getPrototypeOf(render(nothing, new DocumentFragment())) as Record<string, SetValue>;
-/** Lit's production build has short names for these, which it keeps across its releases. */
+/** Lit's production build minifies these property names, but keeps the minified names stable across releases. */
 const [SET_VALUE, END_NODE] = '_$AI' in prototype ? ['_$AI', '_$AB'] : ['_$setValue', '_$endNode'];
 const setValue = prototype[SET_VALUE];
 
 prototype[SET_VALUE] = function (value, ...rest) {
   const { startNode, endNode } = this;
-  // Translation leaves comments in place. The first value is set before anything else sees the nodes.
+  // Mark the end with a comment node, which translation leaves in place. This happens on the first render, before
+  // translation can replace the text node.
   if (endNode instanceof Text) {
     const end = new Comment();
     endNode.before(end);

@@ -53,7 +53,7 @@ export function onThemeInForce(callback: () => void): () => void {
 /** Calls `callback` when a theme is chosen in another tab. Returns an unsubscribe function. */
 export function onThemeChosenElsewhere(callback: (theme: Theme) => void): () => void {
   const listener = ({ key, newValue }: StorageEvent): void => {
-    // Null: the whole storage was cleared.
+    // `key` is null if the whole storage was cleared.
     if (key === THEME_KEY || key === null) callback(parse(newValue));
   };
   addEventListener('storage', listener);

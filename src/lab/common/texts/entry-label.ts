@@ -1,4 +1,4 @@
-/** The entries that the cluster writes for itself, by their kinds. Each must fit into a small box. */
+/** Labels for the cluster's internal entries, by kind. Each label must fit into a small cell. */
 export const internal: Readonly<Partial<Record<string, string>>> = {
   noop: 'no-op',
   configuration: 'members',
@@ -22,7 +22,7 @@ export function unlocked(name: string): string {
   return `unlock ${name}`;
 }
 
-/** A transaction with more changes than this first one. */
+/** Labels a transaction with several changes by its first change. */
 export function andMore(change: string): string {
   return `${change},…`;
 }

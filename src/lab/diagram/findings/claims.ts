@@ -11,9 +11,9 @@ export type Knowledge = 'seen' | 'last-seen' | 'unknown';
 
 export interface CopyClaim {
   readonly knowledge: Knowledge;
-  /** Undefined if the page knows neither the value nor that the key is absent. */
+  /** The member's value for the key. Undefined if the page cannot tell what it is or whether the key exists. */
   readonly copy: Copy | undefined;
-  /** False: the value is in the member's log, and the page has not seen its entry committed. */
+  /** False if the value comes from a log entry that the page has not seen committed. */
   readonly isConfirmed: boolean;
 }
 
@@ -36,7 +36,10 @@ export function knowledgeOf({ live }: Figure, { isObserved }: Source): Knowledge
   return isObserved === true && live.role === 'stopped' ? 'last-seen' : 'seen';
 }
 
-/** Returns false if the member may have committed this entry without the page seeing it, or before a restart. */
+/**
+ * Whether the page can tell if the member has committed the entry at `index`. It cannot if its view of the member is
+ * outdated, or if the member restored the entry from disk and may have committed it before restarting.
+ */
 export function isCommitKnown(figure: Figure, source: Source, index: number): boolean {
   return knowledgeOf(figure, source) === 'seen' && (figure.live?.detail.restored?.entries ?? 0) < index;
 }
@@ -88,14 +91,14 @@ function claimAbout(
   for (const figure of figures) {
     const log = figure.live?.detail.log ?? null;
     const box = boxAt(log, index, labelOf);
-    // Only committed entries are compacted.
+    // Treat a compacted entry as a match, because only committed entries are compacted.
     const isSame = box.kind === 'compacted' || (box.term === term && box.label.text === label.text);
     isCommitted ||= isSame && log !== null && index <= committedUpTo(log);
     if (isSame && box.kind !== 'volatile') stored.push(figure.name);
     else if (source.isObserved && knowledgeOf(figure, source) !== 'seen') unseen.push(figure.name);
   }
   const remembers = (figure: Figure): boolean => isCommitKnown(figure, source, index);
-  // If the entry were committed, the leader that appended it would know.
+  // While the leader that appended the entry still leads, its commit index shows whether the entry is committed.
   const hasAuthor = figures.some(({ live }) => live?.role === 'leader' && live.term === term);
   const otherwise = !source.isObserved || hasAuthor || figures.every(remembers) ? 'pending' : 'unknown';
   return { index, term, label: label.text, commit: isCommitted ? 'committed' : otherwise, stored, unseen };

@@ -33,7 +33,7 @@ export type LogColumn =
   | (Span & { readonly kind: 'entry'; /** One for each log. */ readonly boxes: readonly Box[] })
   | (Span & Folded & { readonly kind: 'fold' });
 
-/** The contents of a fold. If neither field applies, it holds older entries that do not fit. */
+/** Describes a fold's contents. If `isOwn` is false and `scripts` is empty, it holds older entries that do not fit. */
 interface Folded {
   /** Whether the fold holds only internal entries. */
   readonly isOwn: boolean;

@@ -23,7 +23,7 @@ const MAX_OPEN_REQUESTS = 20;
 export type Decision =
   | { readonly kind: 'refused'; readonly reason: string }
   | { readonly kind: 'older-term'; readonly term: number }
-  /** `isByRules`: the voter's state justifies the vote, which it may not if a Raft rule is disabled. */
+  /** `isByRules` is true if Raft's rules allow the vote. It can be false when a safety rule is disabled. */
   | { readonly kind: 'granted'; readonly isByRules: boolean }
   | { readonly kind: 'voted'; readonly votedFor: string }
   | { readonly kind: 'newer-log'; readonly lastIndex: number; readonly lastTerm: number }
@@ -101,7 +101,7 @@ function stateBefore(
   return state && state.seq < seq ? state : null;
 }
 
-/** A node may repeat a request before its answer comes. The answers to all copies are equal. */
+/** Whether two events send identical responses, as happens when a node repeats a request before it is answered. */
 function isSameAnswer(one: TraceEvent | undefined, other: TraceEvent | undefined): boolean {
   if (one?.kind !== 'send' || other?.kind !== 'send') return false;
   return one.message === other.message && JSON.stringify(one.facts) === JSON.stringify(other.facts);
@@ -118,7 +118,8 @@ function answerTo(
 ): Answer | undefined {
   const later = until(own.slice(own.indexOf(request) + 1), ({ kind }) => kind === 'start');
   const { from, message } = request;
-  // A node decides synchronously, so it records a vote or refusal before the next request of this type.
+  // Search only up to the sender's next request of this type. The receiver decides synchronously, so it has recorded
+  // its vote or refusal by then.
   const atOnce = until(
     later,
     (event) => event.kind === 'receive' && event.from === from && event.message === message,
@@ -158,7 +159,7 @@ function fits(
   const term = Number(facts['term']);
   if (hasVoted) return facts['granted'] === true && term === asked;
   if (facts['granted'] === true) return false;
-  // A denied pre-vote has the voter's own term.
+  // The response to a denied pre-vote carries the voter's current term, not the requested term.
   if (message === 'preVoteResponse') return before === null || term === before.term;
   if (before === null ? term < asked : term !== Math.max(asked, before.term)) return false;
   if (request.message !== 'appendRequest') return true;
@@ -179,7 +180,7 @@ function decisionOf(
   const term = Number(answer.facts['term']);
   const isPreVote = message === 'preVoteRequest';
   const isGranted = answer.facts['granted'] === true;
-  // A pre-vote asks about the term after the sender's.
+  // A pre-vote requests the sender's next term, so the sender is also behind if the voter is already in that term.
   if (term > asked || (isPreVote && !isGranted && term === asked)) return { kind: 'older-term', term };
   if (message === 'heartbeat') return { kind: 'follows' };
   if (message === 'appendRequest')

@@ -36,18 +36,18 @@ export interface Shown {
 }
 
 /**
- * Shows one write step by step, although real tabs need only milliseconds for it. It only delays facts: a step is shown
- * once the members have reported it, and after the steps that caused it. So it never shows what did not happen.
+ * Replays one write in slow motion, because real tabs complete it in milliseconds. A step is shown only after the
+ * members have reported it and its causes have been shown, so the animation never invents an event.
  */
 export class FollowedWrite {
-  /** When each step is shown. A step that has not happened yet is absent. */
+  /** The time at which each step is shown. Steps that have not happened yet are absent. */
   readonly #steps = new Map<string, number>();
   readonly #legs = new Map<string, Leg>();
   /** Each member's last report from before it applied the entry. */
   readonly #earlier = new Map<string, LiveNode>();
   #isComplete = false;
 
-  /** `before`: the last moment without the entry. */
+  /** `before` is the last state of the cluster before the entry was appended. */
   constructor(
     readonly write: DrawnWrite,
     before: Moment,
@@ -67,7 +67,7 @@ export class FollowedWrite {
     return legs.filter(({ progress }) => progress >= 0 && progress < 1);
   }
 
-  /** The cluster without the steps that have not been shown yet. */
+  /** Returns the cluster's state, rewound to hide the steps that the animation has not reached yet. */
   show(truth: Shown, events: readonly TraceEvent[], now: number): Shown {
     this.#remember(truth.moment);
     this.#plan(truth, events, now);
@@ -182,7 +182,7 @@ export class FollowedWrite {
   #heldBack(node: LiveNode, { members }: Moment, isShown: (step: string) => boolean): LiveNode {
     const { index } = this.write;
     const { log, progress } = node.detail;
-    // The value and the indexes must come from the same report.
+    // Take the value and the indexes from the same earlier report, so that they are consistent.
     const earlier = this.#earlier.get(node.memberId)?.detail;
     const last = isShown(`append ${node.memberId}`) ? index : index - 1;
     const isStored = (name: string): boolean =>

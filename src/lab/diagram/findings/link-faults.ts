@@ -2,7 +2,7 @@ import type { FaultRule } from '../../model/api.ts';
 import { linkState } from '../../../instruments/proxy/rules.ts';
 import { FAULTS, isBlocking } from '../../../shared/config/fault-rule.ts';
 
-/** What the rules do to one direction of a link. */
+/** The combined effect of the fault rules on one direction of a link. */
 export type LinkFault =
   | { readonly kind: 'cut' | 'holding' | 'shuffled' }
   /** Every message of these types is dropped, and no other. */
@@ -10,7 +10,7 @@ export type LinkFault =
   | { readonly kind: 'lossy'; readonly share: number }
   | { readonly kind: 'slow'; readonly meanMs: number };
 
-/** The worst fault of this direction. Null: it has none. */
+/** Returns the most severe fault on the link from `from` to `to`, or null if there is none. */
 export function faultOf(rules: readonly FaultRule[], from: string, to: string): LinkFault | null {
   const { state, rules: own } = linkState(rules, from, to);
   if (state === 'open') return null;
@@ -24,7 +24,7 @@ export function faultOf(rules: readonly FaultRule[], from: string, to: string): 
   return { kind: 'lossy', share: 1 - kept };
 }
 
-/** The delays of all rules add up. */
+/** The link's mean delay, which is the sum of the mean delays of its rules. */
 function meanDelayOf(rules: readonly FaultRule[]): number {
   const ranges = rules.flatMap(({ kind, delayMs }) =>
     FAULTS[kind].linkState === 'slow' && delayMs ? [delayMs] : [],

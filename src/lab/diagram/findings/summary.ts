@@ -19,7 +19,7 @@ export interface Damage {
   readonly silent: readonly string[];
   /** Running members whose links to all other running members are cut. */
   readonly cutOff: readonly string[];
-  /** The broken links between all other members. */
+  /** The broken links between members that are in none of the lists above. */
   readonly links: readonly BrokenLink[];
 }
 
@@ -33,11 +33,11 @@ export type Lead =
 
 /** Whether the cluster can accept writes, and whether its replicas agree. */
 export type Outlook =
-  /** The cluster has one voter, and its target is `seats`. */
+  /** The cluster has only one voter. `seats` is its target size. */
   | { readonly kind: 'few-tabs'; readonly seats: number; readonly members: number }
   | { readonly kind: 'agree'; readonly members: number }
   | { readonly kind: 'catching-up' | 'differ' | 'writable' }
-  /** `able` voters, a majority, can take part in a write. */
+  /** A majority of the voters can take part in a write. `able` is their number. */
   | { readonly kind: 'majority'; readonly able: number; readonly voters: number }
   /** No leader can reach a majority, but a majority is connected and can elect one. */
   | { readonly kind: 'electable' }
@@ -49,7 +49,7 @@ export interface Summary {
   readonly outlook: Outlook;
   /** The running members without a vote. */
   readonly learners: readonly string[];
-  /** Null if enough voters are reachable for the page to know whether there is a leader or writes can succeed. */
+  /** The unreachable voters, if they prevent the page from knowing the cluster's status. Otherwise null. */
   readonly awaited: SilentMajority | null;
 }
 
@@ -102,7 +102,7 @@ function damageOf({ figures, links, rules }: Cluster, running: readonly Figure[]
   const present = links.filter(({ state }) => state !== 'absent');
   const isCutOff = ({ name }: Figure): boolean => {
     const own = present.filter(({ ends }) => ends.includes(name));
-    // One cut link does not say which of its two members is cut off.
+    // A single cut link could be blamed on either end, so require two unless the member was explicitly isolated.
     const least = isolationRules(rules, name).length > 0 ? 1 : 2;
     return own.length >= least && own.every(({ state }) => state === 'cut');
   };
@@ -146,7 +146,7 @@ function outlookOf({ figures, rules, algorithm, seats }: Cluster, running: reado
       passes(rules, one.name, name, request) && passes(rules, name, one.name, response);
     return awake.filter((other) => other === one || answers(other));
   };
-  // A member in a later term rejects the leader.
+  // Exclude members in a later term, because they reject this leader.
   const followersOf = (leader: Figure, exchange: 'raft' | 'heartbeat'): Figure[] =>
     reachedBy(leader, exchange).filter(({ live }) => (live?.term ?? 0) <= (leader.live?.term ?? Infinity));
   const groups =
@@ -179,6 +179,7 @@ function agreementOf(figures: readonly Figure[]): Outlook {
 }
 
 function progressOf({ detail: { log } }: LiveNode): string {
-  // The last term is unknown if the log ends in a snapshot, but all of that log's entries are committed.
+  // Include the last term only if some entries are unapplied. Applied entries are committed, so their index alone
+  // identifies them, and the term is unknown if the log ends in a snapshot.
   return String([log.last, log.appliedIndex, log.appliedIndex < log.last && cellAt(log, log.last).term]);
 }

@@ -5,7 +5,7 @@ export type LinkTransport =
   | { readonly kind: 'webrtc' }
   /** This member's browser lacks WebRTC, or has it turned off. */
   | { readonly kind: 'unsupported'; readonly name: string }
-  /** Both ends may have WebRTC, but it has not connected them. */
+  /** The link uses a fallback path, although neither end is known to lack WebRTC. */
   | { readonly kind: 'local' | 'server'; readonly ends: DrawnLink['ends'] };
 
 /** Reports that all links use WebRTC, or explains the first link that does not. Null if no link's path is known. */

@@ -19,7 +19,7 @@ export interface Figure extends Pick<MemberStatus, 'id' | 'name' | 'kind'> {
   readonly live: LiveNode | null;
   /** Whether the member is involved in an invariant violation. */
   readonly isMarked: boolean;
-  /** The page was not polling the member at this past moment, so its role is unknown. */
+  /** True if the page was not polling the member at the displayed time, so that its role is unknown. */
   readonly isUnobserved?: boolean;
 }
 
@@ -44,7 +44,7 @@ export function figuresOf(
     const live = report !== null && isAway(state) ? stopped(report) : report;
     const isUnobserved = unobserved.includes(id);
     const assumed = name === leader && !isUnobserved ? 'leader' : kind === 'voter' ? 'follower' : 'learner';
-    // A member that has just returned may not have reported its new role yet.
+    // Fall back to the assumed role, because a member that has just returned may not have reported one yet.
     const reported = live === null || live.role === 'stopped' ? assumed : live.role;
     const role = isAway(state) ? 'stopped' : reported;
     const isMarked = marks?.members.includes(name) === true;

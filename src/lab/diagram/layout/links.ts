@@ -12,7 +12,7 @@ export interface DrawnLink {
   readonly a: Point;
   readonly b: Point;
   readonly state: 'open' | 'cut' | 'disturbed' | 'absent';
-  /** Null: the link is simulated or absent, or neither end has reported it. */
+  /** The link's network path. Null if the link is simulated or absent, or if neither end has reported a path. */
   readonly path: IndirectPath | 'direct' | null;
 }
 

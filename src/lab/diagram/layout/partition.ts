@@ -11,7 +11,7 @@ export interface Partition {
   readonly smaller: readonly string[];
   readonly larger: readonly string[];
   readonly links: readonly DrawnLink[];
-  /** A line that crosses all these links. Null if the groups alternate around the ring, so that there is none. */
+  /** A dividing line that crosses all the cut links. Null if the groups are interleaved around the ring. */
   readonly line: readonly [Point, Point] | null;
 }
 
@@ -20,7 +20,7 @@ export function partitionOf(names: readonly string[], all: readonly DrawnLink[])
   const present = all.filter(({ state }) => state !== 'absent');
   const ring = names.filter((name) => present.some(({ ends }) => ends.includes(name)));
   const group = new Set(ring.slice(0, 1));
-  // The loop also visits the members that it adds.
+  // Collect all members connected to the first one. Iterating over a Set also visits items added during the loop.
   for (const name of group)
     for (const { ends, state } of present)
       if (state !== 'cut' && ends.includes(name)) group.add(ends[0]).add(ends[1]);

@@ -62,7 +62,7 @@ export function placesOf(members: Members, seats: number, room: Size): readonly 
   if (!isCrowd(members)) return largestCards(Math.max(members.length, seats), centre, ring);
   const voterCount = members.filter(({ kind }) => kind === 'voter').length;
   const otherCount = members.length - voterCount;
-  // Two dots at a corner are closer to each other than two on one side.
+  // Make the dots much smaller than their spacing along the edge, because they are closer together at the corners.
   const dot = Math.min(MAX_DOT, (0.9 * (ring.width + ring.height)) / otherCount);
   const margin = 2 * (dot + CROWD_GAP);
   const voters = largestCards(voterCount, centre, {
@@ -132,7 +132,7 @@ function haveRoom(places: readonly Place[], ring: Size): boolean {
   );
 }
 
-/** The card has room for the member's term, vote and value. */
+/** Whether the card is large enough to show the member's term, vote and value. */
 export function isLarge({ card }: Place): boolean {
   return card === 'full' || card === 'snug';
 }

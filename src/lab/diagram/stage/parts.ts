@@ -31,7 +31,7 @@ import { rowStyles } from './rows/rows-styles.ts';
 import { topStyles } from './top/top-styles.ts';
 import { tokenStyles } from './traffic/tokens-styles.ts';
 
-/** The stage appends these to its own styles, in this order. They use only space that it has already reserved. */
+/** The parts' styles, which the stage appends to its own in this order. They stay within the space it has reserved. */
 export const styles = [
   topStyles,
   clientStyles,
@@ -59,7 +59,9 @@ export class Parts {
     this.choice = new Choice(host, () => this.#traffic.inFlight());
   }
 
-  /** Decides which moment the stage shows: the present, that of a lesson's sentence, or that of the playback. */
+  /**
+   * Builds the scene for the time being shown: the present, the time of a lesson sentence, or the playback position.
+   */
   look(view: Picture): StageScene {
     const { host, choice } = this;
     const { playback, moments } = host;
@@ -92,7 +94,7 @@ export class Parts {
   readonly factsOf = factsOf;
 
   onLinks(scene: StageScene): unknown {
-    // In slow motion, the request is the first step of the followed write.
+    // Skip the request animation in slow motion, which already shows the request as its first step.
     const sent = this.#slowMotion.isOn ? nothing : request(scene);
     const { beneath, above } = this.#traffic.layers;
     return html`${this.#pulse.layer}${handles(scene)}${beneath}${above}${sent}`;

@@ -30,7 +30,7 @@ export class Stage extends LitElement {
   @property({ attribute: false }) showsDetails = false;
   /** The value of the algorithm switch. If null, the stage has no switch and follows the client's calls. */
   @property({ attribute: false }) algorithm: Algorithm | null = null;
-  /** The id of this tab's member. Null: the members are not this browser's tabs. */
+  /** The id of this tab's member, or null if this tab is not part of the displayed cluster. */
   @property({ attribute: false }) self: string | null = null;
   /** The target number of members. Each missing member is drawn as a button that opens a tab. */
   @property({ attribute: false }) seats = 0;
@@ -46,7 +46,7 @@ export class Stage extends LitElement {
   @property({ attribute: false }) shows: StageDetails | undefined;
   /** The cluster at the time of `sentence`. The stage shows this if the cluster has changed since. */
   @property({ attribute: false }) saidIn: Picture | null = null;
-  /** Null: not loaded yet. */
+  /** The lazily loaded parts of the stage, or null until they have loaded. */
   @state() private parts: Parts | null = null;
   /** The space available for the cards, in em. A hidden page is never measured, so it keeps this default. */
   @state() room: Size = { width: 56, height: 26 };
@@ -127,7 +127,7 @@ export class Stage extends LitElement {
     });
   }
 
-  /** `isOffered`: this tab knows its cluster, so another tab can join it. */
+  /** Renders an empty place. If `isOffered` is true, another tab can join, so the place is a button that opens one. */
   #seat(place: Place, isOffered: boolean): unknown {
     const open = (): boolean => this.dispatchEvent(new ActionEvent({ kind: 'open-tab' }));
     if (!isOffered) return html`<div class="seat" style=${boxOf(place)}></div>`;
@@ -142,7 +142,7 @@ export class Stage extends LitElement {
   }
 
   async #load(): Promise<void> {
-    // The page also loads this module, and reports any failure to the user.
+    // Ignore a load failure here: the page also imports this module, and reports the failure to the user.
     const loaded = await import('./parts.ts').catch(() => null);
     if (loaded === null) return;
     adoptStyles(this.renderRoot as ShadowRoot, [...Stage.elementStyles, ...loaded.styles]);

@@ -1,6 +1,6 @@
 export const snapshot = 'Snapshot';
 
-/** `name`: null if the node has none yet. */
+/** `name` is null if the node has no name yet. */
 export function thisNode(name: string | null): string {
   return `This node${name === null ? '' : `, ${name}`}`;
 }

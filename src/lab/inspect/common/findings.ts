@@ -2,7 +2,7 @@ import type { FaultRule } from '../../model/api.ts';
 
 /** The results that the Inspect panels compute and the `texts` modules describe. */
 
-/** What a rule does, without its links. */
+/** A fault rule's effect on messages, regardless of which links it covers. */
 export interface FaultEffect {
   readonly kind: FaultRule['kind'];
   readonly messages: FaultRule['messages'];
@@ -26,7 +26,7 @@ export interface Latency {
   readonly worstMs: number;
 }
 
-/** The entries of one column, both ends included. */
+/** The inclusive range of log indexes in one column. */
 export interface IndexRun {
   readonly from: number;
   readonly to: number;

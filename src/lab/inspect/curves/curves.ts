@@ -191,14 +191,14 @@ function newestValues(curve: Curve, data: CurveData): string {
   return ago <= 1 ? values : text.ago(values, ago);
 }
 
-/** `moment`: seconds since the epoch. */
+/** Formats a curve's values at `moment`, which is in seconds since the epoch. */
 function valuesAt(curve: Curve, data: CurveData, moment: number): string {
   const values = valuesOf(curve, data, data.seconds.indexOf(Math.floor(moment)));
   const time = timeOfDay(1000 * moment);
   return values === null ? text.nothingAt(time) : text.at(values, time);
 }
 
-/** Each line's name with its value. Null: this second has no measurement. */
+/** Formats each line's name and value at data index `place`. Returns null if there is no measurement there. */
 function valuesOf({ lines, unit }: Curve, data: CurveData, place: number): string | null {
   const values = lines.flatMap(({ label, dash, of }) => {
     const value = of(data)[place] ?? null;

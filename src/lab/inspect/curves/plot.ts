@@ -127,7 +127,7 @@ function timeRange({ data: [seconds] }: uPlot, low: number): [number, number] {
   return [Math.min(low, newest - LEAST_SHOWN_S), newest];
 }
 
-/** `labels`: null before uPlot has chosen them. */
+/** The axis width needed for `labels`, which is null until uPlot has chosen them. */
 function widthOfLabels({ ctx }: uPlot, labels: readonly string[] | null): number {
   ctx.save();
   ctx.font = FONT;

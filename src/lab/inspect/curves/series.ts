@@ -2,17 +2,17 @@ import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { LiveNode, LiveNodesView } from '../../model/view.ts';
 import type { Latency } from '../common/findings.ts';
 
-/** The time that the curves show, in seconds. */
+/** The length of the time window that the charts show, in seconds. */
 const SHOWN_S = 120;
 
-/** A visible page updates the curves more often than this. */
+/** A longer gap between updates counts as an interruption, because a visible page updates more often than this. */
 const MAX_PAUSE_MS = 3000;
 
 /** What happened in one second. */
 interface Second {
   readonly second: number;
   latencies: number[];
-  /** Null if this second was not observed. */
+  /** The number of entries committed, or null if this second was not observed. */
   committed: number | null;
   lag: number | null;
 }
@@ -41,11 +41,11 @@ export class CurveCollector {
   #takenAt = Number.NEGATIVE_INFINITY;
   #seen: readonly TraceEvent[] = [];
 
-  /** `now`: milliseconds since the epoch. */
+  /** Adds the latest reports and events to the charts. `now` is in milliseconds since the epoch. */
   take({ nodes: reports, events, isObserved }: LiveNodesView, now: number): void {
     if (this.#seconds.length === 0) this.#addPast(events[0]?.time ?? now, now);
     const nodes = reports.filter(({ isStale }) => isStale !== true);
-    // After an interruption, a commit index includes entries that were committed at unknown times.
+    // Restart counting after an interruption, because the entries committed during it cannot be assigned to a second.
     if (isObserved === true && now - this.#takenAt > MAX_PAUSE_MS) this.#current = [];
     const followed = nodes.filter(({ memberId }) => this.#current.includes(memberId));
     this.#current = nodes.map(({ memberId }) => memberId);
@@ -61,7 +61,7 @@ export class CurveCollector {
   }
 
   get curves(): CurveSeries {
-    // The last second is not over yet.
+    // Omit the current second, whose data is still incomplete.
     const over = this.#seconds.slice(0, -1);
     return {
       seconds: over.map(({ second }) => second),
@@ -72,7 +72,7 @@ export class CurveCollector {
     };
   }
 
-  /** Null: no commit was measured. */
+  /** The commit latency over the charted period, or null if no commit was measured. */
   get latency(): Latency | null {
     const all = sorted(this.#seconds.slice(0, -1).flatMap(({ latencies }) => latencies));
     const medianMs = all[Math.floor(all.length / 2)];
@@ -127,7 +127,7 @@ export class CurveCollector {
     const second = this.#seconds.find((one) => one.second === Math.floor(event.time / 1000));
     while ((waiting[0]?.last ?? Number.POSITIVE_INFINITY) <= event.to) {
       const appended = waiting.shift();
-      // The page missed the commit of an append that precedes this range.
+      // Skip an append that was committed before this event. The page missed that commit, so its latency is unknown.
       if (appended === undefined || appended.last <= event.from) continue;
       second?.latencies.push(event.time - appended.time);
     }

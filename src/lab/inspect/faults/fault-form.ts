@@ -22,7 +22,7 @@ function suggestedMs(kind: FaultKind): readonly [number, number] {
 export class FaultForm extends LitElement {
   @property({ attribute: false }) names: string[] = [];
   @property({ attribute: false }) usedIds: string[] = [];
-  /** The rule to edit. Null: the form makes a new one. */
+  /** The rule to edit, or null if the form creates a new rule. */
   @property({ attribute: false }) edited: FaultRule | null = null;
   @state() private kind: FaultKind = 'drop';
   @state() private from: readonly string[] = [];

@@ -169,7 +169,7 @@ export class LinkMatrix extends LitElement {
   #isChosen([row, column]: Place): boolean {
     const size = this.nodes.length;
     const [chosenRow, chosenColumn] = this.chosen;
-    // The selected link no longer exists if its member has left.
+    // Fall back to the first link if the selected one no longer exists because a member has left.
     if (chosenRow >= size || chosenColumn >= size) return row === 0 && column === 1;
     return row === chosenRow && column === chosenColumn;
   }

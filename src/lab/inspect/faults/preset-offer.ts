@@ -3,13 +3,13 @@ import type { Preset } from '../../../instruments/proxy/presets.ts';
 import { TRANSIENT } from '../../model/transient-rules.ts';
 import type { PageView } from '../../model/view.ts';
 
-/** What a click on a preset does. */
+/** The action that clicking a preset performs. */
 export type PresetOffer =
   | { readonly kind: 'set'; readonly names: readonly string[]; readonly rules: readonly FaultRule[] }
   | { readonly kind: 'heal'; readonly rules: readonly FaultRule[] }
   | { readonly kind: 'impossible' };
 
-/** `chosen`: the members that the user has ticked. */
+/** Determines what clicking the preset does. `chosen` lists the members that the user has selected. */
 export function offerOf(
   preset: Preset,
   { nodes, rules }: Pick<PageView, 'nodes' | 'rules'>,
@@ -26,7 +26,7 @@ export function offerOf(
     : { kind: 'set', names, rules: planned };
 }
 
-/** Picks running members for presets that need targets, so that the effect is visible. Others cover all links. */
+/** Picks a preset's default targets from the running members, so that the fault has a visible effect. */
 function defaultNames(preset: Preset, nodes: PageView['nodes']): string[] {
   const running = nodes.filter(({ state }) => state === 'running').map(({ name }) => name);
   switch (preset.name) {

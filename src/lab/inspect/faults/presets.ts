@@ -9,7 +9,7 @@ import { offerOf, type PresetOffer } from './preset-offer.ts';
 import { pictureStyles, presetPicture } from './preset-picture.ts';
 import * as text from '../texts/presets.ts';
 
-/** Presets as pictures. A click sets one, and another click heals it. */
+/** Shows each preset as a picture. Clicking a preset applies it, and clicking again heals it. */
 @customElement('tabraft-presets')
 export class Presets extends LitElement {
   @property({ attribute: false }) presets: readonly Preset[] = [];

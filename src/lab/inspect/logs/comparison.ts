@@ -17,7 +17,7 @@ export function compareLogs(rows: readonly LogRow[]): Comparison {
   return { kind: 'level', names: known.map(({ name }) => name), last };
 }
 
-/** Logs that agree at their last common index agree before it too (§5.3). */
+/** Whether two logs conflict. Comparing their last common index is enough, because of Log Matching (§5.3). */
 function conflict(one: LogSummary, other: LogSummary): boolean {
   const index = Math.min(one.last, other.last);
   const { term } = cellAt(one, index);

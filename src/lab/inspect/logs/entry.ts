@@ -3,7 +3,7 @@ import type { LabInstruction, LogEntryView } from '../../model/api.ts';
 import { formatValue } from '../../model/texts/format.ts';
 import * as text from '../texts/logs/entry.ts';
 
-/** Reads an entry of this tab's log. Null: the log does not have it. */
+/** Reads an entry from this tab's log. Resolves with null if the log does not contain it. */
 export type ReadEntry = (index: number) => Promise<LogEntryView | null>;
 
 /** How many of a transaction's instructions to show. */

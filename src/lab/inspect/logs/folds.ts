@@ -33,7 +33,7 @@ export function foldsOf(rows: readonly LogRow[], entries: readonly LogEntryView[
   return runs.filter(({ from, to }) => from < to);
 }
 
-/** The column of an entry. Without folds, it is the entry's index. */
+/** Converts a log index to a column number, counting each collapsed range (fold) as one column. */
 export function columnOf(folds: readonly IndexRun[], index: number): number {
   let column = index;
   for (const { from, to } of folds) if (from < index) column -= Math.min(index, to) - from;

@@ -6,11 +6,11 @@ import { isInPreVote, type LiveNode } from '../../model/view.ts';
 export interface LogRow {
   readonly id: string;
   readonly name: string;
-  /** The member's own report. Null: it has not reported. */
+  /** The role that the member reported, or null if it has not reported yet. */
   readonly role: Role | null;
   readonly term: number | null;
   readonly isInPreVote: boolean;
-  /** Whether it leads the highest term. A deposed leader may not know yet that it is deposed. */
+  /** True only for the leader of the highest term. A deposed leader may still report the role `leader`. */
   readonly isLeader: boolean;
   readonly log: LogSummary | null;
   readonly matchIndex: number | null;
@@ -20,8 +20,8 @@ export interface LogRow {
 /** Extra columns rendered beyond each edge, so that scrolling reveals no gaps. */
 const MARGIN_COLUMNS = 6;
 /**
- * Browsers clip elements wider than about ten million pixels. If there are more entries, the oldest cannot be
- * reached.
+ * Limits the grid's width, because browsers clip elements wider than about ten million pixels. In a longer log, the
+ * oldest entries are omitted.
  */
 const MAX_COLUMNS = 250_000;
 /** Old columns are dropped in batches of this size, because each drop shifts all later columns. */

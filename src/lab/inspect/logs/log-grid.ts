@@ -64,7 +64,7 @@ export class LogGrid extends LitElement {
   /** The position of the last automatic scroll. A smaller position means that the user has scrolled back. */
   #followedTo = 0;
   #hadFocus = false;
-  /** Set when the columns have shifted. The scroll position is corrected once the track has its new width. */
+  /** True if the columns have shifted, so that the scroll position must be corrected after the next render. */
   #hasMoved = false;
   readonly #resized = new ResizeObserver(() => this.#measure());
 
@@ -88,7 +88,7 @@ export class LogGrid extends LitElement {
     this.#hadFocus = this.shadowRoot?.activeElement?.getAttribute('role') === 'gridcell';
     if (changed.has('rows') || changed.has('entries') || changed.has('detailed')) this.#renew();
     if (this.following) this.#followedTo = this.#endScrolled();
-    // Do this before rendering, so that the update includes the columns that will be visible.
+    // Compute the visible columns before rendering, so that this update already includes them.
     this.#look(this.following ? this.#followedTo : this.#scrolled);
   }
 
@@ -109,7 +109,7 @@ export class LogGrid extends LitElement {
     if (this.active !== null) this.active = this.#within(this.active);
   }
 
-  /** The column of an entry on the track, counted from 1. */
+  /** An entry's column in the rendered grid, counted from 1. */
   #columnOf(index: number): number {
     return columnOf(this.#folds, index) - this.#base;
   }
@@ -298,7 +298,7 @@ export class LogGrid extends LitElement {
     this.active = placeOf(event.target) ?? this.active;
   };
 
-  /** While following, focus should return to the newest entry rather than to an old position. */
+  /** Forgets the active cell if the grid follows new entries, so that focus later returns to the newest entry. */
   readonly #onBlur = (): void => {
     if (this.following) this.active = null;
   };
@@ -368,7 +368,7 @@ export class LogGrid extends LitElement {
     else if (end > scroller.scrollLeft + scroller.clientWidth) this.#scrollTo(end - scroller.clientWidth);
   }
 
-  /** Suppresses the browser's scroll on focus. The grid itself scrolls only horizontally, when the user navigates. */
+  /** Focuses the active cell without scrolling, because the grid manages its own horizontal scrolling. */
   #focusActive(): void {
     this.renderRoot
       .querySelector<HTMLElement>('[role="gridcell"][tabindex="0"]')

@@ -38,7 +38,7 @@ interface Opened {
 export class Logs extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
-  /** The past moment that the diagram and the timeline show. Null: the present. */
+  /** The past time that the diagram and the timeline show, or null for the present. */
   @property({ attribute: false }) at: number | null = null;
   /** Reads an entry of this tab's own log. */
   @property({ attribute: false }) read: ReadEntry | null = null;
@@ -143,7 +143,7 @@ export class Logs extends LitElement {
     const opened: Opened = { memberId, name, index, cell: cellAt(log, index), reading: { kind: 'running' } };
     this.opened = opened;
     const reading = await this.#readEntry(index);
-    // The reader may have opened another entry meanwhile.
+    // Discard the result if the user has opened another entry in the meantime.
     if (this.opened === opened) this.opened = { ...opened, reading };
   };
 

@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** Cell styles for the grid and its legend. Colour is never the only cue: the border or fill repeats it. */
+/** Cell styles for the grid and its legend. States differ in border or fill as well as in colour. */
 export const cellStyles = css`
   .applied,
   .committed,

@@ -17,10 +17,10 @@ export function healingOf({ rules, test }: Pick<PageView, 'rules' | 'test'>): Pa
 /** `heal`: heal all faults, and run the test. */
 export type NextStep = 'run' | 'again' | 'heal' | 'open-tab' | 'cancel';
 
-/** What the panel's first button offers. */
+/** Chooses the action of the panel's main button. */
 export function nextStepOf({ test, rules, nodes, status, isScripted }: PageView): NextStep {
   if (test?.report === null) return 'cancel';
-  // Faults may stay if they belong to a lesson or another tab's test, or if the last test passed despite them.
+  // Don't offer healing if the faults belong to a lesson or another tab's test, or the last test passed despite them.
   const mayStay =
     isScripted === true || (test?.report.passed === true && test.report.obstacles !== undefined);
   const hasFault = rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');

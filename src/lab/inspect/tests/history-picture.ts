@@ -256,7 +256,7 @@ interface FoundOperation {
   readonly operation: HistoryOperation;
 }
 
-/** The operation whose call is nearest to a moment of the history. Null: there is none. */
+/** The operation that was invoked closest to history time `atMs`, or null if there are no operations. */
 function nearestOperation(keys: readonly KeyResult[], atMs: number): FoundOperation | null {
   const distance = ({ callTime }: HistoryOperation): number => Math.abs(callTime / 1e6 - atMs);
   let nearest: FoundOperation | null = null;

@@ -1,6 +1,6 @@
 import type { SliceState } from '../../model/run-chart.ts';
 
-/** Lengths are in pixels. */
+/** A label's preferred position and its width, in pixels. */
 export interface WantedLabel {
   readonly left: number;
   readonly width: number;
@@ -25,7 +25,7 @@ export function placeLabels(labels: readonly WantedLabel[], pictureWidth: number
   });
 }
 
-/** Positions are in slices. */
+/** A mark in a member's lane. `from` and `to` are indexes of the chart's time slices. */
 export interface LaneMark {
   readonly state: Exclude<SliceState, 'idle'>;
   readonly from: number;

@@ -116,7 +116,7 @@ export class TestsPanel extends LitElement {
     `;
   }
 
-  /** One button runs and cancels, so that it keeps the focus. */
+  /** Renders a single button for both Run and Cancel, so that it keeps focus when a test starts or ends. */
   #renderButton(view: PageView): unknown {
     const next = nextStepOf(view);
     return html`<wa-button

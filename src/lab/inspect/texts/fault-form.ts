@@ -13,7 +13,7 @@ export function editRule(id: string): string {
   return `Edit rule ${id}`;
 }
 
-/** `rule` is a result of `faultSentence`. */
+/** Previews a rule's effect, given the description returned by `faultSentence()`. */
 export function effect(rule: string): string {
   return `It will ${rule}.`;
 }

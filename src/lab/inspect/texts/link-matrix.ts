@@ -16,7 +16,7 @@ export function link(from: string, to: string, state: string, rules: readonly st
   return `${from} to ${to}: ${state}${rules.length === 0 ? '' : ` by ${rules.join(', ')}`}`;
 }
 
-/** `counters`: undefined if no tab has reported any. */
+/** Describes a link's state and message counts. `counters` is undefined if no tab has reported them. */
 export function details(
   from: string,
   to: string,

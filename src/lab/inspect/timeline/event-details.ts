@@ -47,7 +47,7 @@ function firstOf({ first, terms }: TraceEvent & { kind: 'append' }): TraceStory[
   return term === undefined ? null : { index: first, term };
 }
 
-/** The event in which a received message was sent. Null: it is not among `events`. */
+/** Finds the send event for a receive or proxy event. Returns null if it is not in `events`. */
 export function causeOf(chosen: TraceEvent, events: readonly TraceEvent[]): TraceEvent | null {
   if (chosen.kind === 'proxy') return find(events, chosen.node, chosen.sent);
   if (chosen.kind !== 'receive' || chosen.sent === null) return null;

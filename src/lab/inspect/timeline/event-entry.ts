@@ -21,7 +21,7 @@ export class EventEntry extends LitElement {
 
   override render(): unknown {
     const { entry, index, term } = this;
-    // The log may now have a different entry at this index.
+    // Show nothing if the log now has a different entry at this index.
     if (entry?.index !== index || entry.term !== term) return nothing;
     return html`<div class="small">
       <p>${text.entry(index, term)}</p>
@@ -30,7 +30,7 @@ export class EventEntry extends LitElement {
   }
 
   async #load(): Promise<void> {
-    // If the entry cannot be read, the event's description is enough.
+    // Ignore read errors, because the event's description is still shown without the entry.
     const entry = await this.read?.(this.index).catch(() => null);
     this.entry = entry ?? null;
   }

@@ -22,7 +22,7 @@ const PERIOD_MS = 200;
 const ROW_HEIGHT = 25;
 const OVERSCAN = 12;
 const SAME_HEIGHT = 0.05;
-/** Limits the cache of row heights, which mostly holds rows that no longer exist. */
+/** Limits the cache of row heights, which would otherwise fill up with rows that no longer exist. */
 const MAX_HEIGHTS = 5000;
 /** Within this many pixels of the bottom, the list counts as scrolled to the end. */
 const END_REACH = ROW_HEIGHT / 2;
@@ -41,7 +41,7 @@ export class ChooseEvent extends CustomEvent<TraceEvent> {
  */
 @customElement('tabraft-event-log')
 export class EventLog extends LitElement {
-  /** Sorted by time. */
+  /** The timeline's events, sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   @property({ attribute: false }) groups: ReadonlySet<Group> = new Set();
   @property({ attribute: false }) leftOut: ReadonlySet<string> = new Set();
@@ -63,7 +63,7 @@ export class EventLog extends LitElement {
   #newer = 0;
   /** The row to scroll to on each update, until it is visible. */
   #wanted: TraceEvent | null = null;
-  /** The first visible row when the filter changed. It stays in place, if it is still there. */
+  /** The first visible row when the filter changed. The list scrolls back to that row's time after filtering. */
   #firstSeen: TraceEvent | null = null;
   #scrollTop = 0;
   #renewal: ReturnType<typeof setTimeout> | null = null;
@@ -88,7 +88,7 @@ export class EventLog extends LitElement {
 
   constructor() {
     super();
-    // A resize changes how rows wrap, and so their heights.
+    // Render again after a resize, which changes how rows wrap and therefore their heights.
     new Resized(this, () => {
       this.#items = [];
       this.requestUpdate();
@@ -212,7 +212,7 @@ export class EventLog extends LitElement {
   #measure(row: HTMLElement): void {
     const virtualizer = this.#virtual.getVirtualizer();
     const { height } = row.getBoundingClientRect();
-    // A hidden row has no height. The virtualizer would render all rows in turn to fill the list, in one task.
+    // Skip hidden rows. Given a height of 0, the virtualizer would render every row in an attempt to fill the list.
     if (height === 0) return;
     const known = virtualizer.itemSizeCache.get(row.id);
     // Ignore rounding differences, which would cause an endless measuring loop.

@@ -7,8 +7,8 @@ import type { FirstRoles } from './model.ts';
 const CHANGES: ReadonlySet<TraceEvent['kind']> = new Set(['role', 'start', 'stop', 'removed']);
 
 /**
- * Each node's role before its first recorded role change. The events of an earlier election may be missing, so this
- * uses the role that the page showed at the node's last event before that change, or before its first gap.
+ * Infers each node's initial role, because the election that gave it that role may be missing from the events. Uses the
+ * role that the page showed just before the node's first recorded role change or first gap in events.
  */
 export function firstRolesOf(
   events: readonly TraceEvent[],

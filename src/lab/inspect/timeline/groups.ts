@@ -17,7 +17,7 @@ export const GROUPS = [
 ] as const;
 export type Group = (typeof GROUPS)[number];
 
-/** The timeline starts with these groups. Heartbeats would outnumber all other events. */
+/** The groups shown by default. Heartbeats are excluded, because they would outnumber all other events. */
 export const MAIN_GROUPS: readonly Group[] = GROUPS.filter((group) => group !== 'heartbeats');
 
 const OF_KIND: Readonly<Record<Exclude<EventKind, 'send' | 'receive' | 'proxy'>, Group>> = {
@@ -53,7 +53,7 @@ export function groupOf(event: TraceEvent): Group {
     case 'send':
     case 'receive':
     case 'proxy': {
-      // Pings are the heartbeats of links.
+      // Group pings with heartbeats, because both only check liveness.
       if (event.message === 'ping' || event.message === 'pong') return 'heartbeats';
       const kind = flightKind(event.message);
       if (kind === 'vote') return 'votes';

@@ -41,7 +41,7 @@ export class LaneSpans {
       this.fallSilent();
       this.#become('follower', time);
     }
-    // A promotion has no role event, because a learner is a follower in the trace.
+    // Detect a promotion from the configuration. It has no role event, because traces record learners as followers.
     if (event.kind === 'configuration' && this.#role === 'learner' && event.voters.includes(event.name ?? ''))
       this.#become('follower', time);
     this.#knownAt = time;
@@ -52,7 +52,7 @@ export class LaneSpans {
     if (event.kind === 'faults') this.#setRules(event.own, time);
   }
 
-  /** Nothing carries over a gap. The lane resumes with the state that the node reported afterwards. */
+  /** Ends all spans at the start of the gap, and resumes with the state that the node reported after it. */
   addGap({ from, to, role, isPaused, rules }: EventGap): void {
     this.#become('unknown', from);
     this.#closeAll(from);
@@ -63,7 +63,7 @@ export class LaneSpans {
     this.#knownAt = to;
   }
 
-  /** A crash leaves no event, so the role and the faults are known only until the last event before it. */
+  /** Ends the role and fault spans at the node's last event. A crash records no event, so its time is unknown. */
   fallSilent(): void {
     if (this.#role !== 'stopped') this.#become('unknown', this.#knownAt);
     this.#closeAll(this.#knownAt);
@@ -102,7 +102,7 @@ export class LaneSpans {
   }
 }
 
-/** A preset's rules for both directions count as one. */
+/** Lists the faults' names without duplicates, so that a preset with several rules appears once. */
 function rulesText(ids: readonly string[]): string {
   return [...new Set(ids.map(faultName))].join(', ');
 }

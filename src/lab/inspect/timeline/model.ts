@@ -11,7 +11,7 @@ type Node = TraceEvent['node'];
 export interface Lane {
   readonly node: Node;
   readonly name: string;
-  /** Sorted by time. */
+  /** The node's events, sorted by time. */
   readonly events: readonly TraceEvent[];
   readonly roles: readonly RoleSpan[];
   readonly faults: readonly FaultSpan[];
@@ -24,7 +24,7 @@ export interface Arrow {
   readonly from: number;
   readonly to: number;
   readonly sentAt: number;
-  /** Null: it did not arrive. */
+  /** The arrival time, or null if the message did not arrive. */
   readonly arrivedAt: number | null;
   readonly isHeld: boolean;
 }

@@ -24,9 +24,9 @@ export interface TimelinePicture {
   /** The nodes whose lanes are left out. */
   readonly hidden: ReadonlySet<string>;
   readonly chosen: TraceEvent | null;
-  /** The moment that the page shows. */
+  /** The playback position, if any. */
   readonly cursor: number | null;
-  /** The part that is marked for export. */
+  /** The time range that is selected for export. */
   readonly range: Span | null;
 }
 
@@ -268,7 +268,7 @@ function arrowsIn({ picture }: Layout): Arrow[] {
   return found;
 }
 
-/** A message that does not arrive ends just before its receiver's line, whichever lanes it crosses. */
+/** The y coordinate at which the arrow of an undelivered message ends, just short of the receiver's lane. */
 export function stopBefore(fromY: number, toY: number): number {
   return toY - Math.sign(toY - fromY) * STOP_GAP;
 }
@@ -408,7 +408,7 @@ function cross(context: CanvasRenderingContext2D, x: number, y: number): void {
   line(context, x - 4, y + 4, x + 4, y - 4);
 }
 
-/** The arrow ends a little before the lane, so that the lane's marks stay visible. */
+/** Draws an arrowhead slightly short of the lane, so that it does not cover the lane's marks. */
 function head(context: CanvasRenderingContext2D, x1: number, y1: number, x2: number, y2: number): void {
   const length = Math.hypot(x2 - x1, y2 - y1);
   if (length < 16) return;

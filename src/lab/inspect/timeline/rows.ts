@@ -35,7 +35,7 @@ export function placeAt(rows: readonly TraceEvent[], time: number): number {
   return firstAt(rows, (row) => row.time, time);
 }
 
-/** How many of `events` are shown and come after all of `held`. */
+/** Counts the events that pass the filter and are newer than every event in `held`. */
 export function countNewer(
   events: readonly TraceEvent[],
   held: readonly TraceEvent[],

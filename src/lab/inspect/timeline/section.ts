@@ -58,7 +58,7 @@ export class TimelineSection extends LitElement {
     this.#animate();
   }
 
-  /** Shows an event of a node. False: the page no longer has it. */
+  /** Shows a node's event in the timeline. Returns false if the page no longer has the event. */
   reveal(node: string, seq: number): boolean {
     const { timeline } = this;
     if (timeline?.reveal(node, seq) !== true) return false;
@@ -109,7 +109,7 @@ function awayIn({ status, nodes }: PageView): Set<string> {
   return new Set(status.members.flatMap(({ id, name }) => (isAway(stateOf(nodes, name)) ? id : [])));
 }
 
-/** How many messages the ring draws at this moment, and how many it leaves out. */
+/** Describes how many in-flight messages the cluster diagram draws, and how many it omits. */
 function flightCounts({ live }: PageView, playback: Playback): string {
   const { flights, skipped } = playback.inFlight(live.events);
   return text.inPicture(

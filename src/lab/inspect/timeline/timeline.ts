@@ -33,11 +33,11 @@ const FOLLOWED_MS = 20_000;
 const MODEL_PERIOD_MS = 200;
 /** How often the timeline's text is updated while it moves. */
 const WORDS_PERIOD_MS = 200;
-/** How often the count below the picture changes. */
+/** How often the message count below the timeline is updated. */
 const COUNT_PERIOD_MS = 300;
 const ZOOM_STEP = 1.6;
 const PAN_STEP = 0.15;
-/** How near a pointer must be to an event (pixels). */
+/** The maximum distance at which the pointer selects an event, in pixels. */
 const REACH = 14;
 
 /** Requests an export of a time range. */
@@ -55,12 +55,12 @@ export class SeekEvent extends CustomEvent<number> {
 }
 
 /**
- * The space-time diagram (Lamport 1978): a line for every node, time to the right, and messages from line to line.
- * It does not depend on the page around it, because the monitor's file shows it too.
+ * A space-time diagram (Lamport 1978), with a horizontal lane for each node and arrows for messages. It must not depend
+ * on the lab page, because the trace monitor's standalone HTML report uses it too.
  */
 @customElement('tabraft-timeline')
 export class Timeline extends LitElement {
-  /** Sorted by time. */
+  /** The events to draw, sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   @property({ attribute: false }) gaps: readonly EventGap[] = [];
   @property({ attribute: false }) firstRoles: FirstRoles = new Map();
@@ -69,12 +69,12 @@ export class Timeline extends LitElement {
   @property({ attribute: false }) away: ReadonlySet<string> = new Set();
   /** The playback position, or null without playback. The timeline follows it until the user navigates away. */
   @property({ attribute: false }) cursor: number | null = null;
-  /** Null: there is no log to read from. */
+  /** Reads a log entry. Null if no log is available. */
   @property({ attribute: false }) read: ReadEntry | null = null;
   @state() private groups: ReadonlySet<Group> = new Set(MAIN_GROUPS);
   @state() private leftOut: ReadonlySet<string> = new Set();
   @state() private chosen: TraceEvent | null = null;
-  /** The span that the reader chose. While the picture follows the cursor, only its width counts. */
+  /** The time span that the user chose. While the timeline follows the cursor, only the span's length is used. */
   @state() private shown: Span | null = null;
   @state() private range: Span | null = null;
   @state() private isFollowing = true;
@@ -118,7 +118,7 @@ export class Timeline extends LitElement {
   override firstUpdated(): void {
     if (this.canvas === null) return;
     this.#resized.observe(this.canvas);
-    // Not in the template: the listener must not be passive, so that it can keep the page from scrolling.
+    // Register the listener explicitly as non-passive, so that it can prevent the page from scrolling.
     this.canvas.addEventListener('wheel', (event) => this.#pointing.onWheel(event), { passive: false });
   }
 
@@ -240,7 +240,7 @@ export class Timeline extends LitElement {
     `;
   }
 
-  /** A summary of incomplete events could deny an election that took place, so a range with a gap gets none. */
+  /** Summarizes the visible range. If the range has a gap, warns instead, because a summary could miss an election. */
   #answer(): unknown {
     if (this.events.length === 0) return panelAnswer(text.nothingYet);
     const shown = this.#shown;

@@ -10,7 +10,7 @@ import { bannersOf } from './banners.ts';
 import * as words from '../texts/banners.ts';
 
 const VARIANTS = { info: 'brand', warning: 'warning', error: 'danger' } as const;
-/** A join or an election usually ends within this time. */
+/** The delay before a transient state gets a banner. A join or an election usually finishes within this time. */
 export const GRACE_MS = 3000;
 
 /** The delay before showing the banner for a state that is usually transient. */

@@ -32,7 +32,7 @@ const UPDATES: Readonly<Record<NonNullable<PageView['offline']['update']>, Banne
 /** The banners to show, most serious first. States that the stage shows and offers to fix get no banner. */
 export function bannersOf(view: PageView): Banner[] {
   if (hasEnded(view.phase)) return phaseBanners(view);
-  // Lessons explain their own faults.
+  // Hide the quorum banner during a lesson, which explains its own faults.
   const isInLesson = view.lesson !== null && view.lesson.now.kind !== 'over';
   return [
     ...(view.paused && !isOnStage(view) ? [PAUSED] : []),
@@ -40,7 +40,7 @@ export function bannersOf(view: PageView): Banner[] {
     ...spaceBanners(view),
     ...signalingBanners(view),
     ...(view.blockedBy === null ? [] : [BLOCKED[view.blockedBy]]),
-    // A reload would end a test or a lesson.
+    // Do not offer an update during a test or lesson, because the reload would end it.
     ...(view.offline.update === null || isInLesson || view.test?.report === null
       ? []
       : [UPDATES[view.offline.update]]),
@@ -60,7 +60,7 @@ export function marksOf(view: PageView): Banner[] {
   ];
 }
 
-/** Only a member has a card, with the button that resumes or restarts it. */
+/** Whether this tab has a card on the stage, with a button to resume or restart it. Only members have one. */
 function isOnStage({ status }: PageView): boolean {
   return status.members.some(({ id }) => id === status.memberId);
 }
@@ -88,7 +88,7 @@ function phaseBanners(view: PageView): Banner[] {
 function joining({ phaseDetail, isRefused, isSupplied, joinLink }: PageView): Banner {
   if (isRefused) return warning('joining', text.noRoom(phaseDetail));
   if (isSupplied) return info('joining', text.receiving(phaseDetail));
-  // If a link's letter case was changed in transit, its secret identifies a cluster that does not exist.
+  // Warn if the link's letter case seems to have changed in transit, because its secret then matches no cluster.
   const fragment = parseFragment(new URL(joinLink).hash);
   const isDoubtful = fragment.kind === 'secret' && mayHaveLostItsCase(fragment.secret);
   return info('joining', isDoubtful ? text.doubtfulLink(phaseDetail) : text.joining(phaseDetail));
@@ -127,13 +127,13 @@ function signalingBanners(view: PageView): Banner[] {
 
 function serverLost({ phase, signaling: { detail, url } }: PageView): Banner {
   const isMember = phase === 'ready' || phase === 'no-quorum';
-  // Browsers report a certificate that is no longer trusted in the same way as an unreachable server.
+  // Mention the certificate if it is self-signed, because browsers report an untrusted one like an unreachable server.
   return hasOwnCertificate(url)
     ? warning('signaling-lost', text.certificateForgotten(detail, isMember), OPEN_TAB)
     : warning('signaling-lost', text.signalingLost(detail, isMember));
 }
 
-/** Public authorities issue no certificates for local host names, so such a server has generated its own. */
+/** Whether the server must have generated its own certificate. Public authorities issue none for local host names. */
 function hasOwnCertificate(url: string): boolean {
   const { protocol, hostname } = new URL(url);
   return protocol === 'wss:' && isLocalHost(hostname);

@@ -36,7 +36,7 @@ export function quorumBanner(view: PageView): Banner {
   if (closed === 0 || rules.length > 0) return banner;
   return {
     ...banner,
-    // A new tab becomes one of the members that this browser has stored.
+    // Opening a tab helps, because it resumes one of the members stored in this browser.
     action: { label: text.openMissing(closed), action: { kind: 'open-tab' } },
     otherwise: { label: text.startAnew, action: { kind: 'start-anew' } },
   };

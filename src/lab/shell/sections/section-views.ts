@@ -103,7 +103,10 @@ export class SectionViews implements ReactiveController {
   }
 }
 
-/** False for hidden tabs of a large cluster, which would otherwise all render on each join. They update when shown. */
+/**
+ * Whether a membership change updates all sections immediately. False in hidden tabs of a large cluster, which would
+ * otherwise all render on every join. Those tabs update when they become visible.
+ */
 function followsMembers({ status }: PageView): boolean {
   return !document.hidden || status.members.length <= FEW_TABS + 1;
 }

@@ -17,7 +17,7 @@ export type ViewId = (typeof VIEW_IDS)[number];
 
 export type ClusterKind = 'real' | 'simulated';
 
-/** One panel beside the stage. */
+/** One panel, displayed next to the stage. */
 export interface Section {
   /** The value of `?view=` in the URL. It must never change, because existing links contain it. */
   readonly id: string;
@@ -46,7 +46,7 @@ export interface SectionState {
 export interface PageParts {
   /** The newest view. */
   readonly current: PageView;
-  /** The position of the switch between Raft and ABD. */
+  /** The algorithm selected with the Raft/ABD switch. */
   readonly algorithm: Algorithm;
   readonly playback: Playback;
   readonly moments: Moments;

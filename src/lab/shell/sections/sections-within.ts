@@ -22,7 +22,7 @@ export class SectionsWithin implements ReactiveController {
     host.addController(this);
   }
 
-  /** Null: it has not been observed yet. */
+  /** Whether the section intersects the viewport, or null if that is not known yet. */
   isWithin(id: string): boolean | null {
     return this.#known.get(id) ?? null;
   }

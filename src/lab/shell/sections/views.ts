@@ -51,7 +51,7 @@ export function sectionNamed(name: string | undefined, isSimulated: boolean): Se
   return isKnown ? (name as SectionId) : firstPlace(isSimulated);
 }
 
-/** Undefined: this kind of cluster has no such section. */
+/** The view that contains the section, or undefined if this kind of cluster has no such section. */
 export function viewOf(section: string, isSimulated: boolean): View | undefined {
   return viewsOf(isSimulated).find(({ sections }) => sections.some(({ id }) => id === section));
 }

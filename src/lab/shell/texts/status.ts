@@ -21,7 +21,7 @@ export function statusText({ phase, paused, status }: PageView, hearsNoLeader: b
     : `Ready: ${leader} is the leader, this tab ${part}`;
 }
 
-/** `A · leader · tabraft`. */
+/** The document's title, such as `A · leader · tabraft`. */
 export function documentTitle({ paused, status }: PageView): string {
   const role = paused && status.role !== 'stopped' ? 'paused' : status.role;
   return [...(status.name === null ? [] : [status.name]), role, 'tabraft'].join(' · ');

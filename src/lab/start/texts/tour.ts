@@ -16,7 +16,7 @@ export const hints = {
   reload: 'It recovers its data, even without the server.',
 } as const;
 
-/** ABD has neither a log nor a leader. */
+/** Replacement hints for ABD, which has neither a log nor a leader. */
 export const abdHints = {
   write: 'Press Put and watch the value reach each replica.',
   fault: 'Click any member and choose Crash.',

@@ -36,7 +36,7 @@ export function describeOutcome(outcome: PageOutcome): string {
     : formatValue(outcome.value);
 }
 
-/** The result of a write with ABD. `writer`: null if it is not known. */
+/** Formats the tag returned by an ABD write. `writer` is null if it is unknown. */
 export function describeTag(counter: number, writer: string | null): string {
   return writer === null ? `tag ${counter}` : `tag ${counter}·${writer}`;
 }

@@ -89,7 +89,10 @@ export class MessagePanel extends LitElement {
       <p class="fate">${fateText(view, message, fate)}</p>`;
   }
 
-  /** The action buttons. A real message arrives before it is drawn, so faults apply to later messages of its type. */
+  /**
+   * Renders the action buttons. With real tabs, the message has already arrived by the time it is drawn, so the buttons
+   * affect later messages of the same type.
+   */
   #deeds(view: Picture, message: Flight): unknown {
     const ask = (action: Action): void => {
       // Keep this message selected, even if the action removes it from the network.

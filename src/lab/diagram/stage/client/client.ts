@@ -11,7 +11,10 @@ import { asksFor, slowMotion } from '../../texts/stage/messages.ts';
 
 const PERSON = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M8 1.8a2.8 2.8 0 1 1 0 5.6 2.8 2.8 0 0 1 0-5.6zM2.6 14.2c0-3 2.2-4.6 5.4-4.6s5.4 1.6 5.4 4.6" /></svg>`;
 const SHOWN_CALLS = 4;
-/** A write label's length limit: `perEm` characters per em of width beyond `besideEm`, but at least `least`. */
+/**
+ * Limits a write label's length. After reserving `besideEm` of the stage's width for other content, the label gets
+ * `perEm` characters per remaining em, with a minimum of `least`.
+ */
 const LABEL = { least: 12, perEm: 2, besideEm: 22 };
 const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' };
 
@@ -45,7 +48,7 @@ export function client({ calls, named, picture, isSlowed, host }: StageScene): u
   </div>`;
 }
 
-/** `usesBoth`: ABD also holds values, so Raft reads are labelled as such. */
+/** Renders one call. If `usesBoth` is true, ABD also holds values, so Raft reads are labelled with their algorithm. */
 function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
   const { kind, key, value, answer } = call;
   const what = kind === 'write' ? fitLabel(writeLabel(key, value), room) : shortKey(key);

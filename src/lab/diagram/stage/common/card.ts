@@ -19,7 +19,7 @@ export interface CardFacts {
 }
 
 interface CardLook {
-  /** ABD has no roles. */
+  /** True if the stage shows ABD, in which members have no roles. */
   readonly isAbd: boolean;
   readonly isSelf: boolean;
   readonly isChosen: boolean;
@@ -64,7 +64,7 @@ export function boxOf(place: Place): string {
 
 /** Returns null for ordinary roles, such as follower, which have no icon. */
 function iconFor({ role, state, live }: Figure, isAbd: boolean): IconName | null {
-  // A paused leader still considers itself the leader.
+  // A paused leader keeps the leader icon, because it still considers itself the leader.
   if (state === 'paused') return role === 'leader' && !isAbd ? role : 'paused';
   if (isAbd || (role !== 'leader' && role !== 'candidate')) return null;
   return isInPreVote(live) ? 'unknown' : role;

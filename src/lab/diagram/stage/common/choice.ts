@@ -7,7 +7,10 @@ import type { Flight } from '../../../playback/flights.ts';
 import { isCrowd } from '../../layout/places.ts';
 import type { StageHost } from './host.ts';
 
-/** The largest number of members for which every link gets a handle. Voters in a crowd have less space. */
+/**
+ * The largest number of members for which every link gets a handle (its menu button). The limit is lower in the `crowd`
+ * layout, where non-voters surround the voters and leave them less space.
+ */
 const ALL_HANDLES = { ring: 5, crowd: 4 };
 
 /** The object whose menu or panel is open. `message` is null if none was in flight when the panel opened. */
@@ -27,7 +30,7 @@ export class Choice implements ReactiveController {
   chosen: Chosen | null = null;
   /** Whether the open menu's More section is expanded. */
   showsMore = false;
-  /** The member whose links have handles, or null if all links have them. */
+  /** The member whose links show handles (menu buttons), or null if all links show them. */
   hub: string | null = null;
   /** Whether a large cluster shows a row for every member. */
   showsAllRows = false;
@@ -55,7 +58,7 @@ export class Choice implements ReactiveController {
     document.removeEventListener('pointerdown', this.#onPointer);
   }
 
-  /** Forgets members that have left, and finds the hub: the member that was chosen last, or else the leader. */
+  /** Clears the selection if its member has left, and sets `hub` to the last selected member or else the leader. */
   follow({ members, leader }: Moment): void {
     const { chosen } = this;
     const involved = chosen?.kind === 'member' ? [chosen.name] : chosen?.kind === 'link' ? chosen.ends : [];
@@ -141,7 +144,10 @@ export class Choice implements ReactiveController {
     this.host.requestUpdate();
   }
 
-  /** The cluster as of the lesson's sentence. Null if it has not changed, or the user has switched to the present. */
+  /**
+   * The cluster's state when the lesson's current sentence appeared. Returns null if the cluster has not changed since,
+   * or if the user has switched to the present.
+   */
   heldPicture(): Picture | null {
     const { view, saidIn } = this.host;
     if (view === null || saidIn === null || saidIn === this.#left) return null;
@@ -169,7 +175,7 @@ export class Choice implements ReactiveController {
       if (opener.dataset['name'] === openerOf(chosen)) opener.focus({ preventScroll: true });
   }
 
-  /** Pauses playback. A live simulation is itself paused, so that its messages can still be dropped. */
+  /** Pauses playback. In a live simulation, pauses the simulation itself so that the user can still drop messages. */
   #stop(): void {
     const { host } = this;
     const { playback } = host;

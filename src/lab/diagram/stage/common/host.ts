@@ -6,7 +6,7 @@ import type { Picture, StageDetails } from '../../../model/view.ts';
 import type { Flight } from '../../../playback/flights.ts';
 import type { Size } from '../../layout/places.ts';
 
-/** The stage, as its parts see it. `Stage` explains each property. */
+/** The interface that the stage exposes to its parts. See `Stage` for a description of each property. */
 export interface StageHost extends LitElement {
   readonly view: Picture | null;
   readonly isFixed: boolean;

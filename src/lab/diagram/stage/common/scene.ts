@@ -26,11 +26,11 @@ interface Given {
   readonly moment: Moment;
   /** The client's calls as of the displayed time. */
   readonly calls: readonly ClientCall[];
-  /** The stage shows the moment of a lesson's sentence, and the cluster has changed since. */
+  /** True if the stage is frozen at the time of a lesson's sentence, and the cluster has changed since. */
   readonly isHeld: boolean;
   /** Whether the stage shows a past moment. */
   readonly isPast: boolean;
-  /** The stage shows a write of real tabs in slow motion. */
+  /** True if the stage is replaying a real cluster's write in slow motion. */
   readonly isSlowed: boolean;
 }
 
@@ -41,7 +41,7 @@ export interface StageScene extends Given {
   readonly figures: readonly Figure[];
   readonly links: readonly DrawnLink[];
   readonly algorithm: Algorithm;
-  /** What the current story or lesson sentence mentions. */
+  /** The members, entries and other items that the current story or lesson sentence mentions. */
   readonly named: Named;
   /** The details that are switched on. */
   readonly shows: Required<StageDetails>;
@@ -84,7 +84,7 @@ export function callsUntil(calls: readonly ClientCall[], until: number): ClientC
     .map((call) => ((call.answer?.at ?? 0) > until ? { ...call, answer: null } : call));
 }
 
-/** The cells of all rows, and the lines above them. */
+/** The content of the members' rows, with the note and heading above them. */
 export interface Cells {
   /** One sentence about what the rows show. */
   readonly note: string;

@@ -27,7 +27,7 @@ const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><p
 const TAG = { height: 2.1, line: 1.1, character: 0.5, padding: 1.4, heal: 3.1 };
 /** The height of the caption below a tag, and its horizontal padding, in em. */
 const CAPTION = { height: 1.2, padding: 0.8 };
-/** If more links than this are broken, only the hub's links are labelled. */
+/** If more links than this are broken, only the links of one member (`Choice.hub`) are labelled. */
 const MAX_WORDS = 10;
 /** If there are more links than this, a footnote replaces their "WebRTC" captions. */
 const MAX_DIRECT_CAPTIONS = 3;
@@ -58,7 +58,7 @@ export function handles(scene: StageScene): unknown {
   const taken: Area[] = [...figures.map(({ place }) => place), ...remedyAreas(scene).values()];
   const wall = partition === null || host.showsDetails ? null : wallOf(scene, partition, taken);
   if (wall !== null) taken.push(wall.area);
-  // A short link has the fewest positions for its label, so it chooses first.
+  // Place the labels of short links first, because they have the fewest possible positions.
   broken.sort((one, other) => lengthOf(one) - lengthOf(other));
   // Text labels need more space than scissors icons, so place them first.
   const tags = [...(broken.length > MAX_WORDS ? broken.filter(isAtHub) : broken), ...working].map((link) => {

@@ -17,7 +17,10 @@ import * as text from '../../texts/stage/menu.ts';
 /** The recovery button's height, character width and padding, in em. */
 const REMEDY = { height: 2.1, character: 0.58, padding: 1.8 };
 
-/** A member's open menu, or else its recovery button. Both reflect the present, because actions apply to it. */
+/**
+ * Renders a member's menu if it is open, or else its recovery button. Both use the member's current state, because
+ * their actions apply to the live cluster.
+ */
 export function atMember(scene: StageScene, figure: Figure): unknown {
   const { view, isFixed } = scene.host;
   if (view === null || isFixed) return nothing;
@@ -87,7 +90,7 @@ function remedyOf({ host, picture, isPast }: StageScene, { name, state, place }:
   if (isHeldByLesson(picture) || host.sentence !== '') return null;
   if (state === 'stopped') return nodeOffer('restart', name);
   if (state === 'paused') return nodeOffer('resume', name);
-  // A new tab becomes one of the members that this browser has stored.
+  // Offer to open a tab, because a new tab resumes one of the members stored in this browser.
   if (state === 'gone' && host.self !== null)
     return { label: openTab, spoken: openTab, actions: [{ kind: 'open-tab' }] };
   return healOffer(picture, name);
@@ -97,7 +100,7 @@ function nodeOffer(kind: NodeAction, name: string): Offer {
   return { label: NODE_ACTION_LABELS[kind], actions: [{ kind, name }] };
 }
 
-/** Null: the member is not isolated. */
+/** Returns the member's Heal button, or null if the member is not isolated. */
 function healOffer({ rules }: Picture, name: string): Offer | null {
   if (isolationRules(rules, name).length === 0) return null;
   return { label: actions.heal, actions: [{ kind: 'heal', name }] };

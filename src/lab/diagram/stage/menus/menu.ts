@@ -29,7 +29,10 @@ export interface Menu {
 
 /** The gap between a menu and its anchor, in em. */
 const DISTANCE = 0.5;
-/** With less space to its right, the menu uses two rows. In a wide font, one row would start far from the anchor. */
+/**
+ * The space, in em, that a single-row menu needs to the right. With less, the menu uses two rows, because in a wide
+ * font a single row would be pushed far from its anchor.
+ */
 const LEAST_ROOM = 12.5;
 
 /** Renders three actions and *More*, on the side of the anchor that faces the centre of the ring. */

@@ -15,7 +15,10 @@ import { vote } from '../../texts/ring/node.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import * as text from '../../texts/stage/card.ts';
 
-/** Heartbeats keep election timers below this percentage. Hiding those timers keeps a healthy cluster's view still. */
+/**
+ * Election timers are hidden until this percentage has elapsed. Heartbeats normally reset them sooner, so a healthy
+ * cluster shows no moving timers.
+ */
 const QUIET_TIMER = 25;
 /** How many characters a key and its value share on a card. */
 const CHARACTERS = { full: 14, snug: 12 };

@@ -38,7 +38,7 @@ function remarkView([label, fact, reason]: Remark): unknown {
 function aboutPaper({ algorithm, figures, links, moment, host, calls, picture }: StageScene): Remark | null {
   if (algorithm === 'abd') return null;
   const { lead } = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
-  // In stories and challenges, no timer expires by itself.
+  // Exclude stories and challenges (`plain`): their timers never expire on their own, so the leader won't step down.
   const isStranded = lead.kind === 'stranded' && picture.simulated?.setup.kind !== 'plain';
   const extension = extensionIn({ figures, newestCall: calls.at(-1), isStranded });
   return extension && [text.notInPaper, ...text.extensions[extension.kind](extension.name)];

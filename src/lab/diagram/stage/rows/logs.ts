@@ -26,11 +26,11 @@ import * as text from '../../texts/stage/logs.ts';
 
 /** The minimum width of a number next to a log, and the width per digit, in em. */
 const NUMBER = { least: 3.1, digit: 0.56 };
-/** The nominal width, in em, of the layout from which the newest write is picked for screen readers. */
+/** A nominal width, in em, for laying out a log only to find its newest write for screen readers. */
 const SPOKEN_ROOM = 30;
 /** A label's length limit in the note: `perEm` characters per em of available width, but at least `least`. */
 const NOTED = { least: 14, perEm: 0.65 };
-/** In em. */
+/** The width of the note after a log, in em. */
 const NOTE_WIDTH = 7;
 export const FOLDED = '⋯';
 
@@ -44,7 +44,7 @@ export function logCells(scene: StageScene, figures: readonly Figure[], room: nu
   const wanted = [...(marked === null ? [] : [marked]), ...shows.entries];
   const isShown = (label: EntryLabel): boolean => isUnfolded(scene, label);
   const columns = columnsOf(logs, labelOf, { wanted, isShown }, room - 3 * numberWidth);
-  // Wanted entries take priority over the numbers when space is short.
+  // Omit the commit, match and next indexes if the entries leave no space for them.
   const hasNumbers = shows.indexes && widthOf(columns) + 3 * numberWidth <= room;
   const numbers = (...all: readonly (string | number | undefined)[]): unknown =>
     hasNumbers
@@ -52,7 +52,7 @@ export function logCells(scene: StageScene, figures: readonly Figure[], room: nu
           >${all.map((one) => html`<span>${keyed(one, one)}</span>`)}</span
         >`
       : nothing;
-  // Centred text shifts when it grows, so each new range gets a new DOM node.
+  // Create a new DOM node for each range. Otherwise the centred text would cause a layout shift when it grows.
   const index = (column: LogColumn): unknown =>
     keyed(
       rangeOf(column),

@@ -6,7 +6,7 @@ import type { Cells, StageScene } from '../common/scene.ts';
 import { tag } from '../../texts/ring/below.ts';
 import * as text from '../../texts/ring/registers.ts';
 
-/** In em. */
+/** The width of a register's column, in em. */
 const REGISTER_WIDTH = 10.5;
 const PHASES_WIDTH = { narrow: 10.5, wide: 19 };
 
@@ -41,7 +41,7 @@ function newestKeys({ figures, calls }: StageScene): string[] {
   return [...new Set([...asked.reverse(), ...held.sort()])];
 }
 
-/** A replica's own value of the newest key. Undefined: there is no key, or the replica does not report this one. */
+/** A replica's value for the most recently used key. Undefined if there is no key or the replica's report omits it. */
 export function newestRegister(scene: StageScene, { detail: { registers } }: LiveNode): NodeDetail['copy'] {
   const [key] = newestKeys(scene);
   if (key === undefined || registers === undefined) return undefined;

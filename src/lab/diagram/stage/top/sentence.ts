@@ -7,7 +7,7 @@ export interface Sentence {
   readonly tail: string;
 }
 
-/** Puts a summary into words. `self`: the id of this tab's member. */
+/** Converts a summary to a sentence. `self` is the id of this tab's member. */
 export function sentenceFor(summary: Summary, figures: readonly Figure[], self: string | null): Sentence {
   const { lead, outlook, awaited, learners } = summary;
   const damage = text.damage(summary.damage);

@@ -7,7 +7,10 @@ import { createLayer } from './layer.ts';
 import type { StageScene } from '../common/scene.ts';
 import type { SlowMotion } from './slow-motion.ts';
 
-/** A leader sends ten heartbeats a second. One pulse stands for all of them, so that an idle page draws few frames. */
+/**
+ * The interval between pulses. A leader sends ten heartbeats a second, but animating each one would keep an idle page
+ * drawing constantly.
+ */
 const PERIOD_MS = 3000;
 const PULSE_MS = 700;
 /** How far back to search for heartbeats. */
@@ -37,7 +40,7 @@ export class Pulse implements ReactiveController {
     const { scene } = this;
     if (scene === null) return;
     const places = scene.figures.map(({ place }) => `${place.x} ${place.y}`).join();
-    // If the members have moved, running glows would no longer line up with their links.
+    // Remove the running glows if the members have moved, because they would no longer line up with their links.
     if (places !== this.#places) this.layer.replaceChildren();
     this.#places = places;
     if (performance.now() < this.#pulsedAt + PERIOD_MS) return;
@@ -71,7 +74,7 @@ export class Pulse implements ReactiveController {
   }
 }
 
-/** Under load, appends count as heartbeats. */
+/** Returns the recently received heartbeats. Under load, append requests count as heartbeats too. */
 function recentHeartbeats({ picture: { live } }: StageScene, isUnderLoad: boolean): Heartbeat[] {
   const types = isUnderLoad ? ['heartbeat', 'appendRequest'] : ['heartbeat'];
   const reportedAt = Math.max(...live.nodes.map(({ at }) => at));

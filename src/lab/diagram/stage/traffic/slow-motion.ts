@@ -37,7 +37,7 @@ export class SlowMotion {
     return this.followed !== null;
   }
 
-  /** The logs grow so fast that their messages would only flicker. */
+  /** True if the logs are growing too fast to animate individual messages. */
   get isUnderLoad(): boolean {
     return this.isOn && this.now() < this.#loadedAt + LOAD_MS;
   }
@@ -131,7 +131,7 @@ function rolesOf(moment: Moment): string {
   return JSON.stringify([leader?.memberId, leader?.term, moment.states.map(({ state }) => state)]);
 }
 
-/** The newest index of this term in any log. 0: no log ends in this term. */
+/** The highest last index among the logs that end in `term`, or 0 if there is no such log. */
 function endOfTerm({ nodes }: Moment, term: number): number {
   const logs = nodes.map(({ detail }) => detail.log);
   return Math.max(0, ...logs.flatMap((log) => (cellAt(log, log.last).term === term ? log.last : [])));

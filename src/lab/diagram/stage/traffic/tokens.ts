@@ -6,7 +6,10 @@ import type { StageScene } from '../common/scene.ts';
 import * as text from '../../texts/stage/messages.ts';
 import { fitLabel } from '../../../common/entry-label.ts';
 
-/** How far along its link a dropped message turns into a cross. At the midpoint, the handle would hide it. */
+/**
+ * The fraction of its link at which a dropped message turns into a cross. It stops short of the midpoint, where the
+ * link's menu button would hide it.
+ */
 const DROPPED_AT = 0.28;
 /** The client's position, above the ring. */
 export const CLIENT = { x: 2.6, y: -1.9, width: 5.2, height: 1.9 };
@@ -48,7 +51,7 @@ export function tokensOfWrite(scene: StageScene, followed: FollowedWrite, now: n
   const endOf = (id: string | null): (Point & Size) | undefined =>
     id === null ? CLIENT : placeOf(scene, id);
   return followed.legsAt(now).flatMap(({ from, to, carries, end, progress }): Token[] => {
-    // Members drawn as dots are too close together for labels.
+    // Skip messages to or from members drawn as dots, which are too close together for labels.
     if ([from, to].some((id) => id !== null && placeOf(scene, id)?.card === 'dot')) return [];
     const point = pointOn(endOf(from), endOf(to), eased(progress), end === 'dropped');
     if (point === null) return [];
@@ -90,7 +93,7 @@ function writeIn(
   { type, from, facts }: Flight,
 ): { label: string; term: number } | null {
   const sender = figures.find(({ id }) => id === from)?.live;
-  // The log of a former leader may have other entries by now.
+  // Give up if the sender has moved to another term, because the entries that it sent may have been overwritten.
   if (type !== 'appendRequest' || facts === undefined || sender?.term !== facts['term']) return null;
   const prevIndex = Number(facts['prevIndex']);
   const last = prevIndex + Number(facts['entries']);

@@ -54,7 +54,7 @@ export class Traffic implements ReactiveController {
   #visible(): readonly Flight[] {
     const { host, scene } = this;
     if (isCalm() && host.playback?.isStill === false) return [];
-    // The slow-motion write draws its own messages.
+    // Omit the messages of the slow-motion write, which draws them itself.
     const isRepeated = (flight: Flight): boolean => this.slowMotion.isFollowing && isOfWrite(flight);
     const flights = this.inFlight((flight) => this.#isWanted(flight) && !isRepeated(flight));
     return host.showsDetails || scene?.choice.chosen?.kind === 'message'
@@ -120,7 +120,7 @@ export class Traffic implements ReactiveController {
       ...this.#visible().flatMap((flight) => tokenOf(scene, flight)),
       ...(slowMotion.followed === null ? [] : tokensOfWrite(scene, slowMotion.followed, slowMotion.now())),
     ];
-    // A duplicated message is in flight twice, under one key.
+    // Keep one token per key, because both copies of a duplicated message have the same key.
     const distinct = new Map(tokens.map((token) => [token.key, token]));
     this.#drawn = new Set(distinct.keys());
     const { beneath, above } = this.layers;

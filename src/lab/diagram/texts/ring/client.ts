@@ -8,7 +8,7 @@ export const absent = 'nothing';
 
 const VERBS = { write: 'write', read: 'read', 'local-read': 'local read' };
 
-/** `what`: the write, such as `x=1`, or the key of a read. */
+/** Describes a client's call. `what` is the write, such as `x=1`, or the key being read. */
 export function asked({ kind, algorithm, at }: ClientCall, what: string): string {
   return `${algorithm === 'abd' ? 'ABD ' : ''}${VERBS[kind]} ${what}${at === null ? '' : ` at ${at}`}`;
 }
@@ -17,7 +17,7 @@ export function told(answer: string): string {
   return `→ ${answer}`;
 }
 
-/** `call` is a result of `asked`. */
+/** Adds the algorithm to a call description returned by `asked()`. */
 export function withRaft(call: string): string {
   return `Raft ${call}`;
 }

@@ -19,12 +19,15 @@ const WAYS = {
   local: 'within one browser',
 } as const;
 
-/** `link` is a result of `linkText`. */
+/** Adds the network path to a link description returned by `linkText()`. */
 export function withPath(link: string, path: keyof typeof WAYS): string {
   return `${link}. It runs ${WAYS[path]}`;
 }
 
-/** What the rules do to a link, in one sentence for both directions. Older translations read `_rules` instead of the states. */
+/**
+ * Describes both directions of a link in one sentence. `_rules` is unused here, but older translations of this function
+ * still need it.
+ */
 export function linkText(
   _rules: readonly FaultRule[],
   one: string,

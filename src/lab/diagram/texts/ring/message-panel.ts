@@ -63,7 +63,7 @@ export function arrivesIn(ms: number): string {
   return `It arrives in ${ms} ms.`;
 }
 
-/** `asker` has sent the request, and `node` has decided. */
+/** Explains how `node` responded to a request from `asker`. */
 export function decision(
   decided: Decision,
   { message: type, facts }: Exchange['request'],

@@ -5,14 +5,17 @@ export interface Named {
   readonly members: readonly string[];
   readonly indexes: readonly number[];
   readonly terms: readonly number[];
-  /** Such as `x=1`. */
+  /** The labels of the mentioned writes, such as `x=1`. */
   readonly writes: readonly string[];
   readonly isClient: boolean;
   /** The first algorithm mentioned. */
   readonly algorithm: Algorithm | null;
 }
 
-/** Member names match as whole words, so a sentence must not begin with the article "A". */
+/**
+ * Finds the items that a sentence mentions. A sentence must not begin with the article "A", which would be mistaken for
+ * the member of that name.
+ */
 export function namedIn(sentence: string, members: readonly string[]): Named {
   const words = sentence.split(/[^\p{L}\p{N}_=-]+/u);
   const numbers = (pattern: RegExp): number[] =>

@@ -2,7 +2,7 @@ import type { Phases, Tagged } from '../../../node/contract.ts';
 
 export const phases = 'latest operation';
 export const deleted = 'deleted';
-/** The replica has more registers than it reports. */
+/** Shown for a register that the replica may hold but has left out of its report. */
 export const notKnown = '?';
 
 export function tag({ counter, writer }: Tagged): string {
@@ -18,7 +18,7 @@ export function register(held: Tagged & { readonly key: string }): string {
   return `${held.key} is ${held.value ?? deleted}, with tag ${tag(held)}`;
 }
 
-/** `isLong`: there is room for the operation's kind and key. */
+/** Describes ABD's query phase. If `isLong` is true, includes the operation's kind and key. */
 export function firstPhase({ kind, key, queried }: Phases, isLong: boolean): string {
   const step = queried.length === 0 ? 'Asking for tags' : `Got tags from ${queried.join(' ')}`;
   return isLong ? `${step} to ${kind} ${key}` : step;

@@ -30,7 +30,7 @@ export function observers(count: number): string {
   return `${plural(count, 'observer')} (non-voting, receiving committed entries)`;
 }
 
-/** `progress`: what the leader knows of this log. */
+/** Lists a log's indexes. `progress` is the leader's replication state for that log, if available. */
 export function indexes({ last, commitIndex }: LogSummary, progress: ProgressView | undefined): string {
   const known =
     progress === undefined ? '' : `, match index ${progress.matchIndex}, next index ${progress.nextIndex}`;

@@ -23,7 +23,7 @@ export function tally(inTerm: number, votes: number, all: number): string {
   return `term ${inTerm}, ${votes}/${all} votes`;
 }
 
-/** The member does not have this key. */
+/** Shown if the member does not have this key. */
 export function lacks(key: string): string {
   return `No value for ${key}`;
 }

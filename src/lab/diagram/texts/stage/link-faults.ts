@@ -23,7 +23,7 @@ export function faultsOfLink(
 
 export const healPartition = 'Heal the partition';
 
-/** The tag of a partition names its smaller group. */
+/** Labels a partition with the names of its smaller group. */
 export function cutOff(names: readonly string[]): string {
   return `${names.join(', ')} cut off`;
 }

@@ -25,12 +25,12 @@ export function newestWrite({ label, isCommitted, disks, members }: NewestWrite)
 
 interface PartlySeenWrite extends Omit<NewestWrite, 'isCommitted'> {
   readonly commit: 'committed' | 'pending' | 'unknown';
-  /** False if more disks than `disks` may have the write. */
+  /** False if `disks` is only a lower bound, because the page cannot see every disk. */
   readonly isExact: boolean;
 }
 
 export function partlySeenWrite({ label, commit, disks, members, isExact }: PartlySeenWrite): string {
-  // A committed write is on a majority of disks, so a lower count would mislead.
+  // Omit a lower bound that is short of a majority, which would be misleading for a committed write.
   const isTooLow = !isExact && 2 * disks <= members;
   if (commit === 'committed' && isTooLow) return `${label} is committed.`;
   const count = `on ${isExact ? '' : 'at least '}${disks} of ${members} disks`;
@@ -58,7 +58,7 @@ export function entriesOf(scripts: readonly ScriptKind[]): string {
   return scripts.includes('test') ? 'test entries' : 'lesson entries';
 }
 
-/** `last`: the index at which this log ends. */
+/** Describes a collapsed range of entries. `last` is the log's last index. */
 export function fold(
   { from, to, isOwn }: { readonly from: number; readonly to: number; readonly isOwn: boolean },
   last: number,

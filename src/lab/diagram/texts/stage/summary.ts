@@ -14,7 +14,7 @@ const NUMBERS = ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'e
 const MAX_NAMES = 3;
 const MAX_KINDS = 2;
 
-/** Empty: nothing is broken. */
+/** Describes the current faults. Returns an empty string if there are none. */
 export function damage({ crashed, paused, silent, cutOff, links }: Damage): string {
   const kinds = [
     about(crashed, 'has crashed', 'have crashed'),
@@ -82,7 +82,7 @@ export function writesWait({ names, needed }: SilentMajority): string {
   return `This tab needs ${new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names)} to write.`;
 }
 
-/** Empty: there are no learners. */
+/** Explains that the named learners do not vote. Returns an empty string if there are none. */
 export function learnersDoNotVote(names: readonly string[]): string {
   return about(names, 'is a non-voting learner', 'are non-voting learners');
 }

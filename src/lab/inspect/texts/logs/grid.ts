@@ -19,7 +19,7 @@ export function cellText(
   return `${name}, entry ${index}, ${term === null ? '' : `term ${term}, `}${KINDS[kind]}`;
 }
 
-/** `cell` is a result of `cellText`. The label ends with the visible text, so that voice control can match it. */
+/** Appends a cell's visible text to the label returned by `cellText()`, so that voice control can match it. */
 export function withContent(cell: string, term: number | null, content: string): string {
   return `${cell}, shown as ${term} ${content}`;
 }
