@@ -1,7 +1,6 @@
 // Calls one rule with each list of arguments, and prints a line of JSON for each call (see calls.ts).
 
 import { Console } from 'node:console';
-import { writeFileSync } from 'node:fs';
 import process from 'node:process';
 import { Writable } from 'node:stream';
 import { json } from 'node:stream/consumers';
@@ -19,7 +18,7 @@ output.write = (text) => (printed = (printed + text).slice(0, MAX_TEXT_LENGTH));
 const context = createContext({ console: new Console(output), structuredClone: globalThis.structuredClone });
 
 /** Reports the result of a script. Returns false if the script did not finish normally. */
-function run(script, filename) {
+async function run(script, filename) {
   printed = '';
   let result;
   try {
@@ -32,10 +31,12 @@ function run(script, filename) {
       ? { kind: 'endless' }
       : { kind: 'threw', text: String(error), stack: error?.stack ?? '' };
   }
-  // The write is synchronous, so that it survives if the next call exhausts the memory.
-  writeFileSync(1, `${JSON.stringify({ ...result, printed })}\n`);
+  // Wait for the write, because the next call may exhaust the memory. A synchronous write would fail on a full pipe.
+  await new Promise((resolve) =>
+    process.stdout.write(`${JSON.stringify({ ...result, printed })}\n`, resolve),
+  );
   return result.kind === 'returned';
 }
 
-if (run(`${code}\ntypeof solution?.${name}`, 'solution.js'))
-  for (const args of calls) if (!run(`solution.${name}(...${JSON.stringify(args)})`, 'call')) break;
+if (await run(`${code}\ntypeof solution?.${name}`, 'solution.js'))
+  for (const args of calls) if (!(await run(`solution.${name}(...${JSON.stringify(args)})`, 'call'))) break;

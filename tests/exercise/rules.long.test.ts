@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { grade } from '../../exercise/grade.ts';
 import type { RuleName } from '../../exercise/solution/adapter.ts';
+import { callRule } from '../../exercise/solution/calls.ts';
 import { compile, load } from '../../exercise/solution/file.ts';
 import { TASKS } from '../../exercise/tasks/stages.ts';
 import { filledIn, REFUSALS, TEMPLATE, UNSAFE } from './answers.ts';
@@ -57,4 +58,13 @@ test.each([
   const { kind, report } = await gradeOf('hasVoteToGive', body);
   expect(kind).toBe('broken');
   expect(report).toMatch(expected);
+});
+
+test('no result is lost when the results fill the pipe', async () => {
+  const program = await compile(fileWith(filledIn({ hasVoteToGive: 'candidate.repeat(4_000_000)' })));
+  const results = callRule(program, 'hasVoteToGive', [
+    [null, 'A'],
+    [null, 'B'],
+  ]);
+  expect(results?.map(({ kind }) => kind)).toEqual(['returned', 'returned']);
 });
