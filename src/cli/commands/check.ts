@@ -39,8 +39,8 @@ See ${HOME.doc('testing/checker.md')}.
 Exit status: 0 all histories are linearizable; 1 one is not; 2 bad usage, or a file cannot be read,
 is ambiguous or has no successful operation; 3 a verdict is unknown; 130 interrupted.`;
 
-const SUPPORTED_FORMATS = `The supported formats are JSON Lines, a JSON array, and the EDN of Jepsen, Knossos and Porcupine.
-See ${HOME.doc('testing/checker.md')}.`;
+const SUPPORTED_FORMATS = `The supported formats are JSON Lines, a JSON array, and the EDN of Jepsen, Knossos and Porcupine
+for registers and key-value stores. See ${HOME.doc('testing/checker.md')}.`;
 
 // SIGINT has no handler on purpose. A handler would have to wait for the search, which never yields. The system ends
 // the process at once, and shells report status 130.
@@ -55,6 +55,8 @@ interface Options {
 interface Judged extends FileVerdict {
   readonly file: string;
   readonly ms: number;
+  /** No operation succeeded, so the verdict says nothing about the system. */
+  readonly isTrivial: boolean;
   readonly ignored: readonly string[] | undefined;
 }
 
@@ -91,7 +93,7 @@ async function main(): Promise<number> {
     }
   }
   if (values.html !== undefined && !(await writeHtml(values.html, judged))) isUnreadable = true;
-  if (isUnreadable) return 2;
+  if (isUnreadable || judged.some(({ isTrivial }) => isTrivial)) return 2;
   const verdicts = judged.map(({ result }) => result.verdict);
   if (verdicts.includes('not linearizable')) return 1;
   return verdicts.includes('unknown') ? 3 : 0;
@@ -121,19 +123,18 @@ async function judge(file: string, options: Options): Promise<Judged | null> {
     console.error(`${file}:${foreign.line}: the model ${model} has no ${foreign.f}`);
     return null;
   }
-  if (!history.operations.some(({ outcome }) => outcome === 'ok')) {
+  const isTrivial = !history.operations.some(({ outcome }) => outcome === 'ok');
+  if (isTrivial)
     console.error(
       `${file}: no operation succeeded, so the history is trivially linearizable and tests nothing`,
     );
-    return null;
-  }
   const began = performance.now();
   const checked = check(file, history, options);
   if (!checked.ok) {
     report(file, checked);
     return null;
   }
-  return { ...checked, file, ms: Math.round(performance.now() - began), ignored: history.ignored };
+  return { ...checked, file, ms: Math.round(performance.now() - began), ignored: history.ignored, isTrivial };
 }
 
 function report(file: string, { line, column, reason }: HistoryProblem): void {

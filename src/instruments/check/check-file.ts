@@ -13,14 +13,16 @@ export interface FileVerdict {
   readonly result: CheckResult;
   /** Describes the initial value that the check used. Absent for JSON's default, a missing key. */
   readonly chosen?: string;
-  /** Names another initial value with which the history would be linearizable. */
+  /** Names a convention that the violation depends on, such as the initial value. */
   readonly hint?: string;
 }
 
 export type CheckedFile = FileVerdict | HistoryProblem;
 
-/** Jepsen's registers start as nil, but Knossos's examples start as 0, and both use the same format. */
+/** Jepsen's registers start as nil, but Knossos's tests start them as 0, and both use the same format. */
 const KNOSSOS_INITIAL = '0';
+const NIL_HINT =
+  'a read of nil means that the key was missing, whereas Knossos accepts it in any state; if its result is unknown, record it as :info';
 
 /**
  * Checks a parsed file. `initial` is the initial value of every key, if the user has stated one. Otherwise the format's
@@ -36,7 +38,9 @@ export function checkFile(
   const checkFrom = (value: string | null, why: string): CheckedFile => {
     const checked = checkBothOrders(history, value, { ...options, timeLimitMs: deadline - options.now() });
     if (!checked.ok || (convention === 'json' && value === null)) return checked;
-    return { ...checked, chosen: `each register is initially ${formatInitial(value, notation)}, ${why}` };
+    const chosen = `each register is initially ${formatInitial(value, notation)}, ${why}`;
+    const differsFromKnossos = notation === 'edn' && failsAtNil(checked.result);
+    return { ...checked, chosen, ...(differsFromKnossos && { hint: NIL_HINT }) };
   };
   if (initial !== undefined) return checkFrom(initial, 'as --initial states');
   const checked =
@@ -53,6 +57,10 @@ export function checkFile(
   if (!isAmbiguous) return { ...checked, hint };
   const { line, column } = early.operation;
   return { ok: false, line, column, reason: `${hint}, and otherwise --initial nil` };
+}
+
+function failsAtNil({ keys }: CheckResult): boolean {
+  return keys.some(({ failure }) => failure?.error.f === 'get' && failure.error.output === null);
 }
 
 /** If the file's times or indexes contradict its order, both orders must give the same verdict. */

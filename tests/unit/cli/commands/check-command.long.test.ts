@@ -158,7 +158,8 @@ describe('npm run check', () => {
   it('a history without a successful operation gets status 2', LIMIT, async () => {
     const text = `{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :fail :f :write}
       {:process 0 :type :invoke :f :read} {:process 0 :type :info :f :read}`;
-    const { status, err } = await runCommand('check', ['-'], text);
+    const { status, out, err } = await runCommand('check', ['--json', '-'], text);
+    expect(JSON.parse(out)).toMatchObject({ verdict: 'linearizable', operations: 2 });
     expect(err).toContain('no operation succeeded');
     expect(status).toBe(2);
   });

@@ -31,7 +31,14 @@ describe('the initial value', () => {
   });
 
   it.each([undefined, '0', 'nil'])('%s does not hide a lost write', (initial) => {
-    expect(outcomeOf(zeros + lostWrite, initial)).toBe('not linearizable');
+    expect(outcomeOf(zeros + lostWrite, initial)).toMatch(/^not linearizable; a read of nil means/);
+  });
+
+  it('is nil in a history that starts like those recorded for Knossos', () => {
+    const text =
+      call('cas', '[1 0]', '"7"', 'fail') + call('read', 'nil') + call('write', '0') + call('read', '0');
+    expect(outcomeOf(text)).toBe('linearizable');
+    expect(outcomeOf(text, '0')).toMatch(/^not linearizable; .*Knossos accepts it in any state/);
   });
 
   it.each(['0', '3'])('does not excuse a read of a failed write of %s', (value) => {
