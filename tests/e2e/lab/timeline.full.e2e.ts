@@ -52,7 +52,6 @@ test('the timeline is walked by keyboard: elections, events, causes, a range and
   await page.keyboard.press('ArrowRight');
   await page.keyboard.press('ArrowRight');
   await page.keyboard.press(']');
-  await timeline(page).getByRole('combobox', { name: 'Format' }).selectOption('jsonl');
   const { events, problem } = parseTrace(await exported(page, 'Export marked range'));
   expect(problem).toBeNull();
   expect(events.length).toBeGreaterThanOrEqual(4);

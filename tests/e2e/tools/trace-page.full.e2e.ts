@@ -62,7 +62,6 @@ test('the monitor’s page has the space-time diagram and the report, and needs 
   await page.getByRole('button', { name: 'Next error' }).click();
   await expect(page.locator('#chosen')).toContainText('error: </script><b>');
   await page.getByRole('button', { name: 'Range to here' }).click();
-  await page.getByRole('combobox', { name: 'Format' }).selectOption('jsonl');
   const download = page.waitForEvent('download');
   await page.getByRole('button', { name: 'Export marked range' }).click();
   const exported = parseTrace(await readFile(await (await download).path(), 'utf8'));

@@ -35,6 +35,8 @@ const MODEL_PERIOD_MS = 200;
 const WORDS_PERIOD_MS = 200;
 /** How often the message count below the timeline is updated. */
 const COUNT_PERIOD_MS = 300;
+/** The only export format that has the fields which the monitor checks. */
+const DEFAULT_FORMAT: TraceFormatName = 'jsonl';
 const ZOOM_STEP = 1.6;
 const PAN_STEP = 0.15;
 /** The maximum distance at which the pointer selects an event, in pixels. */
@@ -309,7 +311,7 @@ export class Timeline extends LitElement {
       <label class="format"
         ><span class="hidden-text">${text.format}</span>
         <select>
-          ${TRACE_FORMATS.map((name) => html`<option>${name}</option>`)}
+          ${TRACE_FORMATS.map((name) => html`<option ?selected=${name === DEFAULT_FORMAT}>${name}</option>`)}
         </select></label
       >
       <wa-button
@@ -331,7 +333,7 @@ export class Timeline extends LitElement {
   }
 
   get #format(): TraceFormatName {
-    return TRACE_FORMATS.find((name) => name === this.formatField?.value) ?? 'text';
+    return TRACE_FORMATS.find((name) => name === this.formatField?.value) ?? DEFAULT_FORMAT;
   }
 
   get #filter(): Filter {
