@@ -6,6 +6,7 @@ import { indexOfInvalid, INVALID_REASON } from '../../shared/text/decode.ts';
 import { jsonError } from '../../shared/text/json.ts';
 import { parseEvent } from '../../instruments/trace/events/lines.ts';
 import { readLines } from './read-text.ts';
+import { UsageError } from './usage.ts';
 
 const MESSAGE = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d+Z) (\S+) (.*)$/;
 
@@ -68,7 +69,6 @@ export function findTraceFiles(directory: string, output: string | null): FoundF
   const files = readdirSync(directory)
     .sort()
     .map((name) => join(directory, name));
-  const isOfNode = (file: string): boolean => file.endsWith('.trace.jsonl');
   const hasNodeTraces = files.some(isOfNode);
   const traces: string[] = [];
   const skipped: string[] = [];
@@ -88,7 +88,50 @@ export function findTraceFiles(directory: string, output: string | null): FoundF
       );
     else traces.push(file);
   }
-  return { traces, logs: files.filter((file) => file.endsWith('.log')), skipped };
+  const unrelated = unrelatedExports(traces);
+  if (!hasNodeTraces && unrelated.length > 0)
+    throw new UsageError(
+      `--log-dir: ${traces[0] ?? ''} has no node in common with ${unrelated.join(', ')}; put each cluster's traces in a separate directory`,
+    );
+  for (const file of unrelated)
+    skipped.push(`Skipped ${file}: it has no node in common with the NAME.trace.jsonl files.`);
+  return {
+    traces: traces.filter((file) => !unrelated.includes(file)),
+    logs: files.filter((file) => file.endsWith('.log')),
+    skipped,
+  };
+}
+
+function isOfNode(file: string): boolean {
+  return file.endsWith('.trace.jsonl');
+}
+
+/**
+ * Finds the exports that no chain of shared nodes links to the nodes' traces or, without those, to the first export.
+ * Merging the traces of two clusters would show false violations, such as two leaders in term 1.
+ */
+function unrelatedExports(traces: readonly string[]): string[] {
+  const base = traces.some(isOfNode) ? traces.filter(isOfNode) : traces.slice(0, 1);
+  const others = traces.filter((file) => !base.includes(file));
+  if (others.length === 0) return [];
+  const unrelated = new Map(others.map((file) => [file, nodesIn([file])]));
+  const related = nodesIn(base);
+  // The loop also visits the nodes that it adds.
+  for (const node of related)
+    for (const [file, nodes] of unrelated) {
+      if (!nodes.has(node)) continue;
+      unrelated.delete(file);
+      for (const other of nodes) related.add(other);
+    }
+  return [...unrelated.keys()];
+}
+
+/** The nodes in the events' vector clocks: those that recorded the events, and those that they have heard of. */
+function nodesIn(files: readonly string[]): Set<string> {
+  const nodes = new Set<string>();
+  for (const file of files)
+    for (const { clock } of readEvents(file, null)) for (const node of Object.keys(clock)) nodes.add(node);
+  return nodes;
 }
 
 function hasEvents(file: string): boolean {

@@ -231,6 +231,38 @@ describe('npm run monitor', () => {
     expect(err).toContain('.text: this format cannot be checked. Export the trace as jsonl.');
   });
 
+  it('exports of different clusters are never merged', LIMIT, async () => {
+    const exportLeader = (day: number, name: string, term: number, peer: string): void => {
+      const seq = RUN_LENGTH + 1;
+      const clock = { [id(name)]: seq, [id(peer)]: seq };
+      const lead: TraceEvent = {
+        seq,
+        node: id(name),
+        name,
+        time: START_MS,
+        clock,
+        kind: 'role',
+        role: 'leader',
+        term,
+      };
+      writeFileSync(join(directory, `trace-2027-01-0${day}.jsonl`), linesOf([lead]));
+    };
+    exportLeader(1, 'D', 1, 'D');
+    exportLeader(2, 'E', 1, 'F');
+    const separate = await monitor();
+    expect(separate.err).toMatch(/01\.jsonl has no node in common with .*02\.jsonl/);
+    expect(separate.status).toBe(2);
+
+    // A third export links the two, so the leaders of term 1 are in one cluster.
+    exportLeader(3, 'F', 2, 'D');
+    expect((await monitor()).status).toBe(1);
+
+    writeTraces(events);
+    const { status, err } = await monitor();
+    expect(err.match(/Skipped .* no node in common/g)).toHaveLength(3);
+    expect(status).toBe(0);
+  });
+
   it('a directory without traces is rejected with status 2', LIMIT, async () => {
     const { status, out, err } = await monitor();
     expect([status, out]).toEqual([2, '']);
