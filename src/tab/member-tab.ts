@@ -58,6 +58,8 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly bootstrap?: boolean;
   /** The backup with which that cluster starts. */
   readonly from?: Blob | undefined;
+  /** Additional fields for the worker's `readBackup`. */
+  readonly restoreOptions?: object;
   /** Validates values by their keys. */
   readonly schemas?: Schemas;
   readonly log?: DataLog;
@@ -191,7 +193,7 @@ export class MemberTab<
       },
       keys,
       bootstrap,
-      setup.from === undefined ? null : { file: setup.from, app: app ?? '' },
+      setup.from === undefined ? null : { file: setup.from, app: app ?? '', ...setup.restoreOptions },
     );
   }
 

@@ -180,3 +180,9 @@ export interface RoomApi extends NodeApi<RoomStatus, RoomConfig>, CopyCalls {
   /** Resolves once another worker waits for this member's lock. */
   untilWanted(): Promise<void>;
 }
+
+/** What the page adds to a `Backup`. */
+export interface RestoreOptions {
+  /** The keys of the revoked invitations and guest removals that the restore must not undo. */
+  readonly revocations?: readonly string[];
+}

@@ -81,6 +81,6 @@ function warningOf(finding: Finding, roomId: string): string {
   const remedy =
     finding === 'saved'
       ? 'They were saved as a rollback.'
-      : 'No rollback could be saved. Open that room to recover them, and repeat any revocations here.';
+      : 'No rollback could be saved. Open that room to recover them, and review this room’s invitations.';
   return `This room may lack writes that this browser has in the earlier room ${roomId}. ${remedy}`;
 }

@@ -44,7 +44,12 @@ export class Reconciler<V> {
     });
   }
 
-  async #reconcile(run: AppHandle): Promise<void> {
+  /** A failed comparison must not leave revoked links working. */
+  #reconcile(run: AppHandle): Promise<void> {
+    return this.#compare(run).finally(() => repeatRevocations(this.tab, run));
+  }
+
+  async #compare(run: AppHandle): Promise<void> {
     const ancestors = run.status?.ancestors;
     if (ancestors !== this.#compared && run.replica.target.clusterId === this.#openedCluster) {
       this.#compared = ancestors;
@@ -53,6 +58,5 @@ export class Reconciler<V> {
         throw error;
       });
     }
-    await repeatRevocations(this.tab, run);
   }
 }

@@ -120,6 +120,8 @@ export const STORAGE_KEYS = {
   reportedMember: define('localStorage', 'room', ofMember('reported')),
   /** The last write of an ancestor's member when it was compared with this room. If lost, it is compared again. */
   comparedMember: define('localStorage', 'room', ofMember('compared')),
+  /** The latest revocations that the browser has seen. If lost, a restore or a recovery without a rollback undoes them. */
+  revocations: define('localStorage', 'room', ofRoom('revocations')),
   /** The last room that could not be joined, by reason. If lost, the status advises that attempt again. */
   failedJoin: define(
     'localStorage',

@@ -44,6 +44,8 @@ export class Mirror {
   index = ScopeIndex.of([]);
   /** `changedKeys` of the last message. */
   changedInRoom: readonly string[] | undefined;
+  /** The last message replaced all keys, so a missing key may belong to another history instead of being deleted. */
+  wasReplaced = false;
   revision = 0;
   /**
    * How current the mirror is known to be. It starts as `early`. Unconfirmed messages arrive only if the watch's scope
@@ -134,6 +136,7 @@ export class Mirror {
     const hasRisen = standing !== this.standing;
     this.standing = standing;
     this.changed.clear();
+    this.wasReplaced = message.type === 'state';
     this.changedInRoom = message.changedKeys;
     // Only a full state may lower the revision, because a restarted node can be behind this mirror.
     this.revision = message.type === 'state' ? message.revision : Math.max(this.revision, message.revision);

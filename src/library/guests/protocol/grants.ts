@@ -27,7 +27,7 @@ export function invitationKeyOf(id: string): string {
 }
 
 /** Distinguishes an invitation's key from the removal keys nested below it. */
-export function isInvitation({ key }: ItemView): boolean {
+export function isInvitation({ key }: Pick<ItemView, 'key'>): boolean {
   return key.startsWith(INVITATIONS_PREFIX) && !key.includes('/', INVITATIONS_PREFIX.length);
 }
 

@@ -7,6 +7,7 @@ import { ClusterError } from '../../../tab/api/cluster-error.ts';
 import { Mirror } from '../../data/views/mirror.ts';
 import type { Source } from '../../data/transactions/write-overlay.ts';
 import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
+import { KnownRevocations } from '../../member/known-revocations.ts';
 import type { RoomTab } from '../../member/room-tab.ts';
 import type { PageLimits } from '../../../tab/supervisor/page-limits.ts';
 import type { InvitationAt } from '../../seam/seam.ts';
@@ -18,7 +19,14 @@ import type { Channels } from '../../topics/channels.ts';
 import type { SharedClock } from '../../topics/shared-clock.ts';
 import type { Topics } from '../../../tab/supervisor/topics.ts';
 import type { GuestKeys, GuestNetwork, GuestNetworkOptions, WireListener } from '../network/network.ts';
-import { invitationKeyOf, keysOfGrant, termsOf, type Grant } from '../protocol/grants.ts';
+import {
+  invitationKeyOf,
+  invitationOfKey,
+  isInvitation,
+  keysOfGrant,
+  termsOf,
+  type Grant,
+} from '../protocol/grants.ts';
 import { TICK_MS } from '../protocol/message-stream.ts';
 import {
   PROBLEMS_TOPIC,
@@ -133,6 +141,10 @@ export class GuestServer<V> implements ServingMember<V> {
   /** The keys of invitations, as far as this tab has them. */
   get items(): ReadonlyMap<string, ItemView> {
     return this.#mirror?.items ?? new Map();
+  }
+
+  get revocations(): KnownRevocations {
+    return new KnownRevocations(this.tab.setup.platform.browserStorage, this.tab.supervisor.keys.clusterId);
   }
 
   isGranted(grant: Grant): boolean {
@@ -313,6 +325,7 @@ export class GuestServer<V> implements ServingMember<V> {
 
   /** A message without a change is the alarm. */
   #onMirror(mirror: Mirror, hasChanged: boolean): undefined {
+    this.revocations.add(revocationsIn(mirror));
     this.channelGate.onMirror(mirror.revision, hasChanged);
     if (hasChanged) {
       this.expiries.update(mirror);
@@ -352,4 +365,11 @@ export class GuestServer<V> implements ServingMember<V> {
     if (needsTick) this.#setAlarm();
     else this.#ticksWithoutQuorum = 0;
   }
+}
+
+/** The revocations and guest removals that the mirror's last message proves. */
+function revocationsIn({ changed, items, wasReplaced }: Mirror): string[] {
+  return [...changed.keys()].filter((key) =>
+    isInvitation({ key }) ? !wasReplaced && !items.has(key) : invitationOfKey(key) !== null && items.has(key),
+  );
 }

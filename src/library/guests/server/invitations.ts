@@ -76,6 +76,8 @@ export class Invitations<V> {
         : { op: 'SET', key: removalKeyOf({ invitation, guest }), val: '1' };
     const { applied, revision } = await this.server.data.commit([exists, change], timeLeft(), 'first');
     this.server.channelGate.onRevoked(revision);
+    // The page may close before its mirror shows the change.
+    if (applied) this.server.revocations.add([change.key]);
     return applied;
   }
 

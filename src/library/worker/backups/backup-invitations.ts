@@ -33,6 +33,22 @@ export function checkInvitations(items: ReadonlyMap<string, string>, checksum: u
   return null;
 }
 
+/** Deletes the revoked invitations, and adds the guest removals of the others. Ignores the keys of unrelated rooms. */
+export function applyRevocations(items: Map<string, string>, revocations: readonly string[]): void {
+  const revoked = new Set(revocations);
+  for (const key of items.keys()) if (revoked.has(parentOfRemoval(key) ?? key)) items.delete(key);
+  for (const key of revoked) {
+    const invitation = parentOfRemoval(key);
+    if (invitation !== null && items.has(invitation)) items.set(key, '1');
+  }
+}
+
+/** The key of the invitation from which a guest was removed. Null: `key` is not a removal. */
+function parentOfRemoval(key: string): string | null {
+  const isRemoval = key.startsWith(INVITATIONS_PREFIX) && REMOVAL.test(key.slice(INVITATIONS_PREFIX.length));
+  return isRemoval ? key.slice(0, key.lastIndexOf('/')) : null;
+}
+
 function checkItem(key: string, value: string): string | null {
   if (key === GUEST_KEYS_KEY) {
     const { address, secret } = fieldsIn(value);

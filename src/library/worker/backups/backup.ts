@@ -9,10 +9,10 @@ import { checkKey, checkValue } from '../../../shared/base/text-checks.ts';
 import { encodingOf } from '../../../shared/text/decode.ts';
 import { LineSplitter } from '../../../shared/text/lines.ts';
 import { REVISION_GAP } from '../../contract/fingerprint.ts';
-import type { RoomConfig } from '../../contract/room-contract.ts';
+import type { RestoreOptions, RoomConfig } from '../../contract/room-contract.ts';
 import { type BootstrapState, BackupError } from '../../../node/replica/bootstrap-state.ts';
 import type { Backup } from '../../../node/contract/contract.ts';
-import { checkInvitations, checksumOfInvitations } from './backup-invitations.ts';
+import { applyRevocations, checkInvitations, checksumOfInvitations } from './backup-invitations.ts';
 import type { Capture } from '../../../node/operations/node-operations.ts';
 import type { WorkerPlatform } from '../../../node/platform/platform.ts';
 
@@ -71,13 +71,13 @@ export async function writeBackup(
 
 /** Throws a `BackupError`. All keys of the app get revision 1. */
 export async function readBackup(
-  { file, app }: Backup,
+  { file, app, revocations = [] }: Backup & RestoreOptions,
   config: RoomConfig,
   createId: () => string,
 ): Promise<BootstrapState> {
   const reader = new BackupReader(app, config);
   await readRecords(file, (record) => reader.take(record));
-  return reader.finish(createId);
+  return reader.finish(createId, revocations);
 }
 
 type BackupRecord = Partial<Record<string, unknown>>;
@@ -108,8 +108,9 @@ class BackupReader {
     return record['end'] === true ? this.#takeEnd(record) : this.#takeKey(record);
   }
 
-  finish(createId: () => string): BootstrapState {
+  finish(createId: () => string, revocations: readonly string[]): BootstrapState {
     if (this.#stage !== 'end') throw rejection(this.#stage === 'header' ? 'it is empty' : TRUNCATED);
+    applyRevocations(this.#invitations, revocations);
     const origin = createId();
     let revision = 1;
     if (this.#invitations.size > 0) this.#set(ORIGIN_KEY, origin, revision);

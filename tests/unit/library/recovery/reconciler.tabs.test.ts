@@ -18,6 +18,18 @@ async function reload(tabs: SimTabs, { tab }: OpenTab, invitation: string): Prom
   return opened;
 }
 
+function failRollbacks({ tab }: OpenTab, name = 'QuotaExceededError'): void {
+  tab.browser.storage.onRollback = () => {
+    throw new DOMException('The write failed.', name);
+  };
+}
+
+/** Leaves only the rollback as evidence. */
+function clearRecord({ tab }: OpenTab): void {
+  const { localStorage } = tab.browser;
+  for (const key of localStorage.keys()) if (key.endsWith('/revocations')) localStorage.delete(key);
+}
+
 async function writeAndRevoke(ada: OpenTab): Promise<void> {
   await ada.cluster.put('booking', 'Ada');
   await ada.cluster.revoke(await invite(ada, 'leaked'));
@@ -44,6 +56,7 @@ describe('opening a successor’s link', () => {
     'saves the browser’s own writes, warns once for each change, and keeps the old room',
     inTabs(async (tabs) => {
       const { ada, bob, oldLink, newLink } = await split(tabs);
+      clearRecord(ada);
       await reload(tabs, ada, newLink);
       expect(await bob.cluster.invitations()).toMatchObject(RECONCILED);
       const saved = async () => {
@@ -68,24 +81,44 @@ describe('opening a successor’s link', () => {
     }),
   );
 
-  it(
-    'warns if the rollback does not fit',
+  it.each([
+    ['QuotaExceededError', 'No rollback could be saved'],
+    ['UnknownError', 'could not compare'],
+  ])('warns and still repeats revocations if the rollback fails with %s', (name, warning) =>
     inTabs(async (tabs) => {
-      const { ada, newLink } = await split(tabs);
-      ada.tab.browser.storage.onRollback = () => {
-        throw new DOMException('The disk is full.', 'QuotaExceededError');
-      };
+      const { ada, bob, newLink } = await split(tabs);
+      failRollbacks(ada, name);
       expect((await reload(tabs, ada, newLink)).cluster.status.phase).toBe('ready');
-      expect(warningsOf(ada)).toEqual([expect.stringContaining('No rollback could be saved')]);
-    }),
+      expect(ada.tab.notices.filter((text) => text.includes(warning))).toHaveLength(1);
+      expect(await bob.cluster.invitations()).toMatchObject(RECONCILED);
+    })(),
   );
 });
 
-describe('dropping writes repeats their revocations, and spares the other side’s links', () => {
+describe.each<[string, (tab: OpenTab) => void]>([
+  ['a rollback', failRollbacks],
+  ['a record', clearRecord],
+])('dropping writes without %s repeats revocations, and spares the other side’s links', (_, lose) => {
+  it(
+    'in the original room',
+    inTabs(async (tabs) => {
+      const { ada, bob, oldLink } = await split(tabs, async ({ cluster }) => {
+        await cluster.put('booking', 'Ada');
+      });
+      await writeAndRevoke(bob);
+      lose(bob);
+      const { cluster } = await reload(tabs, ada, oldLink);
+      await bob.cluster.joinOtherSide({ dropWrites: true });
+      await tabs.sleep(3000);
+      expect(await cluster.invitations()).toMatchObject(RECONCILED.slice(0, 1));
+    }),
+  );
+
   it(
     'in a successor',
     inTabs(async (tabs) => {
       const { ada, bob, oldLink } = await split(tabs);
+      lose(ada);
       await (await reload(tabs, ada, oldLink)).cluster.joinOtherSide({ dropWrites: true });
       await tabs.sleep(3000);
       expect(await bob.cluster.invitations()).toMatchObject(RECONCILED);
@@ -102,12 +135,54 @@ describe('dropping writes repeats their revocations, and spares the other side�
       copy.browser.restore(first.tab.browser.backUp());
       await writeAndRevoke(first);
       first.tab.closeWithGoodbye();
+      lose(first);
       const other = await tabs.open(copy);
       await invite(other, 'later');
       const { cluster } = await reload(tabs, first, tabs.invitation);
       await cluster.joinOtherSide({ dropWrites: true });
       await tabs.sleep(5000);
       expect(await other.cluster.invitations()).toMatchObject(RECONCILED);
+    }),
+  );
+});
+
+describe('restoring a backup', () => {
+  const APP = { app: 'test', signaling: '/signaling' };
+
+  it.each(['made', 'watched'])('keeps the later revocations that the browser has %s', (role) =>
+    inTabs(async (tabs) => {
+      const [ada, bob] = await tabs.gather('ab');
+      for (const name of ['leaked', 'shared', 'later']) await invite(ada, name);
+      await ada.cluster.revoke(await invite(ada, 'leaked'), { guest: GUEST });
+      const from = await ada.cluster.export({ invitations: true });
+      await tabs.sleep(1000);
+      await writeAndRevoke(role === 'made' ? bob : ada);
+      if (role === 'watched') await tabs.sleep(1000);
+      let room = bob.cluster;
+      // The second restore follows the deletion of the original.
+      for (let restores = 0; restores < 2; restores += 1) {
+        const { invitation } = room;
+        room = await bob.tab.createCluster({ ...APP, from });
+        expect(await room.invitations()).toMatchObject(RECONCILED);
+        await bob.tab.deleteCluster({ app: APP.app, invitation });
+      }
+      await bob.tab.deleteCluster({ app: APP.app, invitation: room.invitation });
+      await tabs.sleep(5000);
+      expect([...bob.tab.browser.localStorage.keys()].join()).not.toContain('revocations');
+    })(),
+  );
+
+  it(
+    'keeps a link that the browser has lost by changing sides, but never revoked',
+    inTabs(async (tabs) => {
+      const { ada, oldLink } = await split(tabs);
+      const returned = await reload(tabs, ada, oldLink);
+      await invite(returned, 'dropped');
+      const from = await returned.cluster.export({ invitations: true });
+      await returned.cluster.joinOtherSide({ dropWrites: true });
+      await tabs.sleep(3000);
+      const room = await ada.tab.createCluster({ ...APP, from });
+      expect(await room.invitations()).toMatchObject([{ name: 'shared' }, { name: 'dropped' }]);
     }),
   );
 });

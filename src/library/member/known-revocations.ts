@@ -1,0 +1,47 @@
+import { INVITATIONS_PREFIX } from '../../core/kv/reserved.ts';
+import { STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+
+/** Limits a room's record to 52,000 characters, because the app shares `localStorage`. */
+const MAX_REVOCATIONS = 1000;
+
+/**
+ * The revocations that this browser has seen committed in one room. Each is the key of a deleted invitation or of a
+ * guest's removal. Invitation ids are unique and are not secret, so the record is valid in any history.
+ */
+export class KnownRevocations {
+  readonly #key: BrowserKey;
+
+  constructor(
+    private readonly storage: RoomPlatform['browserStorage'],
+    clusterId: string,
+  ) {
+    this.#key = STORAGE_KEYS.revocations.key(clusterId);
+  }
+
+  /** Oldest first. */
+  get keys(): string[] {
+    const paths = this.storage.getItem(this.#key)?.split(' ') ?? [];
+    return paths.map((path) => INVITATIONS_PREFIX + path);
+  }
+
+  add(keys: readonly string[]): void {
+    if (keys.length === 0) return;
+    const latest = [...new Set([...this.keys, ...keys])].slice(-MAX_REVOCATIONS);
+    this.storage.setItem(this.#key, latest.map((key) => key.slice(INVITATIONS_PREFIX.length)).join(' '));
+  }
+}
+
+/** The known revocations of several rooms, in the order of the rooms. */
+export async function revocationsOf(
+  platform: RoomPlatform,
+  app: string | null,
+  rooms: readonly { readonly secret: string }[],
+): Promise<string[]> {
+  const keys: string[] = [];
+  for (const secret of new Set(rooms.map((room) => room.secret))) {
+    const { clusterId } = await platform.deriveKeys(secret, app);
+    keys.push(...new KnownRevocations(platform.browserStorage, clusterId).keys);
+  }
+  return keys;
+}
