@@ -101,7 +101,7 @@ export class KeyValueMachine {
     return refused ?? { applied: true };
   }
 
-  /** The size of all keys, values and locks. A snapshot adds at most the size of the history. */
+  /** The size of all keys, values and locks. It excludes the change history, which a snapshot may also contain. */
   get bytes(): number {
     return this.#items.bytes + this.locks.bytes;
   }

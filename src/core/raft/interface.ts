@@ -133,7 +133,10 @@ export type Effect =
       readonly truncateFrom: number | null;
       readonly entries: readonly LogEntry[];
     }
-  /** Send the message once the `persist` effect `awaits` is durable; 0: at once. The message may get lost. */
+  /**
+   * Send the message once the `persist` effect whose `sequence` equals `awaits` is durable, or immediately if `awaits`
+   * is 0. The message may get lost.
+   */
   | { readonly type: 'send'; readonly message: RaftMessage; readonly awaits: number }
   /**
    * Like `send`, with a chunk of `bytes` from the stored snapshot, at the message's offset. The storage may be slow,

@@ -154,9 +154,9 @@ export function handleReadIndexRequest(raft: Raft, message: ReadIndexRequest): v
 }
 
 /**
- * Treats a voter's read index request like a heartbeat response, for that voter's reads only. When the voter sent the
- * request, its reads had already arrived, and it regarded this server as the leader of its term. That term cannot be
- * later than this server's current one, so the voter had not seen a newer leader.
+ * Treats a voter's read index request like a heartbeat response, for that voter's reads only. This is safe because the
+ * voter sent the request after its reads arrived, while it still followed this server. Its term was therefore no higher
+ * than this server's current term, so it had not seen a newer leader.
  */
 function confirmByQuestion(raft: Raft, leadership: Leadership, asker: MemberId): void {
   const { configuration } = configurationInForce(raft);

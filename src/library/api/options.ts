@@ -48,9 +48,11 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** A Standard Schema for each key prefix, such as `{ 'seat/': z.string() }`. It validates and types writes and reads. */
   readonly schemas?: S | undefined;
   /**
-   * `fixed`, the default: once three browsers have voted, any two of them can write, even after all tabs were closed.
-   * `dynamic`: the set of voters shrinks with the open tabs, down to one; after all have left, the last one must return
-   * first. The tab that creates a cluster chooses this for all tabs.
+   * Determines which browsers must be online to write. The tab that creates a cluster chooses this for all tabs.
+   *
+   * - `fixed` (default): once three browsers are voters, any two of them can write, even after all tabs were closed.
+   * - `dynamic`: the set of voters shrinks as tabs close, down to one. After all tabs have closed, writes resume only
+   *   when the browser that last held the votes returns.
    */
   readonly quorum?: Quorum | undefined;
   /** The maximum number of voters: 3, the default, or 5. The tab that creates a cluster chooses this. */

@@ -349,7 +349,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const earlier = new OpenRooms(platform.clock, app).remove(this.#tab.supervisor);
     const returning = earlier && new TabRoom(platform, app).returnTo(earlier).catch(this.#reportError);
     this.#successorAnnouncer.update(null);
-    // `begin` lets the status explain a slow hand-over of the vote, and returns the function that ends this wait.
+    // Record a wait until `close` settles, so that the status can explain a slow vote handover.
     await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
     await Promise.all([this.#standIns.close(), this.#recovery.close()]);
     if (returning !== null) await returning;

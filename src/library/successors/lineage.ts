@@ -76,9 +76,7 @@ export class Lineage {
     return this.#successorOf(this.#get(STORAGE_KEYS.otherSide.key(this.clusterId)));
   }
 
-  /**
-   * The copy with which the cluster of `secret` began. Null: it is not known.
-   */
+  /** Identifies the replica from which the cluster with this secret was created. Returns null if it is unknown. */
   baseOf(secret: string): Base | null {
     const [, term, index, checksum] =
       /^(\d+) (\d+) (\d+)$/.exec(this.#get(STORAGE_KEYS.base.key(this.clusterId, secret)) ?? '') ?? [];

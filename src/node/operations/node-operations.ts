@@ -26,7 +26,7 @@ export interface NodeOperationDeps extends Replica {
   readonly isBehind?: () => boolean;
 }
 
-/** All keys at one revision. The state machine may change while a caller reads them. */
+/** A snapshot of all keys at one revision. Later writes to the state machine do not affect it. */
 export interface Capture {
   readonly revision: number;
   readonly view: TableView;

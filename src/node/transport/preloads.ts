@@ -23,7 +23,10 @@ const MAX_PRELOADED_BYTES = 64 * 1024 * 1024;
  */
 const UNUSED_MS = 10_000;
 
-/** The command of the entry at `position` in an append is a range of the preload `id`. */
+/**
+ * Locates an entry's command within a preload. `position` identifies the entry in its append message, and `id`
+ * identifies the preload.
+ */
 export interface Reference {
   readonly position: number;
   readonly id: number;

@@ -48,8 +48,8 @@ export const TRACE_INVARIANTS = {
 export type TraceInvariant = keyof typeof TRACE_INVARIANTS;
 
 /**
- * `unknown`: the trace has nothing to compare. `checked`: the number of comparisons. Events that are missing from the
- * trace may hide a violation, but never cause a false one.
+ * The result of checking one invariant. `checked` counts the comparisons, and the verdict is `unknown` if there were
+ * none. Events that are missing from the trace may hide a violation, but never cause a false one.
  */
 export interface TraceVerdict {
   readonly invariant: TraceInvariant;

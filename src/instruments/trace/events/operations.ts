@@ -40,9 +40,8 @@ interface Answered extends Burst {
 }
 
 /**
- * Records the operations of a node's clients. There are thousands, so one event covers many. A request event covers all
- * operations of one task, if nothing else happens between them. A result event likewise covers all that get the same
- * response.
+ * Records client operations in batches, to keep the trace small. Within one task, consecutive requests of the same kind
+ * share an `invoke` event. Consecutive responses share a `result` event if their kind, outcome and reason match.
  */
 export class OperationTrace {
   #last = 0;

@@ -58,7 +58,7 @@ export class StampWriter {
 
   #isNews(node: MemberId, count: number): boolean {
     const place = this.#places.get(node);
-    // Nodes beyond the limit are left out, because the receiver keeps no more.
+    // Omit a new node if it would exceed the receiver's limit of `MAX_NODES`.
     if (place === undefined) return this.#places.size + this.#written.length < MAX_NODES;
     return count > (this.#sent[place] ?? 0);
   }

@@ -56,7 +56,10 @@ export class ExecutorElection {
     if (reason !== null) void this.#takeOver(page, reason);
   }
 
-  /** `isAsking`: this tab waits for the executor, and would notice its response. */
+  /**
+   * Counts the ticks for which the executor is silent. `isAsking` is true if this tab expects a response and can
+   * receive it.
+   */
   onTick(isAsking: boolean): void {
     this.#silentTicks = isAsking ? this.#silentTicks + 1 : 0;
   }

@@ -3,8 +3,9 @@ import type { MemberContext } from '../common/context.ts';
 import { failed } from '../common/errors.ts';
 
 /**
- * How many failed commits make an action run alone, and how many failures alone make it fail. Both limits exceed three,
- * because writes that started before a claim can still cause three conflicts.
+ * After `MAX_SHARED_LOSSES` failed commits, an action runs in its own batch. After `MAX_OWN_LOSSES` failed commits in
+ * its own batch, the action fails. Both limits exceed three, because writes that started before a claim can still cause
+ * three conflicts.
  */
 const MAX_SHARED_LOSSES = 4;
 const MAX_OWN_LOSSES = 5;

@@ -230,7 +230,8 @@ export class Dialer {
     const retryMs = failures === 0 ? 0 : backoffMs(RETRY_MS, failures - 1);
     if (this.#serving === null) return retryMs;
     if (!mayBeBetter(candidate, this.#serving)) return Infinity;
-    // Derive a random delay from the rank's low digits, which are evenly distributed even for the lowest rank.
+    // Use the low-order digits of the random rank as jitter. The rank itself is biased, because guests prefer low
+    // ranks.
     const spreadMs = Math.abs(rank * 1e9) % REBALANCE_MS;
     const reconsiderMs = rejections === 0 ? 0 : RECONSIDER_MS * 2 ** (rejections - 1);
     return retryMs * SERVED_FACTOR + reconsiderMs + TICK_MS + spreadMs;

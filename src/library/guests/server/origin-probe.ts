@@ -6,7 +6,10 @@ import type { OriginAnswer, OriginQuestion, Refused } from '../protocol/messages
 /** How often to query a member of another cluster, which may gain a quorum at any time. */
 const REPEAT_MS = 5000;
 
-/** Computes a proof of membership. It differs from the digest of the secret that the signaling server knows. */
+/**
+ * Computes a proof of membership. The prefix stops the signaling server, which knows the secret's plain digest, from
+ * using that digest as a proof.
+ */
 export function proofOf(network: GuestNetwork, { secret }: GuestKeys): Promise<string> {
   return network.digest(`tabraft 1 origin ${secret}`);
 }

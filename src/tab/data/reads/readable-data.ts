@@ -42,7 +42,7 @@ const SHOWN_WITHIN_MS = 5000;
 const TIMEOUT_ROUND_TRIPS = 20;
 /** Caps the round trip from which timeouts are derived. */
 const MAX_ROUND_TRIP_MS = 8000;
-/** The minimum default timeout of a multi-step call, which also gets at least twice the timeout of a single call. */
+/** By default, a transaction or action times out after this long or twice `defaultTimeoutMs`, whichever is longer. */
 const LONG_TIMEOUT_MS = 30_000;
 
 /** Resolves once the view shows a write's revision, or after `withinMs`. Returns null if it already does. */
