@@ -6,8 +6,8 @@ import type { OperationCall, OperationResponse, LocksResult } from './contract.t
 import type { ItemView } from './item-view.ts';
 
 /**
- * Encodes calls and responses for the operation port. One message holds several, one after the other. Both ends are
- * from the same build, so invalid data is a bug.
+ * Encodes calls and responses for the operation port. One message holds several, one after the other. The two ends
+ * may be from different releases, so the layouts must not change (docs/internals/compatibility.md).
  */
 
 const METHODS = [
@@ -99,6 +99,7 @@ export function readCall(reader: Reader): OperationCall {
 }
 
 export function writeResponse(writer: Writer, id: number, result: OperationResponse): void {
+  if ('items' in result) writeOwners(writer, result.items);
   writer.integer(id);
   if (result.outcome !== 'ok') {
     writeFailure(writer, result);
@@ -107,10 +108,10 @@ export function writeResponse(writer: Writer, id: number, result: OperationRespo
     writer.integer(result.commitIndex);
     writer.integer(result.lastIndex);
     writer.integer(result.items.length);
-    for (const { key, value, revision, createdRevision, version, owner = 0 } of result.items) {
+    for (const { key, value, revision, createdRevision, version } of result.items) {
       writer.text(key);
       writer.text(value);
-      for (const number of [revision, createdRevision, version, owner]) writer.integer(number);
+      for (const number of [revision, createdRevision, version]) writer.integer(number);
     }
   } else if ('index' in result) {
     writer.byte(RESPONSES.indexOf('written'));
@@ -123,6 +124,25 @@ export function writeResponse(writer: Writer, id: number, result: OperationRespo
     writer.byte(RESPONSES.indexOf('value'));
     writer.textOrNull(result.value);
   }
+}
+
+function writeOwners(writer: Writer, items: readonly ItemView[]): void {
+  if (items.every(({ owner }) => owner === undefined)) return;
+  const value = JSON.stringify(items.map(({ owner = 0 }) => owner));
+  writeResponse(writer, OWNERS_ID, { outcome: 'ok', value });
+}
+
+/** Reads what follows `OWNERS_ID`: the owners, and the response to whose items they belong. */
+export function readOwnedItems(reader: Reader): { id: number; response: OperationResponse } {
+  const { value } = readResponse(reader) as { value: string };
+  const owners = JSON.parse(value) as number[];
+  const id = reader.integer();
+  const response = readResponse(reader) as Extract<OperationResponse, { items: unknown }>;
+  const items = response.items.map((item, at) => {
+    const owner = owners[at] ?? 0;
+    return owner === 0 ? item : { ...item, owner };
+  });
+  return { id, response: { ...response, items } };
 }
 
 /** Writes an error in place of a response. */
@@ -150,9 +170,7 @@ export function readResponse(reader: Reader): OperationResponse | Error {
         const changed = reader.integer();
         const createdRevision = reader.integer();
         const version = reader.integer();
-        const owner = reader.integer();
-        const item = { key, value, revision: changed, createdRevision, version };
-        items.push(owner === 0 ? item : { ...item, owner });
+        items.push({ key, value, revision: changed, createdRevision, version });
       }
       return { outcome: 'ok', commitIndex, lastIndex, items };
     }
@@ -222,3 +240,8 @@ function readTexts(reader: Reader): string[] {
 
 /** A reserved call id. In a batch of responses, it is followed by the index and term of a `SeenWrite`. */
 export const SEEN_ID = 0;
+/**
+ * A reserved call id. Its response lists the owners of the next response's items, if any of them is ephemeral. A page
+ * of 0.7.0 skips it like any response to a call that is not pending.
+ */
+export const OWNERS_ID = Number.MAX_SAFE_INTEGER;

@@ -14,7 +14,13 @@ import type {
   PageRequest,
   SeenWrite,
 } from '../../node/contract/contract.ts';
-import { readResponse, SEEN_ID, writeCall } from '../../node/contract/operation-codec.ts';
+import {
+  OWNERS_ID,
+  readOwnedItems,
+  readResponse,
+  SEEN_ID,
+  writeCall,
+} from '../../node/contract/operation-codec.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 
 /** The worker enforces each deadline. If it hangs, the page gives up this much later. */
@@ -178,6 +184,11 @@ export class OperationCalls {
       const id = reader.integer();
       if (id === SEEN_ID) {
         this.onSeen({ index: reader.integer(), term: reader.integer() });
+        continue;
+      }
+      if (id === OWNERS_ID) {
+        const owned = readOwnedItems(reader);
+        this.#settle(owned.id, owned.response);
         continue;
       }
       const response = readResponse(reader);

@@ -45,6 +45,39 @@ describe.skipIf(!hasReleases()).each(Object.entries(TABS))('if only the %s is of
   );
 
   it(
+    'the page reads and updates persistent and ephemeral keys',
+    inTabs(async (tabs) => {
+      const { cluster } = await tabs.open(createTab(tabs));
+      await cluster.put('a', '1', { ephemeral: true });
+      await cluster.put('b', '2');
+      const entries = await cluster.entries();
+      expect(await Promise.all([cluster.get('a'), cluster.get('b')])).toEqual(entries);
+      await cluster.update('a', (old) => `${old}!`);
+      expect((await cluster.entries()).map(({ value }) => value)).toEqual(['1!', '2']);
+    }),
+  );
+
+  it(
+    'a holder that polls its signal keeps a contended lock',
+    inTabs(async (tabs) => {
+      const { cluster } = await tabs.open(createTab(tabs));
+      await cluster.ready();
+      const other = await tabs.open();
+      const holders: string[] = [];
+      const { waiting } = await cluster.locks.request('lock', async ({ signal }) => {
+        signal.throwIfAborted();
+        const request = other.cluster.locks.request('lock', () => holders.push('other'));
+        await tabs.sleep(30_000);
+        signal.throwIfAborted();
+        holders.push('mixed');
+        return { waiting: request };
+      });
+      await waiting;
+      expect(holders).toEqual(['mixed', 'other']);
+    }),
+  );
+
+  it(
     'the page reports a full disk',
     inTabs(async (tabs) => {
       const { tab, cluster } = await tabs.open(createTab(tabs));
