@@ -11,7 +11,7 @@ import { partsOf } from './parts.ts';
 import { encodeWith, type Addition } from './restore.ts';
 import { inputsOf } from './schema-inputs.ts';
 import { storedValueOf, type StoredObject, type StoredValue } from './stored-value.ts';
-import { writtenObjectsOf, type WrittenObject } from './written-value.ts';
+import { hasPropertiesOf, writtenObjectsOf, type WrittenObject } from './written-value.ts';
 
 type Put = Instruction & { readonly val: string };
 
@@ -170,12 +170,26 @@ export class Edit<V> {
       unknown
         .filter(([name]) => !removed.includes(name) && !Object.hasOwn(part.value, name))
         .map(([name, value]) => ({ target: part.value, name, value }));
-    if (!isRewrite || replaced === undefined) return origins.flatMap(additionsFrom);
+    if (!isRewrite || replaced === undefined) {
+      return origins.flatMap((origin) => {
+        const carried = additionsFrom(origin);
+        if (carried.length === 0 || !this.#isExcerpt(object, origin)) return carried;
+        this.#warn(key, 'excerpt');
+        return [];
+      });
+    }
     const additions = additionsFrom(replaced);
     if (additions.length === 0) return [];
     const { inherits, warning } = judgeRewrite(object, replaced, this.#readById.get(part.id) ?? []);
     if (warning !== null) this.#warn(key, warning);
     return inherits ? additions : [];
+  }
+
+  /** Whether only part of `origin` goes under another schema's prefix, which is how apps redact data for guests. */
+  #isExcerpt({ key, part }: WrittenObject, origin: StoredObject): boolean {
+    const { schemas } = this.data;
+    if (prefixOf(schemas, key) === prefixOf(schemas, origin.owner.key)) return false;
+    return !hasPropertiesOf({ part, removed: [] }, origin.part);
   }
 
   #warn(key: string, warning: keyof typeof WARNINGS): void {

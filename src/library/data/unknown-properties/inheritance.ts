@@ -15,6 +15,9 @@ export const WARNINGS = {
   dropped:
     'A write dropped stored properties that its schema does not return. That is expected if it replaced their object, ' +
     'or if a transform migrates them. To keep them, change the old object or spread it: `{ ...old, name }`.',
+  excerpt:
+    'A write copied only part of an object to a key with another schema, so it also left out the stored properties ' +
+    'that the schema does not know, which may be private. If that is intended, name the properties that you copy.',
   lossy:
     'A write replaced stored data that its schema had changed or omitted while reading it. That is expected if a ' +
     'transform migrates the data. If a newer deploy wrote it, make the schema accept it without a fallback.',

@@ -7,7 +7,7 @@ import type { Cluster, Json, LogEvent, Schema } from '../../../../../src/library
 import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
 
 /** A room whose key `k` was written without the schema. `raw` reopens it without one. */
-async function setUp<T>(schema: Schema<T>, stored: Json) {
+async function setUp<T>(schema: Schema<T>, stored: Json, otherSchemas: Record<string, Schema<unknown>> = {}) {
   const network = createTestNetwork({ seed: 1 });
   onTestFinished(() => network.close());
   const options = { app: 'test', codec: 'json' } as const;
@@ -20,12 +20,12 @@ async function setUp<T>(schema: Schema<T>, stored: Json) {
     level === 'warn' && type === 'notice' && warnings.push(message);
   const room = (await tab.openCluster({
     ...options,
-    schemas: { k: schema },
+    schemas: { k: schema, ...otherSchemas },
     logger,
   })) as unknown as Cluster<T>;
-  const raw = async () => {
+  const raw = async (key = 'k') => {
     await room.close();
-    return (await (await tab.openCluster(options)).get('k'))?.value;
+    return (await (await tab.openCluster(options)).get(key))?.value;
   };
   const update = (change: (value: T) => T) => room.update('k', (value) => change(value as T));
   return { network, room, update, raw, warnings };
@@ -217,6 +217,20 @@ describe('a seat', () => {
       }
     });
     expect([(await room.get('archive'))?.value, await raw(), warnings]).toEqual([stored, known, []]);
+  });
+
+  it.each<[string, Schema<unknown>, object]>([
+    ['the other key’s schema', seat.omit({ buyer: true }), {}],
+    ['the callback', seat, { buyer: undefined }],
+  ])('is published without its unknown properties if %s redacts it', async (_, schema, redaction) => {
+    const { room, raw, warnings } = await setUp(seat, stored, { public: schema });
+    await room.runTransaction(async (tx) => {
+      for (const { value } of await tx.entries()) tx.put('public', { ...value, ...redaction });
+    });
+    expect([await raw('public'), warnings]).toEqual([
+      { state: 'sold' },
+      [expect.stringContaining('only part')],
+    ]);
   });
 
   it('keeps its properties when a field edits it', async () => {
