@@ -15,13 +15,18 @@ export function narrate(
   const { role, term, votedFor, commitIndex, requests } = node.raft;
   const calls = new Map(requests);
   const pending = new Set(node.writes);
-  const { facts } = run(node, event);
+  const heldBefore = node.held.length;
+  const { facts, events } = run(node, event);
   const { raft, writes } = node;
   const results: string[] = [];
   if (raft.role !== role || raft.term !== term)
     results.push(`is now a ${wordsOf(raft.role)} in term ${raft.term}`);
   if (event.kind !== 'crash' && raft.votedFor !== null && (raft.votedFor !== votedFor || raft.term !== term))
     results.push(`votes for ${raft.votedFor === raft.id ? 'itself' : raft.votedFor}`);
+  if (event.kind === 'message') {
+    const responses = [...events.filter((sent) => sent.kind === 'message'), ...node.held.slice(heldBefore)];
+    if (responses.some(({ message }) => isRejection(message))) results.push('rejects the request');
+  }
   const appended = writes.flatMap((write) => (pending.has(write) ? [] : write.entries));
   if (appended.length > 0)
     results.push(
@@ -34,6 +39,10 @@ export function narrate(
     results.push(`answers the ${NOUNS[kind] ?? kind} with "${fact.result.outcome}"`);
   }
   return sentence(event.at, cause, results);
+}
+
+function isRejection(message: RaftMessage): boolean {
+  return message.type === 'appendResponse' && message.result.kind === 'rejected';
 }
 
 function describeEvent({ writes: [write] }: RaftNode, event: NodeEvent): string {

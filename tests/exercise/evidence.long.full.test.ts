@@ -21,6 +21,13 @@ test.each(UNSAFE)('%s gets a short counterexample as %s', async (name, body, inv
   expect(report.match(/^ +\d+\. /gm)?.length).toBeLessThanOrEqual(20);
 });
 
+test('the counterexample of Figure 8 says which entry a follower rejects', async () => {
+  const report = (await reportOn('mayCommit', 'index > commitIndex')).join('\n');
+  expect(report.match(/\w receives .* rejects .*/g)).toEqual([
+    "B receives A's entry 5. It rejects the request.",
+  ]);
+});
+
 test.each([...MORE_UNSAFE, ...REFUSALS])('%s is explained as %s', async (name, body, evidence) => {
   expect((await reportOn(name, body)).at(-1)).toContain(evidence);
 });
