@@ -1,11 +1,6 @@
+import { earlyReadOf } from './early-read.ts';
 import { formatInitial, withInitialValue } from './formats/initial-value.ts';
-import {
-  isOfRegister,
-  type HistoryOperation,
-  type HistoryProblem,
-  type ValidHistory,
-} from './history/history.ts';
-import { casParts } from './history/models.ts';
+import type { HistoryOperation, HistoryProblem, ValidHistory } from './history/history.ts';
 import { checkOperations, type CheckOptions, type CheckResult } from './linearizability.ts';
 
 export interface FileVerdict {
@@ -52,7 +47,8 @@ export function checkFile(
   const isAmbiguous = notation === 'edn' && early.value === KNOSSOS_INITIAL && !early.mayBeDirty;
   if (!other.ok || other.result.verdict !== 'linearizable') return isAmbiguous ? other : checked;
   const shown = formatInitial(early.value, notation);
-  const flag = /^[\w:.]+$/.test(shown) ? `--initial ${shown}` : `--initial='${shown}'`;
+  const escaped = shown.replaceAll("'", String.raw`'\''`);
+  const flag = /^[\w:.]+$/.test(shown) ? `--initial ${shown}` : `--initial='${escaped}'`;
   const hint = `the verdict depends on the initial value: if each register starts as ${shown}, pass ${flag}`;
   if (!isAmbiguous) return { ...checked, hint };
   const { line, column } = early.operation;
@@ -83,28 +79,4 @@ function checkBothOrders(
   const { field, place } = reordered;
   const reason = `${field}: the values are out of order, which affects the verdict; sort the events by this field, or remove it`;
   return { ok: false, ...place, reason };
-}
-
-/** A violation in which a `get` or `cas` saw a value before any write to its key had succeeded. */
-interface EarlyRead {
-  readonly operation: HistoryOperation;
-  readonly value: string;
-  /** A client had already tried to write this value, so the read may have seen a failed write. */
-  readonly mayBeDirty: boolean;
-}
-
-function earlyReadOf({ keys }: CheckResult, operations: readonly HistoryOperation[]): EarlyRead | null {
-  const error = keys.find(({ failure }) => failure !== null)?.failure?.error;
-  const ofKey = operations.filter(isOfRegister).filter(({ key }) => key === error?.key);
-  // Match by file position, not by id, because inserting the writes of the initial value shifts the ids.
-  const operation = ofKey.find(({ line, column }) => line === error?.line && column === error.column);
-  if (operation === undefined) return null;
-  const value = operation.f === 'cas' && operation.applied ? casParts(operation)[0] : operation.output;
-  const writes = ofKey.filter((other) => other.f !== 'get' && other !== operation);
-  const isOverwritten = writes.some(
-    (write) => write.outcome === 'ok' && write.applied && write.return < operation.call,
-  );
-  if (value === null || isOverwritten) return null;
-  const mayBeDirty = writes.some((write) => write.call < operation.return && casParts(write)[1] === value);
-  return { operation, value, mayBeDirty };
 }

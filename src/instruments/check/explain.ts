@@ -1,5 +1,6 @@
 import { plural } from '../../shared/text/plural.ts';
 import { describeOperation } from './describe.ts';
+import { INITIAL_WRITER } from './formats/initial-value.ts';
 import type { HistoryOperation } from './history/history.ts';
 import type { CheckResult, KeyResult } from './linearizability.ts';
 
@@ -22,7 +23,7 @@ function explain({ key, title, verdict, operations, failure }: KeyResult): strin
   const lines = (some: readonly HistoryOperation[]): string[] =>
     some.map((operation) => `    ${operation.process}: ${describe(operation)}`);
   const explained = [
-    `  ${title}: no valid order exists for the first ${plural(prefix.length, 'operation')}, once the call at ${placeOf(error)} returns:`,
+    `  ${title}: no valid order exists for the first ${plural(countOf(prefix), 'operation')}, once the call at ${placeOf(error)} returns:`,
     ...lines([error]),
   ];
   if (!isFirst) explained.push('  an earlier violation may exist: the search for it timed out');
@@ -31,12 +32,17 @@ function explain({ key, title, verdict, operations, failure }: KeyResult): strin
   const missing = prefix.filter((operation) => operation.outcome === 'ok' && !best.includes(operation));
   return [
     ...explained,
-    `  the longest partial order has ${best.length} of them, and ends with`,
+    `  the longest partial order has ${countOf(best)} of them, and ends with`,
     ...lines(best.slice(-MAX_LINES)),
     '  these operations do not fit into it:',
     ...lines(missing.slice(0, MAX_LINES)),
     ...(missing.length > MAX_LINES ? [`    and ${missing.length - MAX_LINES} more`] : []),
   ];
+}
+
+/** Counts only the operations that are in the file. */
+function countOf(operations: readonly HistoryOperation[]): number {
+  return operations.filter(({ process }) => process !== INITIAL_WRITER).length;
 }
 
 /** The column is needed, because all events may be in one line. */

@@ -6,6 +6,8 @@ import { fieldsOf, looksLikeOther, textOf } from './edn.ts';
 type Notation = ValidHistory['notation'];
 
 const MISSING = ['nil', 'null'];
+/** The process that writes the initial values. */
+export const INITIAL_WRITER = 'initial value';
 
 /** Converts the argument of `--initial` to a value of the history. Throws an `EventError`. */
 export function parseInitial(argument: string, notation: Notation): string | null {
@@ -38,7 +40,7 @@ export function withInitialValue(
   const writes = [...firsts].map(([key, first], id): RegisterCall => ({
     ...first,
     id,
-    process: 'initial value',
+    process: INITIAL_WRITER,
     f: 'put',
     key,
     input: value,
