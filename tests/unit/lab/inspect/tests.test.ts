@@ -12,7 +12,7 @@ it('the manual has the Playwright test that the page shows', () => {
     new URL('../../../../docs/testing/consistency-tests.md', import.meta.url),
     'utf8',
   );
-  expect(manual.replaceAll('\r', '')).toContain(playwrightTestOf('http://localhost:5173/'));
+  expect(manual.replaceAll('\r', '')).toContain(playwrightTestOf('/'));
 });
 
 it('the command has the options of the run', () => {
