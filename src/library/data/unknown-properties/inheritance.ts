@@ -54,7 +54,7 @@ export function judgeRewrite(
     isMissing(other) ||
     (parent?.isArray === true && other.part.parent === former.part.parent) ||
     (isChanged && isEqual(value, other.part.value));
-  const isDoubtful = sameId.some((other) => isRival(other) && (hasMoved || isLikely(other)));
+  const isDoubtful = hasMoved || sameId.some((other) => isRival(other) && isLikely(other));
   return { inherits: true, warning: isDoubtful ? 'assumed' : null };
 }
 

@@ -284,3 +284,10 @@ it('views that hide an entry warn once, and give the logger no data', async () =
   expect(warnings).toEqual([expect.stringContaining('hides entries')]);
   expect(warnings[0]).not.toContain('secret');
 });
+
+it('a write warns if a new object takes the id of a renumbered one', async () => {
+  const schema = z.array(z.object({ id: z.number(), name: z.string() }));
+  const { update, warnings } = await setUp(schema, [{ id: 1, name: 'Ada', meal: 'vegan' }]);
+  await update((old) => [{ id: 1, name: 'Bob' }, ...old.map((each) => ({ ...each, id: each.id + 1 }))]);
+  expect(warnings).toEqual([expect.stringContaining('inherited')]);
+});
