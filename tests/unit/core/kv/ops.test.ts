@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
-import { OPS } from '../../../../src/core/kv/ops.ts';
+import { changesOneKey, isKnownOp, OPS } from '../../../../src/core/kv/ops.ts';
 
 const RELEASED = [
   ['ASSERT', 1],
@@ -30,4 +30,9 @@ test('cluster versions 1 to 6 keep exactly their released instructions, in tag o
 
 test('this release can read every instruction', () => {
   for (const { version } of Object.values(OPS)) expect(version).toBeLessThanOrEqual(CLUSTER_VERSION);
+});
+
+test('only SET and OWN change exactly one key', () => {
+  const ops = Object.keys(OPS).filter(isKnownOp);
+  expect(ops.filter((op) => changesOneKey({ op }))).toEqual(['SET', 'OWN']);
 });
