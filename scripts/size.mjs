@@ -16,12 +16,12 @@ const KB = 1024;
  */
 const BUDGET_KB = {
   page: 132,
-  worker: 122,
-  both: 254,
-  'library and worker': 218,
+  worker: 112,
+  both: 244,
+  'library and worker': 226,
   'OPFS on demand': 12,
   actions: 18,
-  guest: 38,
+  guest: 41,
 };
 const ROOT = join(import.meta.dirname, '..');
 

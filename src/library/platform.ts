@@ -12,7 +12,6 @@ export type {
   NodeWorker,
   PageEvent,
   PageMesh,
-  Platform,
   WorkerFailure,
 } from '../tab/supervisor/platform.ts';
 export type { RoomPlatform } from './common/room-platform.ts';
