@@ -119,8 +119,9 @@ const fullDisk = { nonce: integer, isDiskFull: constant(true) };
 const resting = { nonce: integer, rest: record({ term, index: integer, lease: integer }) };
 
 /**
- * The binary form of every message: a tag, the sender, the receiver, then these fields in their order. A tag never changes
- * its meaning, so a new form of a message gets a new tag. A message is written in the last form that fits it.
+ * The wire formats of all messages. Each consists of a tag, the sender, the receiver and the listed fields, in order. A
+ * tag never changes its meaning, so a message type gets another form when it gains a field. The encoder uses the last
+ * form of the message's type whose `fits` predicate is true.
  */
 const FORMS = [
   form(1, 'preVoteRequest', logEnd),

@@ -7,7 +7,7 @@ interface Probe {
   readonly to: MemberId;
   /** A pong repeats the nonce of its ping. */
   readonly nonce: number;
-  /** The sender's browser has no space left. Only servers that read `FULL_DISK_VERSION` get this. */
+  /** Set if the sender's browser has no storage space left. Sent only to servers that support `FULL_DISK_VERSION`. */
   readonly isDiskFull?: true;
   /**
    * Present in the ping rounds of a quiescent room, where `nonce` is the round number. Sent only to nodes that have
@@ -20,9 +20,9 @@ interface Probe {
 export interface IdleNote {
   /** The term of the leader that sends the pings. */
   readonly term: number;
-  /** In a ping: the last log index, at which the room is quiescent. 0 in the preparation round. */
+  /** In a ping, the leader's last log index. It is 0 in the first round, which only prepares for quiescence. */
   readonly index: number;
-  /** In a pong: the lease of the member's tab. 0: it has none. */
+  /** In a pong, the id of the session that serves as the sender's lease, or 0 if it has none. */
   readonly lease: number;
 }
 

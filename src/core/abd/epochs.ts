@@ -3,14 +3,17 @@ import type { MemberId } from '../common/ids.ts';
 import { readMemberId, writeMemberId } from '../raft/entry-codec.ts';
 import { MAX_MEMBERS } from '../raft/log-entry.ts';
 
-/** An epoch says which members hold the registers. Each epoch starts with the registers of the one before it. */
+/**
+ * An epoch is a period in which a fixed set of members, the replicas, holds the registers. The replicas of a new epoch
+ * first copy the registers from those of the previous epoch.
+ */
 export interface Epoch {
-  /** Starts at 1. 0: there is no epoch yet. */
+  /** The epoch number, starting at 1. It is 0 before the first epoch. */
   readonly number: number;
   readonly replicas: readonly MemberId[];
-  /** The replicas that hold everything written before this epoch. A majority of them opens the epoch. */
+  /** The replicas that hold everything written before this epoch. The epoch is open once a majority is ready. */
   readonly ready: readonly MemberId[];
-  /** The replicas of the previous epoch. Null: there was none. */
+  /** The replicas of the previous epoch, or null if there was none. */
   readonly previous: readonly MemberId[] | null;
 }
 
@@ -27,9 +30,9 @@ export function majorityOf(replicas: readonly MemberId[]): number {
 }
 
 /**
- * How many replicas must hand over their registers to the next epoch. They overlap every majority, so they have every
- * stored value. Once they are sealed, the others cannot form a majority. If the number of replicas is even, half of
- * them is enough.
+ * Returns how many replicas must hand over their registers to the next epoch. Any set of this size overlaps every
+ * majority, so it holds every completed write. These replicas then stop accepting writes, and the rest are too few to
+ * form a majority. If the number of replicas is even, half of them is enough.
  */
 export function handoverQuorumOf(replicas: readonly MemberId[]): number {
   return replicas.length - majorityOf(replicas) + 1;
@@ -41,11 +44,11 @@ function isOpen({ number, replicas, ready }: Epoch): boolean {
 }
 
 /**
- * The command that a leader must propose so that the voters hold the registers. Null: none is due. The current epoch
- * must open first, because only then do enough replicas hold the registers that the next one takes over.
+ * Returns the next command that the leader must propose to make the voters the replicas, or null if none is due. A new
+ * epoch can be proposed only once the current one is open, so that enough replicas have registers to hand over.
  *
- * A replica that left the cluster before it was ready never reports that it is ready. If the ready ones can hand over
- * without it, the leader counts it as ready. Otherwise the epoch would never open, and no other could follow.
+ * A replica that leaves the cluster before it is ready could keep the epoch from ever opening. The leader therefore
+ * marks it as ready, provided that the replicas that are already ready form a handover quorum without it.
  */
 export function nextEpoch(epoch: Epoch, voters: readonly MemberId[]): EpochCommand | null {
   const replicas = [...voters].sort();
@@ -67,7 +70,7 @@ export class EpochMachine {
     return this.#epoch;
   }
 
-  /** A malformed command changes nothing, on any node. */
+  /** Applies an epoch command. Every node ignores a malformed command, so their states stay equal. */
   apply(command: Uint8Array): Uint8Array {
     try {
       this.#apply(decodeEpochCommand(command));
@@ -83,7 +86,7 @@ export class EpochMachine {
     for (const members of [replicas, ready, previous ?? []]) writeMembers(writer, members);
   }
 
-  /** Starts an epoch in which this member alone holds the registers, in a cluster of its own. */
+  /** Starts an epoch with `member` as the only replica, for a member that is starting a new cluster from its data. */
   startAnew(member: MemberId): void {
     const { number } = this.#epoch;
     if (number === 0) return;

@@ -37,12 +37,12 @@ export type RegisterEffect =
       readonly type: 'persist';
       readonly sequence: number;
       readonly registers: readonly Register[];
-      /** Null: unchanged. */
+      /** The new replica state, or null if it is unchanged. */
       readonly state: ReplicaState | null;
     }
   /**
-   * Send the message once the `persist` effect `awaits` is durable; 0: at once. The receiver may be this member
-   * itself. The message may get lost.
+   * Send the message once the `persist` effect whose `sequence` equals `awaits` is durable, or immediately if `awaits`
+   * is 0. The receiver may be this member itself. The message may get lost.
    */
   | { readonly type: 'send'; readonly message: RegisterMessage; readonly awaits: number }
   | { readonly type: 'reply'; readonly request: RequestId; readonly result: RegisterResult }
@@ -55,7 +55,7 @@ export interface RegisterOptions {
   readonly maxOperations: number;
   /** A message without a response is sent again after this many ticks. */
   readonly resendTicks: number;
-  /** This member rejects writes that would make the registers larger than this. Absent: it rejects none. */
+  /** This member rejects writes that would make the registers larger than this. By default there is no limit. */
   readonly maxStateBytes?: number;
   /** Approximate size of the registers in one message. */
   readonly maxTransferBytes: number;

@@ -15,7 +15,7 @@ export interface RegisterQuery extends Envelope {
   readonly key: string;
 }
 
-/** `held` is durable at the replica. Null: the replica knows of no write to this key. */
+/** `held` is the replica's durable tag and value for the key, or null if the replica knows of no write to it. */
 export interface RegisterQueryResponse extends Envelope {
   readonly type: 'registerQueryResponse';
   readonly operation: RequestId;

@@ -18,11 +18,11 @@ import type { RegisterRules } from './rules.ts';
 export interface RegisterInFlight {
   readonly request: RequestId;
   readonly operation: RegisterOperation;
-  /** The epoch whose replicas it asks. 0: it waits for the first epoch. */
+  /** The epoch whose replicas the operation uses, or 0 while it waits for the first epoch. */
   epoch: number;
-  /** The replicas' responses in the current phase. In the second phase they are null. */
+  /** The responses in the current phase, by replica. Second-phase responses carry no value, so they map to null. */
   answers: Map<string, Found | null>;
-  /** The value to store. Null: the operation is in its first phase. */
+  /** The tag and value to store in the second phase. Null during the first phase. */
   stored: Found | null;
 }
 
@@ -38,9 +38,7 @@ interface Deps {
   reply(request: RequestId, result: RegisterResult): void;
 }
 
-/**
- * The reads and writes that this member runs. Their number is limited. Each ends with its result or at its deadline.
- */
+/** Runs this member's reads and writes, up to `maxOperations` at a time, until each completes or times out. */
 export class Operations {
   readonly #inFlight = new IntegerMap<RegisterInFlight>();
   #epoch: Epoch | null = null;

@@ -20,7 +20,7 @@ export interface Register {
 /** A register without its key. */
 export type Found = Omit<Register, 'key'>;
 
-/** Negative: `a` is earlier. */
+/** Returns a negative number if `a` is earlier than `b`, a positive number if it is later, and 0 if they are equal. */
 export function compareTags(a: Tag, b: Tag): number {
   if (a.counter !== b.counter) return a.counter - b.counter;
   if (a.writer !== b.writer) return a.writer < b.writer ? -1 : 1;
@@ -29,7 +29,7 @@ export function compareTags(a: Tag, b: Tag): number {
 
 /** The state that a replica stores besides the registers. */
 export interface ReplicaState {
-  /** The newest epoch for which this replica holds everything written before. 0: none. */
+  /** The latest epoch for which this replica has copied all earlier writes, or 0 if there is none. */
   readonly ready: number;
   /** This replica no longer stores values or responds in epochs up to this one. */
   readonly sealed: number;

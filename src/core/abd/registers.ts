@@ -32,7 +32,7 @@ export interface RegistersImage {
   readonly state: ReplicaState;
   readonly held: readonly Held[];
   readonly operations: OperationsImage;
-  /** Null: no transfer is in progress. */
+  /** The progress of copying registers from each replica of the previous epoch, or null if no transfer is running. */
   readonly transfer: ReadonlyMap<MemberId, TransferProgress> | null;
   readonly sequence: number;
   readonly durableSequence: number;
@@ -55,10 +55,10 @@ export class Registers {
   #keysInOrder: string[] | null = null;
   readonly #operations: Operations;
   #transfer: RegisterTransfer | null = null;
-  /** The last `persist` effect. The changes of this turn become durable with the next one. */
+  /** The sequence number of the last `persist` effect. This turn's changes will be written with `#sequence + 1`. */
   #sequence = 0;
   #durableSequence = 0;
-  /** The `persist` effect that makes `#state` durable. */
+  /** The sequence number of the `persist` effect that stores `#state`. */
   #stateSequence = 0;
   #ticks = 0;
   #effects: RegisterEffect[] = [];
@@ -244,7 +244,8 @@ export class Registers {
   }
 
   /**
-   * Creates the transfer into the current epoch. `sources`: how far an earlier transfer got. Null: it starts anew.
+   * Creates the transfer that copies the registers from the previous epoch's replicas. `sources` is the saved progress
+   * to resume from, or null to start from the beginning.
    */
   #createTransfer(sources: RegistersImage['transfer']): RegisterTransfer {
     const { id } = this.options;
@@ -314,7 +315,7 @@ export class Registers {
     if (this.#isAwaited) this.#effects.push({ type: 'ready', epoch: number });
   }
 
-  /** Whether the cluster does not know yet that this replica is ready. */
+  /** Whether this member is a replica of the current epoch that the log does not yet list as ready. */
   get #isAwaited(): boolean {
     const { number, replicas, ready } = this.#epoch;
     const { id } = this.options;

@@ -8,22 +8,25 @@ export interface RegisterRules {
   /** How many replicas must respond. Any two majorities share a replica. */
   quorum(replicas: readonly MemberId[]): number;
   /**
-   * Whether a read must store what it found before it returns, because fewer than a majority hold it. Otherwise a
-   * later read might not find it.
+   * Whether a read must write the latest value back before it returns. It must if fewer than a majority are known to
+   * hold that value, because a later read could otherwise return an older one.
    */
   writesBack(holders: number, quorum: number): boolean;
   /**
-   * The `persist` effect that must be durable before a replica sends a response of this type. `sequence` identifies the
-   * effect that stores the newest data in the response.
+   * Returns the sequence number of the write that must be durable before a replica sends a response of this type.
+   * `sequence` identifies the write that stores the newest data in the response.
    */
   awaits(sequence: number, type: RegisterMessage['type']): number;
-  /** A tag later than all that a majority has ever stored. `known` is the latest one that the query found. */
+  /** Returns the tag for a new write. It must be later than `known`, the latest tag that the query phase found. */
   nextTag(known: Tag | null, writer: MemberId, operation: RequestId): Tag;
-  /** Whether a replica replaces `held` by `stored`. */
+  /** Whether an incoming value with the tag `stored` replaces the replica's current value, whose tag is `held`. */
   supersedes(stored: Tag, held: Tag): boolean;
   /** Whether a replica responds in `epoch`. */
   serves(epoch: number, state: ReplicaState): boolean;
-  /** The epoch up to which a replica is sealed once it has handed over its registers of the epoch `ended`. */
+  /**
+   * Returns a replica's new `sealed` epoch when it starts to hand over its registers from epoch `ended`. A replica
+   * serves no reads or writes in a sealed epoch.
+   */
   sealedOnTransfer(sealed: number, ended: number): number;
   /** How many replicas of the previous epoch must hand over their registers. */
   transferQuorum(previous: readonly MemberId[]): number;

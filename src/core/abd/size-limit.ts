@@ -27,7 +27,7 @@ export class RegisterSpace {
     this.#bytes += bytesOf(next) - (former === undefined ? 0 : bytesOf(former));
   }
 
-  /** Why the operation does not fit. Null: it fits. */
+  /** Returns why there is no space for the operation, or null if it fits. */
   whyNone(operation: RegisterOperation, held: Texts | undefined): string | null {
     // Reads and deletes of existing registers always fit. Deleting a missing one needs space for a tombstone.
     if (operation.kind === 'read' || (operation.value === null && held !== undefined)) return null;

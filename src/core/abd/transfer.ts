@@ -3,15 +3,15 @@ import type { RegisterTransferResponse } from './message.ts';
 import type { Register } from './register.ts';
 import type { RegisterRules } from './rules.ts';
 
-/** How far one source has handed over its registers. */
+/** The progress of copying the registers from one replica of the previous epoch. `after` is the last key received. */
 export interface TransferProgress {
   after: string | null;
   isDone: boolean;
 }
 
 /**
- * Takes over all registers from enough replicas of the previous epoch, page by page from each. Every completed write
- * was stored by a majority, so at least one of these replicas has it.
+ * Copies all registers, page by page, from the replicas of the previous epoch until `transferQuorum` of them have
+ * finished. Every completed write was stored by a majority, so at least one of those replicas has it.
  */
 export class RegisterTransfer {
   readonly #sources: Map<MemberId, TransferProgress>;

@@ -10,8 +10,8 @@ export function assert(condition: boolean, claim: string): asserts condition {
 }
 
 /**
- * Call this after a failed check, instead of `assert`, where the check runs very often and its message is costly to
- * build.
+ * Throws an `InvariantViolation`. On hot paths, prefer `if (...) broken(...)` to `assert`, so that the message is built
+ * only on failure.
  */
 export function broken(claim: string): never {
   throw new InvariantViolation(`${BROKEN_INVARIANT}: ${claim}`);

@@ -1,6 +1,6 @@
 import { assert } from './assert.ts';
 
-/** The bytes cannot be decoded. They came from a peer or from a disk. */
+/** Thrown when bytes from a peer or from disk cannot be decoded. */
 export class DecodeError extends Error {
   override readonly name = 'DecodeError';
 }
@@ -25,7 +25,7 @@ const SHORT_TEXT_BYTES = 256;
 /** A safe integer needs at most this many bytes, with seven bits in each. */
 const MAX_INTEGER_BYTES = 8;
 
-/** One unit of a JavaScript string needs at most this many bytes in UTF-8. */
+/** The maximum number of UTF-8 bytes for one UTF-16 code unit. */
 const MAX_UTF8_BYTES = 3;
 
 const BEYOND_ASCII = /[\u0080-\uffff]/;
@@ -37,7 +37,7 @@ export function utf8Bytes(text: string): number {
   for (let at = 0; at < text.length; at += 1) {
     const code = text.charCodeAt(at);
     if (code < 0x80) continue;
-    // A surrogate pair has two units and four bytes.
+    // Add the bytes beyond the first. Each half of a surrogate pair counts as two bytes, because the pair takes four.
     bytes += code < 0x800 || (code >= 0xd800 && code < 0xe000) ? 1 : 2;
   }
   return bytes;
@@ -50,11 +50,11 @@ export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** The length of valid UTF-8 as a JavaScript string. */
+/** Returns the number of UTF-16 code units that these valid UTF-8 bytes decode to. */
 export function utf16Length(utf8: Uint8Array): number {
   if (isAscii(utf8, 0, utf8.length)) return utf8.length;
   let length = 0;
-  // Only the first byte of a character counts. One with four bytes is a surrogate pair.
+  // Skip continuation bytes. A four-byte character becomes a surrogate pair, so it counts as two code units.
   for (const byte of utf8) if ((byte & 0xc0) !== 0x80) length += byte >= 0xf0 ? 2 : 1;
   return length;
 }
@@ -90,7 +90,7 @@ export class Writer {
   #start = 0;
   #end = 0;
 
-  /** `capacity`: how many bytes are likely to be written. */
+  /** `capacity` is the initial size of the buffer, in bytes. */
   constructor(capacity = 256) {
     this.#buffer = new Uint8Array(capacity);
   }
@@ -114,7 +114,7 @@ export class Writer {
   #putInteger(value: number): void {
     let rest = value;
     for (; rest > 0x7fffffff; rest = Math.floor(rest / 0x80)) this.#put((rest % 0x80) | 0x80);
-    // 32-bit arithmetic is faster.
+    // Switch to the faster bitwise operators once the remainder fits into 31 bits.
     for (; rest >= 0x80; rest >>>= 7) this.#put((rest & 0x7f) | 0x80);
     this.#put(rest);
   }
@@ -172,7 +172,7 @@ export class Writer {
   #shortAscii(value: string): boolean {
     const { length } = value;
     if (length > SHORT_TEXT_BYTES) return false;
-    // Reserve before reading the position: the written bytes may move to another buffer.
+    // Reserve space before saving the position, because reallocating the buffer can change `#end`.
     this.#reserve(MAX_INTEGER_BYTES + length);
     const start = this.#end;
     this.integer(length);
@@ -194,7 +194,7 @@ export class Writer {
     this.#reserve(MAX_INTEGER_BYTES);
     this.#end += MAX_INTEGER_BYTES;
     const before = this.length;
-    // Most strings are ASCII and need one byte a unit, so reserve only that at first.
+    // First reserve one byte per code unit, which is enough for ASCII. Reserve the worst case only for any remainder.
     let rest = value;
     for (let room = 1; rest !== ''; room = MAX_UTF8_BYTES) {
       this.#reserve(room * rest.length);
@@ -227,7 +227,7 @@ export class Writer {
     return this.view().slice();
   }
 
-  /** Returns the written bytes, not copied, and continues after them. */
+  /** Returns a view of the bytes written so far, and starts a new output after them, so that the view stays valid. */
   cut(): Uint8Array<ArrayBuffer> {
     const bytes = this.view();
     this.#start = this.#end;
@@ -262,7 +262,7 @@ export class Writer {
   }
 }
 
-/** Joins `parts`. `bytes`: their total length, if the caller knows it. */
+/** Joins `parts` into a new array. Pass their total length as `bytes` if it is already known. */
 export function concatenate(
   parts: readonly Uint8Array[],
   bytes = parts.reduce((sum, { length }) => sum + length, 0),
@@ -284,7 +284,7 @@ export function isWorthKeeping(writer: Writer): boolean {
   return writer.capacity <= MAX_SPARE_BYTES;
 }
 
-/** Writers for reuse. A call of `encoded` within another one needs its own writer. */
+/** A pool of reusable writers. One is not enough, because calls to `encoded` can be nested. */
 const spareWriters: Writer[] = [];
 
 /** Calls `use` with the output of `write`. The buffer is reused, so the bytes are valid only until `use` returns. */
@@ -305,11 +305,13 @@ export function encoded(write: (writer: Writer) => void): Uint8Array<ArrayBuffer
   return lendEncoded(write, (bytes) => bytes.slice());
 }
 
-/** Reusable lists of character codes, by length. Making a string needs a list of exactly its length. */
+/**
+ * Reusable arrays of character codes, indexed by length. `String.fromCharCode` needs one of exactly the right length.
+ */
 const codesOf: number[][] = [];
 
 const SHARED_BYTES = 32 * 1024;
-/** Larger results get a buffer of their own. */
+/** `encodePooled` copies results larger than this into their own buffer. */
 const MAX_SHARE_BYTES = 1024;
 // The PURE annotation lets bundlers drop `Writer` from a bundle that never uses it, such as the guest bundle.
 let shared = /* @__PURE__ */ new Writer(SHARED_BYTES);
@@ -444,7 +446,7 @@ export class Reader {
     return this.input.subarray(start, this.#position);
   }
 
-  /** The codes of the next `length` bytes. Null: not all are ASCII. The list is valid until the next call. */
+  /** Returns the next `length` bytes as character codes, or null if any is not ASCII. Later calls reuse the array. */
   #asciiCodes(length: number): number[] | null {
     const codes = (codesOf[length] ??= new Array<number>(length).fill(0));
     for (let at = 0; at < length; at += 1) {
@@ -455,7 +457,7 @@ export class Reader {
     return codes;
   }
 
-  /** Reads how many items follow. Each item has at least one byte. */
+  /** Reads a list's length. Every item takes at least one byte, so a length above the remaining input is rejected. */
   count(max: number): number {
     const count = this.integer();
     if (count > max) throw new DecodeError(`${count} items, but the limit is ${max}`);
@@ -484,7 +486,7 @@ export class Reader {
     return true;
   }
 
-  /** Runs `read` on input that may be incomplete. If it is incomplete, this reads nothing and returns null. */
+  /** Returns the result of `read`. If the input ends too early, restores the position and returns null instead. */
   whole<T>(read: () => T): T | null {
     const start = this.#position;
     try {

@@ -1,16 +1,16 @@
 import { DecodeError, encoded, Reader, type Writer } from './bytes.ts';
 
 /**
- * A cluster version defines what a log and a snapshot may contain. Releases that meet in one cluster use the highest
- * version that all of them read (docs/internals/compatibility.md).
+ * A cluster version defines what a log and a snapshot may contain. If a cluster's members run different releases, it
+ * uses the highest version that all of them support (docs/internals/compatibility.md).
  */
 
 /** The cluster version of release 0.0.1. It is the default, and is never written to an entry or snapshot. */
 export const FIRST_CLUSTER_VERSION = 1;
 
 /**
- * The highest cluster version that this release reads. A new command, kind of entry or section of a snapshot needs the
- * next one, and is used only once the cluster has that version.
+ * The highest cluster version that this release supports. Increment it when adding a command, an entry kind or a
+ * snapshot section, and use the new feature only in clusters that have upgraded to that version.
  */
 export const CLUSTER_VERSION = 6;
 
@@ -20,7 +20,7 @@ export const COORDINATION_VERSION = 2;
 /** From this cluster version on, large commands are compressed. */
 export const COMPRESSION_VERSION = 3;
 
-/** From this cluster version on, a command can name the command of its session that must take effect before it. */
+/** From this cluster version on, a command can require that an earlier command of its session is applied first. */
 export const ORDER_VERSION = 4;
 
 /** From this cluster version on, a condition can compare JSON values. */
@@ -29,7 +29,7 @@ export const JSON_VERSION = 4;
 /** From this cluster version on, the reply to a failed condition holds only the start of each string. */
 export const SHORT_REPLY_VERSION = 4;
 
-/** A server that reads this cluster version also reads pings that report a full disk. */
+/** A server that supports this cluster version can decode pings that report a full disk. */
 export const FULL_DISK_VERSION = 4;
 
 /**
@@ -50,7 +50,7 @@ export const RANGE_VERSION = 6;
 /** The cluster version assumed for an entry of unknown kind. It is higher than any that this release supports. */
 export const UNKNOWN_CLUSTER_VERSION = Number.MAX_SAFE_INTEGER;
 
-/** The node must stop, because it cannot read what its cluster uses. Its message is for the user. */
+/** Stops a node whose release is too old for its cluster's data. The error message is shown to the user. */
 export class NewerVersionError extends Error {
   override readonly name = 'NewerVersionError';
 
@@ -59,7 +59,7 @@ export class NewerVersionError extends Error {
   }
 }
 
-/** A part of the data has a kind that this release does not know, or that the cluster version does not have. */
+/** Thrown when a command or instruction has a kind that this release does not know. */
 export class UnknownKindError extends DecodeError {}
 
 /** A command needs a higher cluster version than the cluster has. */
@@ -105,7 +105,7 @@ export function readClusterVersion(reader: Reader): number {
   return clusterVersion;
 }
 
-/** The cluster version at a snapshot, from the snapshot's data. */
+/** Reads the cluster version from a snapshot's data. */
 export function versionOfSnapshot(data: Uint8Array): number {
   return readClusterVersion(new Reader(data));
 }

@@ -6,7 +6,7 @@ import { DecodeError, Writer, type Reader } from './bytes.ts';
  * applies its log cannot wait.
  */
 
-/** Below this size, compression takes more CPU time than it saves in all tabs together. */
+/** Smaller commands are not compressed, because that would cost more CPU time than it saves across all tabs. */
 const MIN_BYTES = 8192;
 /** Larger commands are not compressed, because compression blocks the node and delays its heartbeats. */
 const MAX_BYTES = 512 * 1024;
@@ -19,12 +19,12 @@ const WORTHWHILE = 0.75;
  * stops at the first chunk that inflates to more than its declared size.
  */
 const CHUNK_BYTES = 80 * 1024;
-/** A chunk that does not shrink grows by a few bytes. */
+/** The maximum size of a compressed chunk. DEFLATE makes incompressible data slightly larger. */
 const MAX_DEFLATED_BYTES = CHUNK_BYTES + 1024;
 
 /**
- * Returns the compressed form of the bytes, for `readCompressed`. Null: compression does not pay, because the input is
- * too short, too long or incompressible.
+ * Compresses the bytes into the format that `readCompressed` reads. Returns null if the input is too short, too long or
+ * does not compress well.
  */
 export function compress(bytes: Uint8Array): Uint8Array<ArrayBuffer> | null {
   const { length } = bytes;
@@ -44,7 +44,7 @@ const SAMPLES = 512;
 const MIN_EQUAL = 1 / 40;
 const counts = new Uint16Array(256);
 
-/** Whether some bytes are much more frequent than others. That holds for text, and the check takes microseconds. */
+/** Cheaply predicts whether the data will compress, by checking a sample for frequently repeated byte values. */
 function isPromising(bytes: Uint8Array): boolean {
   counts.fill(0);
   const stride = bytes.length / SAMPLES;

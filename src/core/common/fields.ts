@@ -1,6 +1,6 @@
 import { DecodeError, type Reader, type Writer } from './bytes.ts';
 
-/** The binary form of one kind of value. `read` throws `DecodeError`. */
+/** Encodes and decodes values of one type. `read` throws `DecodeError`. */
 export interface Field<T> {
   write(writer: Writer, value: T): void;
   read(reader: Reader): T;

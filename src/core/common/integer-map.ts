@@ -4,20 +4,20 @@ const MIN_SLOTS = 16;
 /** A table with more slots than this shrinks when fewer than one in 64 is used. */
 const KEPT_SLOTS = 8192;
 /**
- * The golden ratio as a 32-bit fraction. Multiplying by it spreads consecutive keys in the highest bits (Knuth, vol.
- * 3, §6.4).
+ * The multiplier for Fibonacci hashing: 2^32 divided by the golden ratio. The high bits of the product spread
+ * consecutive keys evenly over the table (Knuth, vol. 3, §6.4).
  */
 const SPREAD = 0x9e3779b1;
 
 /**
- * A map whose keys are integers from 0 on, for many short-lived entries, such as pending requests.
+ * A hash map with non-negative integer keys, optimized for many short-lived entries such as pending requests.
  *
- * A `Map` creates a new table every few hundred deletions. Once a discarded table is in the garbage collector's old
- * generation, it keeps its replacement and the entries of both alive. Short-lived entries are then promoted to the old
- * generation too, where they are expensive to collect.
+ * A built-in `Map` reallocates its table every few hundred deletions. Once a discarded table is in the garbage
+ * collector's old generation, it keeps its replacement and the entries of both alive. Short-lived entries are then
+ * promoted to the old generation too, where they are expensive to collect.
  *
- * This map closes the gap in place after a deletion (linear probing; Knuth, vol. 3, §6.4, algorithm R). Its table keeps
- * the largest size that it needed, within limits.
+ * This map deletes in place instead (linear probing; Knuth, vol. 3, §6.4, algorithm R). Its table shrinks only when it
+ * is large and almost empty.
  */
 export class IntegerMap<V> {
   #keys = new Float64Array(MIN_SLOTS).fill(NONE);
@@ -57,8 +57,8 @@ export class IntegerMap<V> {
   }
 
   /**
-   * A new list of the wanted entries, in the order of their keys. The caller may change the map while it reads the
-   * list. `isWanted` must not change the map.
+   * Returns a new array of the entries that satisfy `isWanted`, sorted by key. The caller may modify the map while it
+   * iterates over the array, but `isWanted` must not modify it.
    */
   where(isWanted: (value: V, key: number) => boolean = () => true): [number, V][] {
     if (this.#size === 0) return [];
@@ -84,7 +84,9 @@ export class IntegerMap<V> {
     return Math.imul(key, SPREAD) >>> Math.clz32(this.#keys.length - 1);
   }
 
-  /** Closes the gap at `slot`: later entries move into it, unless that would put them before their home slot. */
+  /**
+   * Empties `slot`, and shifts later entries back to fill the gap. No entry moves before the slot that it hashes to.
+   */
   #close(slot: number): void {
     const last = this.#keys.length - 1;
     let gap = slot;

@@ -29,7 +29,7 @@ export function drawOne<T>(random: Random, list: readonly T[]): T | undefined {
   return list[nextInteger(random, 0, Math.max(0, list.length - 1))];
 }
 
-/** The FNV-1a hash of the text, such as an id, with the seed as its start. */
+/** Derives a new seed from `seed` and a string such as an id, using the FNV-1a hash. */
 export function mixSeed(seed: number, text: string): number {
   let hash = seed;
   for (let position = 0; position < text.length; position += 1) {

@@ -8,7 +8,7 @@ import { MAX_PACKED_BYTES } from './record-block.ts';
 
 /** A sanity limit on the key count of a possibly corrupt snapshot. The largest valid state has far fewer keys. */
 const MAX_KEYS = 30_000_000;
-/** `created`, `modified` and `version`. */
+/** The number of integers between a record's value and its owner: `created`, `modified` and `version`. */
 const REVISION_FIELDS = 3;
 /**
  * A record that fills at least this fraction of its chunk is kept as a view of the chunk. Smaller records are copied,
@@ -17,9 +17,9 @@ const REVISION_FIELDS = 3;
 const MIN_KEPT_SHARE = 1 / 5;
 
 /**
- * Writes items after what `writer` holds, and returns the bytes in chunks of about `chunkBytes`. Where a chunk ends
- * depends on its keys, not on its position. So items that have not changed are in the same chunks as in the previous
- * snapshot, whatever has changed in front of them.
+ * Appends the items to `writer`, and yields its contents in chunks of about `chunkBytes`. Chunk boundaries are chosen
+ * by hashing keys, not at fixed offsets (content-defined chunking). Unchanged items therefore usually form the same
+ * chunks as in the previous snapshot, even if earlier items have changed.
  */
 export function* itemChunks(
   writer: Writer,
@@ -62,8 +62,9 @@ export function* followedBy(
 }
 
 /**
- * Whether a chunk of `length` bytes ends after this record. A large record may end even a short chunk. Otherwise all
- * chunks would have the same number of such records, and one deleted key would shift all that follow.
+ * Whether to end the current chunk, which has `length` bytes, after this record. The minimum chunk size does not apply
+ * after a large record. If it did, every chunk would hold the same number of large records, and deleting one key would
+ * shift all later chunk boundaries.
  */
 function isChunkEnd(key: string, recordBytes: number, length: number, chunkBytes: number): boolean {
   if (length >= 2 * chunkBytes) return true;
@@ -76,7 +77,7 @@ function isChunkEnd(key: string, recordBytes: number, length: number, chunkBytes
 export class ArrivingItems {
   readonly items = new ItemTable();
   readonly owned = new OwnerIndex();
-  /** How many items are still to come. Null: the count has not arrived yet. */
+  /** The number of items left to read, or null until the item count has been read. */
   #left: number | null = null;
 
   constructor(private readonly hasRevisions: boolean) {}

@@ -23,13 +23,13 @@ export interface State {
 }
 
 interface Write {
-  /** Bytes are UTF-8. Null: the key is deleted. */
+  /** The new value, as a string or as UTF-8 bytes. Null deletes the key. */
   readonly value: string | Uint8Array | null;
-  /** The session that owns this ephemeral key. 0: none. */
+  /** The session that owns the key, or 0 if the key is not ephemeral. */
   readonly owner: number;
 }
 
-/** Changes to the keys and locks that sessions own, in order. */
+/** An instruction that requests or releases a lock, or that releases everything a session owns. */
 export type OwnerChange = Extract<Instruction, { op: 'LOCK' | 'UNLOCK' | 'DISOWN' }>;
 
 /** The changes that a transaction would make. A condition sees the effect of the instructions before it. */
@@ -42,7 +42,7 @@ export class Draft {
     private readonly at: EntryContext,
   ) {}
 
-  /** Returns why the instruction is rejected. Null: it is accepted. */
+  /** Checks a condition or records a change. Returns the rejection if the instruction fails, and null otherwise. */
   add(instruction: Exclude<MachineInstruction, { op: 'ELSE' }>): Rejection | null {
     const { key } = instruction;
     switch (instruction.op) {
@@ -136,7 +136,7 @@ function rejection(
 const isFinal = (rejection: Rejection): boolean =>
   'measure' in rejection && (rejection.measure === 'session' || rejection.measure === 'room');
 
-/** The changes of a transaction, and the first condition that failed. */
+/** Evaluates a transaction without modifying the state. Returns the changes to apply, and the rejection, if any. */
 export function evaluate(
   instructions: readonly MachineInstruction[],
   state: State,

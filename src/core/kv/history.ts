@@ -32,18 +32,20 @@ export class History {
   #removedBytes = 0;
   readonly #revisions: number[] = [];
   readonly #sizes: number[] = [];
-  /** The offset of each change in `#bytes`, plus `#removedBytes`. */
+  /**
+   * The offset of each change, counted from the first byte ever written. Subtract `#removedBytes` to index `#bytes`.
+   */
   readonly #starts: number[] = [];
   /** The sequence number of the oldest retained change. `#end` is the number of the next change to be added. */
   #first = 0;
   #end = 0;
   #size = 0;
-  /** The revision of the newest change that is forgotten. */
+  /** The highest revision whose changes may have been discarded. The history is complete for all later revisions. */
   #forgotten = 0;
 
   constructor(private readonly maxChanges = MAX_CHANGES) {}
 
-  /** The values are in UTF-8, and are copied. */
+  /** Records a change, discarding the oldest ones if necessary. `value` and `previous` are UTF-8, and are copied. */
   add(revision: number, key: string, value: Uint8Array | null, previous: Uint8Array | null): void {
     const size =
       key.length +
@@ -67,7 +69,7 @@ export class History {
     writeValue(this.#bytes, previous);
   }
 
-  /** All changes from `revision` on, in the order of the log. Null: some of them are forgotten. */
+  /** Returns all changes at or after `revision`, in log order, or null if some of them have been discarded. */
   from(revision: number): readonly StoredChange[] | null {
     if (revision <= this.#forgotten) return null;
     let low = this.#first;
@@ -86,7 +88,7 @@ export class History {
     }));
   }
 
-  /** Forgets everything up to `revision`. */
+  /** Discards all changes. The history then covers only the revisions after `revision`. */
   startAt(revision: number): void {
     this.#first = this.#end;
     this.#size = 0;
@@ -100,8 +102,8 @@ export class History {
   }
 
   /**
-   * Restores the history from a snapshot. Returns the last revision that may have changed a key for which `matters`
-   * returns true. Throws `DecodeError`.
+   * Restores the history from a snapshot. Returns the revision of the last change to a key that satisfies `matters`. If
+   * there is none, returns the last discarded revision, which may have changed such a key. Throws `DecodeError`.
    */
   restore(reader: Reader, matters: (key: string) => boolean = () => true): number {
     this.startAt(reader.integer());
@@ -118,7 +120,7 @@ export class History {
     return lastThatMatters;
   }
 
-  /** Where the change with this number starts in `#bytes`. */
+  /** Returns the offset in `#bytes` of the change with this sequence number. */
   #startOf(number: number): number {
     return number === this.#end
       ? this.#bytes.length

@@ -32,9 +32,9 @@ export type Instruction =
   | RangeInstruction
   /** The key must hold the same JSON value as `val`. The order of an object's keys does not matter. */
   | { readonly op: 'ASSERT_JSON'; readonly key: string; readonly val: string }
-  /** The key must have been changed last by the entry with this index. 0: it must not exist. */
+  /** The key must have been last modified at `revision`. If `revision` is 0, the key must not exist. */
   | { readonly op: 'ASSERT_REVISION'; readonly key: string; readonly revision: number }
-  /** The key must have been set exactly this many times since its creation. 0: it must not exist. */
+  /** The key must have been set exactly `version` times since its creation. If `version` is 0, it must not exist. */
   | { readonly op: 'ASSERT_VERSION'; readonly key: string; readonly version: number }
   /** The lock with this name must still be held with this token. */
   | { readonly op: 'ASSERT_LOCK'; readonly key: string; readonly token: number }
@@ -46,19 +46,19 @@ export type Instruction =
   | { readonly op: 'OWN'; readonly key: string; readonly val: string; readonly owner: number }
   /** Requests the lock with this name. */
   | ({ readonly op: 'LOCK'; readonly key: string } & LockParameters)
-  /** Releases the lock, or stops waiting for it. `id`: the index of the entry that requested it. */
+  /** Releases the lock, or stops waiting for it. `id` is the index of the log entry that requested the lock. */
   | { readonly op: 'UNLOCK'; readonly key: string; readonly id: number }
   /** Deletes the session's ephemeral keys, and releases its locks. */
   | { readonly op: 'DISOWN'; readonly key: ''; readonly owner: number };
 
-/** A `SET` with its value as UTF-8 bytes, already validated. The bytes share the command's buffer. Copy them to keep them. */
+/** A `SET` whose value is validated UTF-8. The bytes are a view of the command, so copy them before storing them. */
 interface EncodedSet {
   readonly op: 'SET';
   readonly key: string;
   readonly val: Uint8Array | null;
 }
 
-/** An instruction as the state machine takes it. */
+/** An instruction for the state machine, in which the value of a `SET` may still be encoded as UTF-8. */
 export type MachineInstruction = Instruction | EncodedSet;
 
 const OP_BY_TAG: Op[] = [];
@@ -127,7 +127,7 @@ function writeRest(writer: Writer, instruction: Instruction): void {
   }
 }
 
-/** A bound may have half of a surrogate pair, which UTF-8 cannot hold. So it is written in UTF-16 units. */
+/** Writes a range bound as UTF-16 code units, because it may contain a lone surrogate, which UTF-8 cannot encode. */
 function writeBound(writer: Writer, bound: string): void {
   writer.integer(bound.length);
   for (let at = 0; at < bound.length; at += 1) writer.integer(bound.charCodeAt(at));
@@ -141,8 +141,8 @@ function readBound(reader: Reader): string {
 }
 
 /**
- * Reads a transaction that only sets one key, as almost all do. The value stays in UTF-8. Null: it is another
- * transaction. Throws `DecodeError`.
+ * A fast path for the most common transaction, a single `SET`. Returns the key and the UTF-8 value, or null for any
+ * other transaction. Throws `DecodeError`.
  */
 export function decodeSingleSet(command: Uint8Array): { key: string; value: Uint8Array | null } | null {
   if (command[0] !== 1 || command[1] !== OPS.SET.tag) return null;
@@ -161,8 +161,8 @@ export function firstKey(command: Uint8Array): string | null {
 }
 
 /**
- * Reads a transaction under the rules of `clusterVersion`. Throws `DecodeError`: an `UnknownKindError` for an
- * instruction that only a later release can know.
+ * Decodes a transaction, allowing only the instructions of `clusterVersion`. Throws `DecodeError`, or its subclass
+ * `UnknownKindError` if this release does not know an instruction.
  */
 export function decodeTransaction(command: Uint8Array, clusterVersion = CLUSTER_VERSION): Instruction[] {
   return readInstructions(command, clusterVersion, readRest);

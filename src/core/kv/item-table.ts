@@ -7,17 +7,17 @@ import { isHidden } from './reserved.ts';
 import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
 
 /**
- * All keys with their items, in the order in which the keys were created (docs/decisions/snapshots.md). They are kept as bytes,
- * in the format of a snapshot. A million objects would take several times the memory, and stop the node for each
- * garbage collection.
+ * Stores all keys and their items in creation order (docs/decisions/snapshots.md). Each key is one record, encoded as
+ * in a snapshot, and records are grouped into blocks. A million objects would take several times the memory, and cause
+ * long garbage collection pauses.
  *
- * The id of a key is `BLOCK_SLOTS` times the number of its block, plus its slot.
+ * A key's id locates its record: `id = block number * BLOCK_SLOTS + slot`.
  */
 export class ItemTable {
   /** The blocks by number, oldest first. */
   readonly #blocks = new Map<number, RecordBlock>();
   readonly #freeNumbers: number[] = [];
-  /** The number of the block that takes new keys. Null: the next key starts one. */
+  /** The number of the block to which new keys are added, or null if the next key needs a new block. */
   #newest: number | null = null;
   readonly #keys = new OrderedKeys(
     (id) => this.#keyOf(id),
@@ -25,7 +25,10 @@ export class ItemTable {
   );
   /** Incremented by `view`. Blocks of earlier generations may be shared with a view, so they are copied on write. */
   #generation = 0;
-  /** Items last modified before this revision are reported as created at it. 0 if there are no such items. */
+  /**
+   * The revision at which the cluster was upgraded to support revisions, or 0 if no item predates that upgrade. Older
+   * items report this revision as both `created` and `modified`.
+   */
   #firstRevision = 0;
   #bytes = 0;
 
@@ -43,7 +46,7 @@ export class ItemTable {
     return id === null ? undefined : this.#itemOf(id);
   }
 
-  /** Like `get`, but the value is in UTF-8. It is valid until the next change. */
+  /** Like `get`, but the value is a view of the stored UTF-8 bytes, valid only until the table next changes. */
   getEncoded(key: string): Item<Uint8Array> | undefined {
     const id = this.#keys.get(key);
     return id === null ? undefined : readEncodedItem(this.#reader(id), this.#firstRevision);
@@ -61,7 +64,10 @@ export class ItemTable {
     );
   }
 
-  /** Stores a record with revisions. `mayKeep`: its bytes never change, so the table needs no copy. */
+  /**
+   * Stores an encoded record, which must include the revision fields. Set `mayKeep` if the bytes will never be
+   * modified, so that the table need not copy them.
+   */
   setRecord(key: string, record: Uint8Array, mayKeep: boolean): void {
     const known = this.#keys.get(key);
     const id = known ?? this.#nextId();
@@ -103,7 +109,10 @@ export class ItemTable {
     return found;
   }
 
-  /** The keys directly under a prefix that ends with a slash. It skips each deeper folder at once, and reads no values. */
+  /**
+   * Lists the keys directly under `folder`, a prefix that ends with a slash. Subfolders are skipped without visiting
+   * all their keys, and no values are decoded.
+   */
   keysIn(folder: string): string[] {
     const found: string[] = [];
     for (let from = folder; ;) {
@@ -207,7 +216,7 @@ export class TableView {
         if (block.has(slot)) yield [readKey(block.reader(slot)), () => readItem(block.reader(slot), 0)];
   }
 
-  /** Each key with a function that reads its value, in the same order. */
+  /** Yields each key with a function that reads its value, in the order in which the keys were created. */
   *keys(): IterableIterator<[string, () => string]> {
     for (const [key, read] of this.items()) yield [key, () => read().value];
   }

@@ -10,13 +10,13 @@ export interface Item<V = string> {
   readonly modified: number;
   /** How often the key was set since its creation. */
   readonly version: number;
-  /** The session that owns this ephemeral key. 0: none. */
+  /** The session that owns the key, or 0 if the key is not ephemeral. */
   readonly owner: number;
 }
 
 /**
- * The fixed size added to the strings of each key or lock. It covers their overhead in a snapshot, and makes the size
- * limit bound their number too.
+ * The fixed size that each key or lock request counts for, in addition to its strings. It covers the metadata in a
+ * snapshot, and ensures that the size limit also bounds the number of keys and lock requests.
  */
 const OVERHEAD_BYTES = 64;
 
@@ -25,7 +25,7 @@ export function entryBytes(key: string, value: string): number {
   return OVERHEAD_BYTES + utf8Bytes(key) + utf8Bytes(value);
 }
 
-/** `entryBytes` of a record. */
+/** Computes the same size as `entryBytes`, from an encoded record. */
 export function countedBytes(record: Reader): number {
   return OVERHEAD_BYTES + record.skipBytes(MAX_TEXT_BYTES) + record.skipBytes(MAX_TEXT_BYTES);
 }
@@ -51,7 +51,9 @@ export function readKey(record: Reader): string {
   return record.text(MAX_TEXT_BYTES);
 }
 
-/** Reads a record with revisions. An item last modified before `firstRevision` is reported as created at it. */
+/**
+ * Decodes a record's item. An item last modified before `firstRevision` is reported as newly created at that revision.
+ */
 export function readItem(record: Reader, firstRevision: number): Item {
   record.skipBytes(MAX_TEXT_BYTES);
   return withRevisions(record.text(MAX_TEXT_BYTES), record, firstRevision);

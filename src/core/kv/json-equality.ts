@@ -1,6 +1,8 @@
-/** Deeper nesting could overflow the stack in one browser and not in another. */
+/**
+ * JSON nested deeper than this is not parsed, because it could overflow the stack in some browsers but not in others.
+ */
 const MAX_DEPTH = 500;
-/** ECMAScript lets an engine choose how it rounds a number with more significant digits. */
+/** JSON is not parsed if a number has more significant digits than this, because engines may round it differently. */
 const MAX_DIGITS = 20;
 
 /**

@@ -14,9 +14,9 @@ export function hasJsonConditions(command: Uint8Array): boolean {
 }
 
 /**
- * Replaces each JSON condition with a string comparison, which expects the stored string if that encodes an equal
- * value. The new condition never passes for a different value. It fails for an equal value only if another tab rewrites
- * the value in the meantime with its properties in a different order.
+ * Replaces each JSON condition with an exact string comparison. If the stored string is equal as JSON to the expected
+ * value, the new condition expects that stored string. It therefore never passes for a different value. It fails for an
+ * equal value only if another tab rewrites it meanwhile, for example with reordered properties.
  */
 export function withStringConditions(
   command: Uint8Array,

@@ -8,7 +8,7 @@ import { OwnerIndex } from './owner-index.ts';
 export interface LockRequest {
   /** The index of the entry that asked for the lock. */
   readonly id: number;
-  /** The session that must live for as long as the lock is held. */
+  /** The session that made the request. The request is removed when that session ends. */
   readonly owner: number;
   readonly mode: LockMode;
   /** The fencing token: the index of the entry that granted the lock. Null while the request is waiting. */
@@ -20,7 +20,7 @@ export interface LockParameters {
   readonly mode: LockMode;
   /** The request fails if it would have to wait. */
   readonly ifAvailable: boolean;
-  /** Takes the lock from its holder, before all requests that wait. */
+  /** If true, the current holders lose the lock, and this request gets it ahead of all waiting requests. */
   readonly steal: boolean;
 }
 
@@ -137,7 +137,9 @@ export class LockTable {
     this.#bytes += added * entryBytes(name, '');
   }
 
-  /** Grants the lock to all requests at the front of the queue that can hold it together. */
+  /**
+   * Replaces a lock's queue, and grants the lock to the first request, or to all leading requests if they are shared.
+   */
   #replace(name: string, queue: readonly LockRequest[], revision: number): void {
     this.#resize(name, queue.length - this.queueOf(name).length);
     const granted: LockRequest[] = [];

@@ -22,11 +22,11 @@ import { decodeResult, encodeResult, shortened, type MachineResult } from './tra
 
 /** Receives every change, in log order. A listener must not modify the machine. */
 export interface KeyValueListener {
-  /** The listener needs no `onSet` at the moment, so no value is decoded for it. */
+  /** While this is true, `onSet` is not called, which avoids decoding the values. */
   readonly isIdle?: boolean;
-  /** Null: the key was deleted. */
+  /** Called when a key changes. `value` is null if the key was deleted, and `previous` is null if it was created. */
   onSet(key: string, value: string | null, previous: string | null): void;
-  /** The whole state was replaced by that of a snapshot. `before`: the revision until then. */
+  /** Called after a snapshot has replaced the whole state. `before` is the revision of the replaced state. */
   onRestored(before: number): void;
 }
 
@@ -51,18 +51,18 @@ export class KeyValueMachine {
   #revision = 0;
   #hasRevisions = false;
   /**
-   * No later entry has changed the users' data, apart from ephemeral keys. Snapshots do not have this number, nor do they
-   * say which deleted keys were ephemeral. So it may be too high after a snapshot is restored.
+   * The revision of the last change to user data, ignoring ephemeral keys. Snapshots do not store it, so after a
+   * restore it is estimated from the history. The estimate may be too high, because the history does not show whether a
+   * deleted key was ephemeral.
    */
   lastWrite = 0;
-  /** Grows with each change of a key or a lock, but not with the renewal of a lease. Snapshots do not have this number. */
+  /** Counts key changes and lock instructions, but not lease renewals. Snapshots do not store this counter. */
   changeCount = 0;
-  /** Null: there is no listener. */
   listener: KeyValueListener | null = null;
-  /** Called when a lock is requested, granted or released. Null: any lock may have changed. */
+  /** Called when a lock is requested, granted or released. If `name` is null, any lock may have changed. */
   onLock: (name: string | null) => void = () => undefined;
 
-  /** All nodes of a cluster must keep the same number of changes. */
+  /** `historyChanges` is how many recent changes to keep for watches. It must be the same on all nodes of a cluster. */
   constructor(historyChanges?: number) {
     this.#history = new History(historyChanges);
   }
@@ -107,8 +107,8 @@ export class KeyValueMachine {
   }
 
   /**
-   * By how much an encoded transaction would change `bytes` now, at most, if its conditions hold. Negative: it frees
-   * space.
+   * Returns an upper bound on how much the encoded transaction would increase `bytes` if it were applied now, without
+   * checking its conditions. The result is negative if the transaction frees space.
    */
   growthBy(command: Uint8Array): number {
     let instructions: Instruction[];
@@ -210,7 +210,7 @@ export class KeyValueMachine {
     return this.#items.size;
   }
 
-  /** All keys as they are now. The machine may change while the caller reads them. */
+  /** Returns a point-in-time view of all keys. Later changes to the machine do not affect it. */
   view(): TableView {
     return this.#items.view();
   }
@@ -227,15 +227,15 @@ export class KeyValueMachine {
     return this.#items.keysIn(folder);
   }
 
-  /** All changes from `revision` on, in the order of the log. Null: some of them are no longer known. */
+  /** Returns all changes at or after `revision`, in log order, or null if some of them have been discarded. */
   changesFrom(revision: number): readonly StoredChange[] | null {
     return this.#history.from(revision);
   }
 
   /**
-   * A snapshot of the state as it is now, after the contents of `head`, in chunks of about `chunkBytes`. Each chunk is
-   * encoded on demand. The machine may change meanwhile. The map's order depends only on the commands, so equal states
-   * have equal bytes.
+   * Yields the contents of `head`, followed by a snapshot of the current state, in chunks of about `chunkBytes`. Chunks
+   * are encoded on demand, but later changes to the machine do not affect them. The key order depends only on the
+   * applied commands, so all nodes produce the same bytes.
    */
   capture(
     head: Writer,
@@ -283,7 +283,7 @@ export class KeyValueMachine {
     this.onLock(null);
   }
 
-  /** The table and the history copy `value`, so a view does not keep its command alive. */
+  /** Sets a key, or deletes it if `value` is null. The bytes are copied, so the command's buffer is not retained. */
   #set(key: string, value: Uint8Array | null, owner: number): void {
     const item = this.#items.getEncoded(key);
     const revision = this.#revision;

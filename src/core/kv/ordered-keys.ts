@@ -1,9 +1,9 @@
-/** How many keys a leaf has at most. An insertion moves no more than this many. */
+/** The maximum number of keys in a leaf, which bounds how many an insertion has to shift. */
 const LEAF_KEYS = 256;
-/** A leaf grows and shrinks by this many keys. */
+/** The spare capacity, in keys, that a leaf gets when it is resized. */
 const GROWTH_KEYS = 32;
 
-/** Neighbouring keys. */
+/** A leaf of the B+ tree, which holds a contiguous range of keys. */
 interface Leaf {
   /** Two numbers for each key, in key order: a 32-bit abbreviation of the key (see `headOf`), and its id. */
   pairs: Uint32Array;
@@ -21,10 +21,10 @@ interface Leaf {
  */
 export class OrderedKeys {
   readonly #leaves: Leaf[] = [];
-  /** Every key of a leaf is at least the leaf's bound, and below the next leaf's bound. */
+  /** The lower bound of each leaf: every key in leaf `i` satisfies `#bounds[i] <= key < #bounds[i + 1]`. */
   readonly #bounds = [''];
   #size = 0;
-  /** The last key searched for, cached because a write looks up its key repeatedly. Null once keys have moved. */
+  /** The last key searched for, cached because a write looks up its key repeatedly. Inserts and deletes clear it. */
   #sought: string | null = null;
   /**
    * The position of `#sought`, or its insertion point: `#at` is the index of `#leaf`, and `#place` the index within it.
@@ -94,7 +94,10 @@ export class OrderedKeys {
       for (; place < leaf.count; place += 1) yield idAt(leaf, place);
   }
 
-  /** The ids of all keys below `end`, the largest first. Null: all keys. No key may be added or deleted meanwhile. */
+  /**
+   * Yields the ids of the keys before `end`, or of all keys if `end` is null, in descending key order. No key may be
+   * added or deleted during the iteration.
+   */
   *downwards(end: string | null): IterableIterator<number> {
     if (end !== null) this.#seek(end);
     let [at, below] = end === null ? [this.#leaves.length - 1, LEAF_KEYS] : [this.#at, this.#place];
@@ -141,7 +144,7 @@ export class OrderedKeys {
     this.#renewHeads(at + 1);
   }
 
-  /** Computes the heads of a leaf again, after its bounds have changed. */
+  /** Recomputes a leaf's common prefix and abbreviated keys (see `headOf`) after its bounds have changed. */
   #renewHeads(at: number): void {
     const leaf = this.#leaves[at];
     const shared = sharedLength(this.#bounds[at] ?? '', this.#bounds[at + 1] ?? '');
@@ -167,8 +170,9 @@ function resize(leaf: Leaf): void {
 }
 
 /**
- * The first 32 bits of the key from character `from` on. An ASCII character has 8 bits, and any other character has a 1
- * bit followed by its 16 bits. So a smaller key never has a larger head.
+ * Abbreviates a key to a 32-bit integer, its head, by encoding as many characters as fit from position `from`. An ASCII
+ * character takes 8 bits, and any other takes a 1 bit followed by its 16 bits. This preserves the order: a smaller key
+ * never has a larger head.
  */
 function headOf(key: string, from: number): number {
   let head = 0;

@@ -4,13 +4,13 @@ import { isHidden } from './reserved.ts';
 export interface Bounds {
   /** The first key, inclusive. */
   readonly from: string;
-  /** The end, exclusive. Null: there is none. */
+  /** The exclusive upper bound, or null if there is none. */
   readonly to: string | null;
 }
 
 export interface KeyRange extends Bounds {
   readonly limit: number;
-  /** Begins with the last key. */
+  /** If true, the keys are returned in descending order. */
   readonly isReversed: boolean;
   /** The read stops once the keys and values returned have reached this total length. */
   readonly maxChars?: number;

@@ -2,21 +2,23 @@ import { Reader } from '../common/bytes.ts';
 
 /** How many records a block has at most. */
 export const BLOCK_SLOTS = 128;
-/** A larger record has a buffer of its own, so a write moves at most 64 KiB. */
+/**
+ * Records larger than this get their own buffer, so that a write shifts at most 64 KiB in the block's shared buffer.
+ */
 export const MAX_PACKED_BYTES = 512;
 
 export const NO_RECORD = new Uint8Array();
 
-/** Records of any length in numbered slots. The small ones share one buffer, without gaps and in the order of the slots. */
+/** Stores variable-length records in numbered slots. Small records are packed into one buffer, in slot order. */
 export class RecordBlock {
   #packed = NO_RECORD;
-  /** Where each slot ends in `#packed`. An empty slot has no bytes there, and neither has a large record. */
+  /** The end offset of each slot in `#packed`. Empty slots and large records occupy no bytes in that buffer. */
   #ends: number[] = [];
-  /** The large records, by slot. Their bytes never change. Null: the block never had one. */
+  /** The large records, by slot. Their bytes are never modified. The map is created on first use. */
   #large: Map<number, Uint8Array> | null = null;
   #count = 0;
 
-  /** The table uses `generation` to tell whether a view may share this block, which it then copies on write. */
+  /** `ItemTable` uses `generation` for copy-on-write: a block from an earlier generation may be shared with a view. */
   constructor(readonly generation: number) {}
 
   /** How many slots there are, the empty ones included. */
@@ -50,8 +52,8 @@ export class RecordBlock {
   }
 
   /**
-   * Fills a slot, or appends a slot. `NO_RECORD` empties it. `mayKeep`: the bytes never change, so a large record needs
-   * no copy.
+   * Stores a record in an existing slot, or in a new slot at the end. Passing `NO_RECORD` empties the slot. Set
+   * `mayKeep` if the bytes will never be modified, so that a large record need not be copied.
    */
   put(slot: number, record: Uint8Array, mayKeep: boolean): void {
     if (slot === this.slots) this.#ends.push(this.#startOf(slot));
@@ -71,7 +73,7 @@ export class RecordBlock {
     if (large !== undefined) this.#large?.set(to, large);
   }
 
-  /** Removes the slots from this one on, which are empty. */
+  /** Removes `slot` and all later slots. They must be empty. */
   cutAt(slot: number): void {
     this.#ends = this.#ends.slice(0, slot);
   }
@@ -92,7 +94,7 @@ export class RecordBlock {
     if (growth !== 0) {
       const length = this.#startOf(this.slots);
       const needed = Math.max(length, length + growth);
-      // The remaining slots will probably be as large as the filled ones.
+      // Estimate the size of the full block from the average slot so far, to avoid repeated reallocation.
       const expected = Math.min(Math.ceil((needed * BLOCK_SLOTS) / this.slots), 8 * needed);
       if (needed > this.#packed.length) this.#resize(expected, length);
       if (end < length) this.#packed.copyWithin(end + growth, end, length);
@@ -102,7 +104,7 @@ export class RecordBlock {
     this.#packed.set(record, start);
   }
 
-  /** Leaves some spare capacity, because records grow by a byte now and then. */
+  /** Reallocates the buffer, keeping its first `length` bytes. Adds about 3% of spare capacity for growing records. */
   #resize(capacity: number, length: number): void {
     const packed = new Uint8Array(capacity + (capacity >> 5));
     packed.set(this.#packed.subarray(0, length));

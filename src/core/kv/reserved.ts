@@ -12,18 +12,21 @@ export const GUESTS = `${TRANSIENT}guests/`;
 /** The cluster's `GuestKeys`. The first invitation creates them. */
 export const GUEST_KEYS_KEY = `${GUESTS}door`;
 export const INVITATIONS_PREFIX = `${GUESTS}invitations/`;
-/** This prefix plus a name holds the id of the latest invitation with that name, which may have been deleted. */
+/** The key `NAMES_PREFIX + name` holds the id of the latest invitation with that name, even if it has been deleted. */
 export const NAMES_PREFIX = `${GUESTS}names/`;
-/** A random id that a cluster gets when it is restored with invitations. Its successors keep it, and no backup has it. */
+/**
+ * Holds a random id that is assigned when a room is restored from a backup with invitations. Successor rooms inherit
+ * the id, but backups never include it.
+ */
 export const ORIGIN_KEY = `${GUESTS}origin`;
 
-/** The marks of the last leaders (`src/library/worker/copies/marks.ts`). */
+/** The prefix of the keys that hold the marks of recent leaders (`src/library/worker/copies/marks.ts`). */
 export const MARKS = `${TRANSIENT}marks/`;
-/** The members in the browsers of keepers (`src/library/worker/voters/keepers.ts`). */
+/** Lists the members that run in keeper browsers (`src/library/worker/voters/keepers.ts`). */
 export const KEEPERS_KEY = `${TRANSIENT}keepers`;
 /**
- * Lists the rooms that this one succeeded through `startAnew()`. This room sends them its secret, so backups must never
- * include this key.
+ * Lists the earlier rooms that this room replaced through `startAnew()`. A room sends its secret to the rooms in this
+ * list, so backups must never include this key.
  */
 export const ANCESTORS_KEY = `${TRANSIENT}ancestors`;
 /** The version of the app's actions. A tab that has a higher version updates this key automatically. */
@@ -40,7 +43,7 @@ export function isHidden(key: string, from: string): boolean {
 }
 
 /**
- * A condition that is always true. Adding it makes a transaction require `RANGE_VERSION`, from which on a prefix delete
- * skips reserved keys.
+ * A condition that is always true, but requires `RANGE_VERSION`. Transactions that write reserved keys can include it
+ * to fail in older clusters, where an app's prefix delete could remove those keys.
  */
 export const HIDES_KEYS = { op: 'ASSERT_RANGE', key: '', from: '', to: '', count: 0, revision: 0 } as const;

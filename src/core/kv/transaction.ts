@@ -13,7 +13,10 @@ export type Rejection =
       readonly expected: string | null;
       readonly actual: string | null;
     }
-  /** `session`: the intended owner has ended. `room`: the limit of lock requests is reached. `range`: its keys have changed. */
+  /**
+   * A check other than a value comparison failed. `measure` is `session` if the owning session has ended, `room` if
+   * there are too many lock requests, and otherwise the kind of condition that failed.
+   */
   | { readonly applied: false; readonly key: string; readonly measure: Measure; readonly actual: number };
 
 /** The result of a transaction. Either all of it was applied, or a condition failed and only its `ELSE` branch was. */
@@ -25,7 +28,7 @@ export type MachineResult =
 
 const TAGS = { applied: 0, refused: 1, malformed: 2, measured: 3 } as const;
 
-/** The result of almost all transactions. Always the same object, so that nothing is encoded or decoded for it. */
+/** The encoded result of every successful transaction. It is shared, so that callers can cache by identity. */
 const APPLIED = Uint8Array.of(TAGS.applied);
 const APPLIED_RESULT: MachineResult = { applied: true };
 
@@ -46,7 +49,7 @@ export function shortened(result: MachineResult): MachineResult {
   };
 }
 
-/** Never splits a surrogate pair. */
+/** Truncates a string to `EXCERPT_LENGTH`, keeping one more code unit if that would split a surrogate pair. */
 function excerpt(text: string): string {
   const endsInPair = (text.codePointAt(EXCERPT_LENGTH - 1) ?? 0) > 0xffff;
   return text.slice(0, endsInPair ? EXCERPT_LENGTH + 1 : EXCERPT_LENGTH);
@@ -54,7 +57,7 @@ function excerpt(text: string): string {
 
 export function encodeResult(result: MachineResult): Uint8Array {
   if (result.applied) return APPLIED;
-  // A session may keep the result for an hour, so it must not keep a shared buffer alive.
+  // Avoid `encodePooled`: a session may keep the result for an hour, which would keep the whole pooled buffer alive.
   return encoded((writer) => {
     if ('malformed' in result) {
       writer.byte(TAGS.malformed);

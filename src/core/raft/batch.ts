@@ -3,8 +3,8 @@ import { MAX_COMMAND_BYTES } from './log-entry.ts';
 import type { CommandOperation } from './message.ts';
 
 /**
- * A batch is one request with several commands (docs/decisions/writes.md). The leader appends an entry for each, without gaps.
- * The result has the index of the last entry, and its value holds the replies of all.
+ * The maximum number of commands in a batch, which is one request with several commands (docs/decisions/writes.md). The
+ * leader appends them as consecutive entries. The result holds the last entry's index and all the replies.
  */
 
 export const MAX_BATCH_COMMANDS = 4096;
@@ -28,7 +28,7 @@ export function joinReplies(replies: readonly Uint8Array[]): Uint8Array {
   });
 }
 
-/** Reads the result's value for a request with `count` commands. Throws `DecodeError`. */
+/** Splits a result's value into one reply for each of the request's `count` commands. Throws `DecodeError`. */
 export function splitReplies(value: Uint8Array, count: number): Uint8Array[] {
   if (count === 1) return [value];
   const reader = new Reader(value);

@@ -1,9 +1,14 @@
 const POLYNOMIAL = 0xedb88320;
-/** Bytes per loop step, each with its own table. One byte at a time, a large snapshot would take seconds. */
+/**
+ * The number of bytes processed per loop iteration, with one lookup table for each (slicing-by-8). Processing one byte
+ * at a time would take seconds for a large snapshot.
+ */
 const STRIDE = 8;
 const SIZE = 256;
 
-/** At `t * SIZE + byte`: the effect of `byte` on the checksum if `t` more bytes of the step follow it. */
+/**
+ * `TABLES[t * SIZE + byte]` is the contribution of `byte` to the checksum when `t` more bytes follow it in a stride.
+ */
 const TABLES = createTables();
 
 function createTables(): Int32Array {
@@ -21,8 +26,8 @@ function createTables(): Int32Array {
 }
 
 /**
- * CRC-32 as in IEEE 802.3. It detects corruption and mix-ups, not deliberate changes. `before`: the checksum of the
- * bytes in front of these.
+ * Computes the CRC-32 of IEEE 802.3, which detects accidental corruption but not tampering. To compute a checksum
+ * incrementally, pass the checksum of the preceding bytes as `before`.
  */
 export function crc32(bytes: Uint8Array, before = 0): number {
   let value = ~before;
@@ -55,7 +60,7 @@ export function joinedChecksum(before: number, after: number, length: number): n
   return (product(shift, before) ^ after) >>> 0;
 }
 
-/** The product of two polynomials, modulo that of the checksum. The highest bit is the coefficient of x^0. */
+/** Multiplies two polynomials modulo the CRC polynomial. The highest bit is the coefficient of x^0. */
 function product(a: number, b: number): number {
   let result = 0;
   for (let bit = 31, rest = b; bit >= 0; bit -= 1) {

@@ -39,8 +39,8 @@ export function hearObserver(raft: Raft, id: MemberId, index: number): void {
 }
 
 /**
- * Returns whether the message was an observer's response to this server. Only a response that reports progress makes
- * this server send more. Otherwise each copy of a response would lead to further messages, without end.
+ * Handles a response from one of this server's observers, and returns false for any other message. More data is sent
+ * only if the response reports progress. Otherwise every duplicated response would start an endless exchange.
  */
 export function hearChild(raft: Raft, message: RaftMessage): boolean {
   if (message.type !== 'appendResponse' && message.type !== 'snapshotResponse') return false;
@@ -94,8 +94,8 @@ function adopt(raft: Raft, id: MemberId): Child | null {
 }
 
 /**
- * Whether to ask the leader to make this observer a member. Each parent proposes one observer at a time. It does so rarely,
- * unless it expects a free place.
+ * Whether a join request from `id` should go on to the leader. Observers poll with join requests, so a parent passes on
+ * only those of its first responsive observer, and rate-limits them unless the cluster is likely to admit a member.
  */
 export function mayPropose(raft: Raft, id: MemberId): boolean {
   const { children } = raft.observers;
@@ -119,7 +119,7 @@ function expectsPlace(raft: Raft): boolean {
   return !isFull(raft) || (isVoter(configuration, raft.id) && configuration.members.some(isAbsent));
 }
 
-/** Whether the observer has been silent for so long that it has another parent by now. */
+/** Whether the observer has been silent for so long that it must have given up on this parent. */
 function isSilent(raft: Raft, { heardAtTick }: Child): boolean {
   const { ticks } = raft;
   const { timeoutRange } = raft.election;
@@ -135,7 +135,7 @@ export function forgetSilent(raft: Raft): void {
     if (child.transfer !== null && isSilent(raft, child)) raft.observers.children.delete(id);
 }
 
-/** Whether the next tick may have an effect on an observer. */
+/** Whether any observer is receiving a snapshot or waiting for delayed entries, so that ticks must not be deferred. */
 export function haveChildrenToWait(raft: Raft): boolean {
   const last = lastIndexFor(raft);
   return [...raft.observers.children.values()].some(
@@ -143,7 +143,7 @@ export function haveChildrenToWait(raft: Raft): boolean {
   );
 }
 
-/** Whether this server is a member, or is an observer with few enough ancestors. */
+/** Whether this server can be a parent: it is a member, or an observer that is not too deep in the tree. */
 function isSupplied(raft: Raft): boolean {
   if (raft.observers.parent === null) return ownKind(raft) !== null;
   return routeOf(raft).ancestors.length <= MAX_ANCESTORS;

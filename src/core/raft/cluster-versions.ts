@@ -45,13 +45,13 @@ export function storedVersion({
 }
 
 /**
- * The cluster version to which the leader can upgrade at tick `at`, which may lie ahead. Null: no upgrade is possible.
- * Members that are gone do not count, because some never come back.
+ * Returns the cluster version to which the leader can upgrade at tick `at`, which may be in the future, or null if no
+ * upgrade is possible. Members that have long been silent are ignored, because some never return.
  */
 export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks): number | null {
   const { options, log } = raft;
   const current = versionInForce(raft);
-  // Without an entry of its own term, the leader may not know yet of an earlier upgrade.
+  // Wait until this leader has committed an entry of its own term, which also commits any earlier upgrade in its log.
   if (options.level <= current || log.termAt(raft.commitIndex) !== raft.term) return null;
   // Append nothing during a leadership transfer: the target could lose its election if it lacked the new entry.
   if (isTransferring(raft)) return null;
@@ -64,7 +64,10 @@ export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks)
   return next > current ? next : null;
 }
 
-/** The highest cluster version that a member reads. A member that has not announced one may be of release 0.0.1. */
+/**
+ * Returns the highest cluster version that a member supports. If it has not announced one, it may be running release
+ * 0.0.1, so the first version is assumed.
+ */
 export function versionOf(raft: Raft, id: MemberId): number {
   return raft.versions.ofMembers.get(id) ?? FIRST_CLUSTER_VERSION;
 }
@@ -108,8 +111,9 @@ export function handleMemberVersion(raft: Raft, input: Extract<Input, { type: 'l
 }
 
 /**
- * Whether a joiner must be refused because its version is too low or not yet announced. If it is too low, the leader
- * tells the joiner. An observer needs no announcement if its log, which ends at `after`, includes the latest upgrade.
+ * Whether a joiner must be refused because its version is too low or not yet announced. If it is too low, this also
+ * notifies the joiner. `after` is an observer's commit index. If that index includes the latest upgrade, the observer
+ * has shown that it supports the version, so it is not refused.
  */
 export function keepsOut(raft: Raft, joiner: MemberId, after = 0): boolean {
   const clusterVersion = versionInForce(raft);

@@ -5,7 +5,7 @@ import type { ConfigurationChange } from './message.ts';
 
 export const EMPTY_CONFIGURATION: Configuration = { members: [], outgoing: null, namesAssigned: 0 };
 
-/** Looks in the new configuration first and, while joint, then in the old one. */
+/** Finds a member by id. In a joint configuration, the new members are searched before the outgoing ones. */
 export function findMember({ members, outgoing }: Configuration, id: MemberId): Member | null {
   for (const member of members) if (member.id === id) return member;
   for (const member of outgoing ?? []) if (member.id === id) return member;
@@ -36,7 +36,7 @@ export function electorates(configuration: Configuration): readonly (readonly Me
   return found;
 }
 
-/** The voters; while joint, those of the new configuration. */
+/** Returns the voters' ids. For a joint configuration, returns only those of the new configuration. */
 export function voters(configuration: Configuration): readonly MemberId[] {
   return electorates(configuration)[0] ?? [];
 }
@@ -103,8 +103,9 @@ export function firstConfiguration(id: MemberId, configuredNames: readonly strin
 type Changed = { readonly ok: true; readonly configuration: Configuration } | { ok: false; reason: string };
 
 /**
- * The configuration to append for `changes`, which take effect together. It is plain if at most one voter comes or
- * goes, because then any two majorities overlap (dissertation §4.1). Otherwise it is joint (§4.3).
+ * Returns the configuration that results from applying all `changes` at once. If more than one voter is added or
+ * removed, the result is a joint configuration (dissertation §4.3). Smaller changes need none, because every old
+ * majority overlaps every new one (§4.1).
  */
 export function applyChanges(
   current: Configuration,

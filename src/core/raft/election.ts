@@ -37,8 +37,9 @@ export function tick(raft: Raft): void {
 }
 
 /**
- * Clears the leader of a non-member once that leader is silent. A joiner has no election timer to do this, and a room
- * offers recovery only to a tab without a leader. Observers are exempt, because they time out their parent instead.
+ * On a non-member, resets `leader` to null once the leader has been silent for an election timeout. Non-members have no
+ * election timer to do this, and a room offers recovery only to a tab that knows no leader. Observers are skipped,
+ * because `tickObserver` handles their timeout.
  */
 function forgetSilentLeader(raft: Raft): void {
   if (raft.options.driverPlacesVotes !== true || raft.observers.parent !== null) return;
@@ -104,7 +105,7 @@ function preCampaign(raft: Raft): void {
   }
 }
 
-/** §5.2. `countOwnVote` counts this server's own vote once it is durable. */
+/** Starts an election in a new term (§5.2). `countOwnVote` counts this server's own vote later, once it is durable. */
 function campaign(raft: Raft, force: boolean): void {
   raft.term += 1;
   raft.votedFor = raft.id;
@@ -120,8 +121,8 @@ function campaign(raft: Raft, force: boolean): void {
 }
 
 /**
- * Campaigns even if there is a leader, because the user or the leader asked for it (dissertation §3.10). A server that
- * may not lead records its rejection in the trace.
+ * Starts an election even if there is a leader, at the request of the user or the leader (dissertation §3.10). A server
+ * that is not a voter only records in the trace that it refused.
  */
 export function forceCampaign(raft: Raft): void {
   if (raft.leadership !== null) return;
@@ -160,8 +161,8 @@ function countVote(raft: Raft, voter: MemberId, granted: boolean): void {
 const TURN_HEARTBEATS = 2;
 
 /**
- * On a slow network, each voter's turn is the shortest election timeout divided by this number. That timeout is eight
- * round trips, so a turn lasts longer than one.
+ * On a slow network, the delay between two voters' early campaigns is the minimum election timeout divided by this
+ * number. That timeout is eight round trips, so the delay is longer than one round trip.
  */
 const TURNS_PER_TIMEOUT = 5;
 
@@ -203,8 +204,8 @@ function campaignEarly(raft: Raft): void {
 }
 
 /**
- * Reschedules this server's early campaign after another server has requested a pre-vote. If that server can win, this
- * one waits for another turn. Otherwise it may campaign at the next tick.
+ * Reschedules this server's early campaign after a rival has requested a pre-vote. If the rival can win, this server
+ * waits `turnTicks` to let it finish. Otherwise this server may campaign at the next tick.
  */
 function passTurn(raft: Raft, canWin: boolean): void {
   if (raft.election.early === null) return;
@@ -241,8 +242,9 @@ export function handlePreVoteRequest(raft: Raft, message: PreVoteRequest): void 
 }
 
 /**
- * Two servers whose pre-vote requests cross would both campaign, and split the vote. So one gives up: the one with the
- * older log, or else with the higher id. Its timer keeps running, because the rival may fail (docs/decisions/slow-networks.md).
+ * Prevents a split vote when two servers request pre-votes at the same time. The server with the less up-to-date log
+ * withdraws or, if the logs are equal, the one with the higher id. Its election timer keeps running, in case the rival
+ * fails (docs/decisions/slow-networks.md).
  */
 function yieldToRival(raft: Raft, rival: PreVoteRequest): void {
   if (raft.options.yieldsToRival !== true || raft.role !== 'preCandidate') return;

@@ -120,8 +120,8 @@ function writePayload(writer: Writer, payload: Payload): void {
 }
 
 /**
- * Treats an entry of unknown kind as an upgrade beyond this release. Its length is unknown, so everything after it
- * stays unread.
+ * Reads an entry's payload. An unknown kind is returned as an upgrade to a cluster version that this release does not
+ * support. The length of such a payload is unknown, so the rest of the input is skipped.
  */
 function readPayload(reader: Reader): Payload {
   const tag = reader.byte();
@@ -143,16 +143,16 @@ function readPayload(reader: Reader): Payload {
   }
 }
 
-/** A run of entries and its encoded bytes, which may be part of a larger buffer. */
+/** A run (a sequence of consecutive entries) and its encoded bytes, which may be a view of a larger buffer. */
 interface EncodedRun {
   readonly entries: readonly LogEntry[];
   readonly bytes: Uint8Array;
 }
 
 /**
- * The run that was encoded or decoded last. The same bytes are soon needed again: a leader stores a run and sends it to
- * each follower, and a follower stores the run that it received. Entries are immutable, so the cache compares them by
- * identity. It must compare every entry, because a link may substitute individual ones (`transport/preloads.ts`).
+ * Caches the run that was last encoded or decoded, because its bytes are soon needed again: a leader both stores and
+ * sends a run, and a follower stores the run that it received. Entries are immutable, so they are compared by identity.
+ * All of them must be compared, because a peer link may replace individual entries (`transport/preloads.ts`).
  */
 let newest: EncodedRun | null = null;
 
@@ -187,7 +187,7 @@ function writeRun(writer: Writer, entries: readonly LogEntry[]): void {
   }
 }
 
-/** The entry has a kind that this release does not know. A run ends with the first such entry. */
+/** Whether the payload has a kind that this release does not know. `readEntries` stops after the first such entry. */
 export function isUnknown(payload: Payload | undefined): boolean {
   return payload?.kind === 'level' && payload.level === UNKNOWN_CLUSTER_VERSION;
 }
@@ -212,7 +212,7 @@ export function readEntries(reader: Reader): LogEntry[] {
   return entries;
 }
 
-/** Encodes entries into a new buffer of the exact size. Given a view, a store would copy its whole buffer. */
+/** Encodes entries into a new buffer of the exact size, because storing a view would copy its whole backing buffer. */
 export function encodeEntries(entries: readonly LogEntry[]): Uint8Array<ArrayBuffer> {
   return encoded((writer) => writeEntries(writer, entries));
 }

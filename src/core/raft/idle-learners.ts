@@ -10,9 +10,12 @@ import type { Raft } from './state.ts';
  * leader sends them new entries in batches.
  */
 
-/** The longest time that the leader delays entries for an idle learner. The first after a pause is not delayed. */
+/**
+ * The maximum time for which the leader delays entries for an idle learner. If the learner has been sent none for this
+ * long, the next entry is sent immediately.
+ */
 export const HELD_BACK_MS = 500;
-/** With more entries than this, the leader sends them without delay. */
+/** If more than this many entries are waiting for an idle learner, the leader sends them immediately. */
 const MAX_HELD_BACK = 100;
 /** A learner counts as active for this long after it has forwarded a write or a read. */
 const USED_MS = 1000;
@@ -39,7 +42,7 @@ export function isHeldBack(
   if (waiting === 0 || waiting > (isDiskShort ? 0 : mostHeldBack(options))) return false;
   const isUsed = progress.askedAtTick !== null && ticks - progress.askedAtTick < USED_MS / options.tickMs;
   if (isUsed) return false;
-  // Each learner has a tick of its own, so that they do not all write to their disks at once.
+  // Stagger the learners across the ticks of the period, so that they do not all write to disk at once.
   const period = Math.max(1, Math.round(HELD_BACK_MS / options.tickMs));
   const waited = ticks - progress.suppliedAtTick;
   return waited < period && (waited === 0 || ticks % period !== place % period);

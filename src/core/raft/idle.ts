@@ -24,7 +24,7 @@ export function heartbeatTicks(raft: Raft, leadership: Leadership): number {
  */
 export function uneventfulTicks(raft: Raft): number {
   const { requests, reads, transfer, leadership } = raft;
-  // A batch of reads can outlive its requests, which time out. A later tick removes it.
+  // Check `reads.inFlight` separately: a read batch can remain after its requests time out, and needs ticks to expire.
   if (requests.size > 0 || reads.inFlight !== null || transfer !== null) return 0;
   if (haveChildrenToWait(raft)) return 0;
   if (raft.observers.parent !== null)
@@ -49,9 +49,9 @@ function ticksToAsk(raft: Raft, parent: Parent): number {
 }
 
 /**
- * Whether the leader has nothing to do now and, if no message comes, `ahead` ticks from now. Then every member that is
- * not away has the whole log, was sent the commit index and was heard from recently. No read round is in flight, and no
- * change of the configuration is due.
+ * Whether the leader is idle, and will stay idle for `ahead` ticks unless a message arrives. Idle means that no read
+ * round, upgrade or configuration change is pending, and that every member that is not away has the whole log, has been
+ * sent the commit index and has responded recently.
  */
 function isIdle(raft: Raft, leadership: Leadership, ahead: number): boolean {
   const { index, configuration } = configurationInForce(raft);
@@ -67,14 +67,15 @@ function isIdle(raft: Raft, leadership: Leadership, ahead: number): boolean {
     const hasAll = matchIndex === raft.log.lastIndex && commitIndexSent >= raft.commitIndex;
     return hasAll && heardAtTick >= oldestTick - learnerQuietTicks(raft, configuration, id);
   });
-  // A busy leader returns here, and skips the costlier checks.
+  // Test `areIdle` first, so that a busy leader skips the more expensive checks.
   if (!areIdle || nextVersion(raft, leadership, raft.ticks + ahead) !== null) return false;
   return !isChangeDue(raft, leadership, ahead);
 }
 
 /**
- * Whether a configuration change is due within `ahead` ticks. Checking the first and last tick is enough: a change that
- * needs responsive learners is due at the first if at all, and one that waits for a timeout is due at the last.
+ * Whether a configuration change is due within `ahead` ticks. Only the first and last tick are checked. Without
+ * messages, the members' silence only grows, so a change that needs a responsive learner would be due at the first
+ * tick, and a change caused by a timeout would be due at the last.
  */
 function isChangeDue(raft: Raft, leadership: Leadership, ahead: number): boolean {
   return [1, ahead].some((later) => dueChanges(raft, leadership, raft.ticks + later).length > 0);

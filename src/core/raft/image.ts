@@ -7,8 +7,8 @@ import type { Leadership, Raft } from './state.ts';
 type Fields = Record<string, unknown>;
 
 /**
- * The whole state of a `Raft` between two steps, as plain data. What `step` changes is copied, the rest is shared.
- * Recordings contain images, so the names of an image's fields never change.
+ * The whole state of a `Raft` between two steps, as plain data. Mutable state is copied, and immutable data is shared.
+ * Saved recordings contain images, so an image's field names must never change.
  */
 export type RaftImage = Readonly<Fields> & { readonly log: ReturnType<RaftLog['image']> };
 
@@ -56,7 +56,7 @@ const PATHS = [
   ['removeFrom', 'unwritten.removeFrom'],
 ] as const;
 
-/** The objects that group the fields of a `Raft`. An image has none of them. */
+/** The properties of a `Raft` that only group other fields. In an image, those fields are at the top level. */
 const GROUPS = [
   'versions',
   'observers',
@@ -117,7 +117,7 @@ export function raftOf({ log, ...rest }: RaftImage, rules: Rules): Raft {
   };
 }
 
-/** Moves a field to another path, unless it is absent. A path has one name or two. */
+/** Moves a field, if it exists, from one path to another. A path has the form `name` or `group.name`. */
 function move(root: Fields, from: string, to: string): void {
   const [source, oldName] = placeOf(root, from);
   const [target, newName] = placeOf(root, to);

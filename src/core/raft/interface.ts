@@ -12,17 +12,20 @@ export type Input =
   /** The tab woke from sleep. The leader may still be alive, so the election timer restarts. */
   | { readonly type: 'woke' }
   /**
-   * The room was quiescent, so this server got no ticks (`quiescence.ts`). A leader counts `ms` from the round's start,
-   * and a follower from its last response. `complete`: all members have responded to the leader's round, and quiescence
-   * continues. `unanswered`: the next round is overdue.
+   * Reports that `ms` milliseconds passed without ticks because the room was quiescent (`quiescence.ts`). A leader
+   * measures from the start of the ping round, and a follower from its last response to a ping. The outcome is one of:
+   *
+   * - `complete`: all members have answered the leader's ping, and the room stays quiescent.
+   * - `unanswered`: the next ping round is overdue.
+   * - `woken`: quiescence has ended for another reason.
    */
   | { readonly type: 'rested'; readonly ms: number; readonly outcome: 'complete' | 'unanswered' | 'woken' }
   | { readonly type: 'message'; readonly message: RaftMessage }
   /** The `persist` effect with this sequence number, and all earlier ones, are durable. */
   | { readonly type: 'persisted'; readonly sequence: number }
   /**
-   * The state machine has applied all entries up to `index`. `answers` are its responses to the `wanted` entries.
-   * `stateBytes` is the size of its state now. Absent: as before.
+   * The state machine has applied all entries up to `index`. `answers` holds its responses to the entries that the
+   * `apply` effect listed as `wanted`. `stateBytes` is the new size of its state; if omitted, the size is unchanged.
    */
   | {
       readonly type: 'applied';
@@ -30,13 +33,13 @@ export type Input =
       readonly answers: readonly CommandResponse[];
       readonly stateBytes?: number;
     }
-  /** The disk of this server or another member has hardly any space left, or all have enough again. */
+  /** Reports a change in free disk space. `isShort` is true while the disk of any member is nearly full. */
   | { readonly type: 'disk'; readonly isShort: boolean }
   /** The state machine's snapshot at `index`, which a `snapshot` effect asked for. */
   | { readonly type: 'snapshotTaken'; readonly index: number; readonly data: Uint8Array }
   /**
-   * Like `snapshotTaken`, but the storage already has the data, in chunks. The snapshot replaces the stored snapshot
-   * with the `persist` effect that names it.
+   * Like `snapshotTaken`, but the data has already been written to storage in chunks. The previous snapshot stays in
+   * effect until a `persist` effect refers to the new one.
    */
   | {
       readonly type: 'snapshotStaged';
@@ -62,33 +65,40 @@ export type Input =
       readonly operation: Operation;
       readonly reportsLoss?: true;
     }
-  /** The client's deadline has passed. The core replies with `failed` if that is certain, or else `unknown`. */
+  /**
+   * The client's deadline has passed. The core replies with `failed` if the operation certainly cannot take effect, and
+   * with `unknown` otherwise.
+   */
   | { readonly type: 'expire'; readonly request: RequestId }
   /** Start an election, even if there is a leader. */
   | { readonly type: 'campaign' }
   /**
-   * A hint to start an election before the timeout: `member` has left, or (null) a voter has just come back. It has no
-   * effect on a server that follows another leader. A wrong hint costs at most an election.
+   * A hint to start an election without waiting for the timeout. `member` is the server that has left, or null if the
+   * reason is that a voter has returned. A server that follows a leader other than `member` ignores the hint. At worst,
+   * a wrong hint causes an unnecessary election.
    */
   | { readonly type: 'hurry'; readonly member: MemberId | null }
   /** This server's disk cannot be trusted, so from now on the server behaves as if it had been removed. */
   | { readonly type: 'withdraw' }
-  /** This server applied the given entry before it restarted. The commit index on its disk may be lower. */
+  /**
+   * Reports that this server applied the given entry before it restarted, so the entry is committed. This lets the core
+   * advance its commit index, whose stored value may be out of date.
+   */
   | { readonly type: 'committed'; readonly index: number; readonly term: number }
   /** A hint to the leader to send `member` the committed entries now, because a client there is waiting for them. */
   | { readonly type: 'supply'; readonly member: MemberId }
   /** Messages to `member` are still on their way over a reliable link, so they must not be resent yet. */
   | { readonly type: 'delivering'; readonly member: MemberId }
-  /** The longest typical round trip to a voter. The election timeouts follow it. */
+  /** Reports the typical round-trip time to the slowest voter. The core adapts its election timeouts to it. */
   | { readonly type: 'roundTrip'; readonly ms: number }
   /**
-   * The servers to which a link is open. They matter only for joining, for how soon a member hears from its leader,
-   * and for how soon it repeats a request.
+   * Lists the servers to which a peer link is open. Safety does not depend on this list. The core uses it for joining,
+   * and to send heartbeats and retries as soon as a link opens.
    */
   | { readonly type: 'links'; readonly linked: readonly MemberId[] }
   /**
-   * `member` has announced that it reads cluster versions up to `level`. `observers`: whether it supplies observers.
-   * Absent: its release does not know observers.
+   * `member` has announced that it supports cluster versions up to `level`. `observers` is true if it can act as an
+   * observer's parent, and is omitted if its release predates observers.
    */
   | {
       readonly type: 'level';
@@ -106,8 +116,8 @@ export interface CommandResponse {
 }
 
 /**
- * An action that the core asks its driver to perform. The driver carries out the effects of a turn in order, each under
- * the condition in its own comment.
+ * An action that the core asks its driver to perform. The driver carries out a turn's effects in order. The comment on
+ * each variant states what the driver must wait for, if anything.
  */
 export type Effect =
   /**
@@ -125,7 +135,7 @@ export type Effect =
       readonly snapshot: HeldSnapshot | null;
       /** True if the stored log is complete without this snapshot, so the storage may skip it on a full disk. */
       readonly isSnapshotOptional?: true;
-      /** Older snapshots that members are still getting. The storage keeps their chunks. Absent: none. */
+      /** The indexes of snapshots that are still being sent to other servers. Storage must keep their chunks. */
       readonly inTransfer?: readonly number[];
       /** Entries up to and including this one may be deleted. */
       readonly compactTo: number | null;
@@ -139,8 +149,8 @@ export type Effect =
    */
   | { readonly type: 'send'; readonly message: RaftMessage; readonly awaits: number }
   /**
-   * Like `send`, with a chunk of `bytes` from the stored snapshot, at the message's offset. The storage may be slow,
-   * because the network may delay any message.
+   * Like `send`, but first read `bytes` bytes of the stored snapshot at the message's offset, and attach them as
+   * `part`. A slow read is safe, because Raft tolerates delayed messages.
    */
   | {
       readonly type: 'sendPart';
@@ -208,36 +218,36 @@ export interface RaftOptions {
   readonly tickMs: number;
   readonly heartbeatTicks: number;
   /**
-   * Ticks between two heartbeats of an idle leader. It must be less than half of the shortest election timeout. Absent:
-   * see `pace.ts`.
+   * The heartbeat interval of an idle leader. It must be less than half of the minimum election timeout. The default is
+   * computed in `pace.ts`.
    */
   readonly idleHeartbeatTicks?: number;
   /** Ticks between two join requests of a server outside the configuration. */
   readonly joinTicks: number;
-  /** Bytes of the entries in one append. A single larger entry is still sent. */
+  /** The maximum total size of the entries in one append. An entry that exceeds the limit is sent on its own. */
   readonly maxAppendBytes: number;
   /** The limit of appends in flight to one member. */
   readonly maxInflightAppends: number;
-  /** Bytes of the appends in flight to one member. The last append may exceed the limit. */
+  /** The leader stops sending appends to a member once at least this many bytes are unacknowledged. */
   readonly maxInflightBytes: number;
   /** The server takes a snapshot after this many entries or after `snapshotBytes`, whichever comes first. */
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
   /**
-   * A larger snapshot is kept only in the storage, in chunks of about this size. Absent: the storage has no chunks, so
-   * all snapshots stay in memory.
+   * Snapshots larger than this are kept only in storage, in chunks of about this size. If this is omitted, because the
+   * storage does not support chunks, all snapshots stay in memory.
    */
   readonly chunkBytes?: number;
   /**
-   * If set, applied entries are packed into bytes as soon as this many have accumulated. By default, the newest several
-   * thousand stay unpacked.
+   * If set, applied entries are packed (encoded as bytes, to save memory) as soon as this many have accumulated. By
+   * default, the newest several thousand entries are not packed.
    */
   readonly runEntries?: number;
   /** How many entries covered by a snapshot stay in the log, for followers that lag a little. */
   readonly retainedEntries: number;
   /** The cluster rejects commands that would make the state larger than this. */
   readonly maxStateBytes: number;
-  /** Client operations in flight on one node. The node rejects more as `overloaded`. */
+  /** The maximum number of pending client operations on one node. Additional ones are rejected as `overloaded`. */
   readonly maxPendingRequests: number;
   /** The leader promotes caught-up learners while there are fewer voters than this (docs/decisions/membership.md). */
   readonly targetVoters: number;
@@ -246,34 +256,43 @@ export interface RaftOptions {
    * (`library/worker/voters/placement.ts`).
    */
   readonly driverPlacesVotes?: true;
-  /** A follower learns from the response to its command that the entry is committed (docs/decisions/commits.md). */
+  /**
+   * If set, a follower advances its commit index when the leader reports that a forwarded command has succeeded
+   * (docs/decisions/commits.md).
+   */
   readonly commitsOnResponses?: true;
-  /** A leader lets a follower commit the commands that it has forwarded (`offers.ts`). */
+  /** If set, the leader sends a follower commit offers for the commands that the follower forwarded (`offers.ts`). */
   readonly offersCommit?: true;
   /** Voters also get commit offers for other members' commands, and use them to complete reads sooner. */
   readonly offersToAll?: true;
-  /** Members that cannot form a two-server quorum with the leader get commit offers for already committed entries. */
+  /**
+   * If set, the leader also uses commit offers to announce entries that are already committed. This helps members that
+   * get no ordinary offers, because they and the leader alone are not a quorum.
+   */
   readonly offersCommitted?: true;
   /** Of two servers that ask for pre-votes at the same time, only one campaigns (docs/decisions/slow-networks.md). */
   readonly yieldsToRival?: true;
-  /** A server repeats its commands and reads as soon as a link to their leader opens. Earlier releases wait for a timeout. */
+  /**
+   * If set, a server resends its pending commands and reads as soon as a link to their recipient opens. Otherwise it
+   * waits for a timeout, as earlier releases do.
+   */
   readonly repeatsOnNewLink?: true;
   /**
    * A newcomer sends its first commands immediately after its join request. This saves a round trip if the receiver is
    * the leader.
    */
   readonly forwardsWithJoin?: true;
-  /** A leader's snapshot spares the entries that a member in a slow transfer still needs. */
+  /** If set, a leader does not compact entries that a member on a slow link still needs, up to a size limit. */
   readonly retainsForTransfers?: true;
-  /** A caught-up learner replaces a voter that has been silent for longer than this. Null: never. */
+  /** A voter that is silent for longer than this is replaced by a caught-up learner. Null disables replacement. */
   readonly replaceVoterTicks: number | null;
-  /** The leader removes a learner that has been silent for longer than this. Null: never. */
+  /** The leader removes a learner that has been silent for longer than this. Null disables removal. */
   readonly removeLearnerTicks: number | null;
-  /** The highest cluster version that this server reads (`core/common/cluster-version.ts`). */
+  /** The highest cluster version that this server supports (`core/common/cluster-version.ts`). */
   readonly level: number;
   /** The display names of the first members. */
   readonly memberNames: readonly string[];
-  /** Lower limits for tests: the members of a cluster, and the observers that a server supplies. */
+  /** Tests can lower the member limit with `maxMembers`, and the limit of observers per parent with `maxChildren`. */
   readonly maxMembers?: number;
   readonly maxChildren?: number;
 }
@@ -283,8 +302,8 @@ export interface InitialState {
   readonly hardState: HardState | null;
   /** The stored snapshot. If its `data` is null, the state machine has already loaded it. */
   readonly snapshot: HeldSnapshot | null;
-  /** The cluster version of a snapshot without data. Absent: the first. */
+  /** The snapshot's cluster version, used when `snapshot.data` is null. Defaults to the first version. */
   readonly snapshotVersion?: number;
-  /** Contiguous. The first entry follows directly on the snapshot, or is covered by it. */
+  /** The stored log, without gaps. It either starts directly after the snapshot or overlaps with it. */
   readonly entries: readonly LogEntry[];
 }

@@ -2,15 +2,15 @@ import type { MemberId } from '../common/ids.ts';
 import { isVoter } from './configuration.ts';
 import type { Configuration } from './log-entry.ts';
 
-/** With at most this many learners, they get entries and heartbeats as promptly as voters do. */
+/** Up to this number of learners, the leader sends them entries and heartbeats as promptly as it does to voters. */
 const FEW_LEARNERS = 2;
 
 /** Caches each learner's position among the learners of a configuration. Configurations are immutable. */
 const places = new WeakMap<Configuration, ReadonlyMap<MemberId, number>>();
 
 /**
- * The position of a learner in a configuration with many learners. Null: it is a voter, or there are only a few
- * learners.
+ * Returns a learner's index among the configuration's learners, which is used to stagger the messages to them. Returns
+ * null if `id` is not a learner, or if there are at most `FEW_LEARNERS` learners.
  */
 export function learnerPosition(configuration: Configuration, id: MemberId): number | null {
   const { members } = configuration;

@@ -16,8 +16,8 @@ export const MAX_ANCESTORS = 4;
  */
 export const MAX_STATE_BYTES = 768 * 1024 * 1024;
 /**
- * The largest snapshot that a server accepts from another one. Its own snapshot has no limit: the server must be able
- * to load it.
+ * The largest snapshot that a server accepts from another server. The limit does not apply to a server's own snapshots,
+ * which it must always be able to load.
  */
 export const MAX_SNAPSHOT_BYTES = 2 * 1024 * 1024 * 1024;
 
@@ -34,7 +34,7 @@ export interface Member {
  */
 export interface Configuration {
   readonly members: readonly Member[];
-  /** While joint (C_old,new, dissertation §4.3): all members of the old configuration. Null otherwise. */
+  /** In a joint configuration (C_old,new, dissertation §4.3), all members of the old configuration. Otherwise null. */
   readonly outgoing: readonly Member[] | null;
   readonly namesAssigned: number;
 }

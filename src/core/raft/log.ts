@@ -2,9 +2,9 @@ import { assert, broken } from '../common/assert.ts';
 import type { LogEntry } from './log-entry.ts';
 import { PackedEntries } from './packed-entries.ts';
 
-/** Approximate size of an entry in a message, besides its command. Batch limits count it. */
+/** The approximate encoded size of an entry, excluding its command. It counts towards message size limits. */
 const ENTRY_OVERHEAD_BYTES = 24;
-/** This many entries are packed together. Reading one of them decodes all. */
+/** The number of entries that are packed into one byte array. Reading any one of them decodes the whole array. */
 const RUN_ENTRIES = 2048;
 
 export function entryBytes({ payload }: LogEntry, lengthOf = lengthAsStored): number {
@@ -24,7 +24,10 @@ function lengthAsStored(command: Uint8Array): number {
 /** The position before the first entry in memory. Index 0 with term 0 precedes the first entry ever (§5.3). */
 export interface LogBase {
   readonly index: number;
-  /** Null: the term is no longer known, so the leader cannot ask a follower whether it has this entry. */
+  /**
+   * The term at `index`, or null if it is no longer known. Without it, a leader cannot use `index` as the `prevIndex`
+   * of an append.
+   */
   readonly term: number | null;
 }
 
@@ -39,9 +42,12 @@ export class RaftLog {
   #packedTo: number;
   /** The entries after `#packedTo`. */
   #entries: LogEntry[];
-  /** For each of `#entries`, the uncompressed size of all entries up to it since this object was created. */
+  /**
+   * Running totals of the log's uncompressed size: `#ends[i]` includes `#entries[i]` and all earlier entries.
+   * Compaction does not reset the totals, so only their differences are meaningful.
+   */
   #ends: number[] = [];
-  /** The cumulative size, as in `#ends`, at the base. `#packedEnd` is the cumulative size at `#packedTo`. */
+  /** The running total of entry sizes (see `#ends`) at the base. `#packedEnd` is the total at `#packedTo`. */
   #baseEnd = 0;
   #packedEnd = 0;
   #base: LogBase;
@@ -68,7 +74,7 @@ export class RaftLog {
     return { entries: this.range(0, this.lastIndex), base: this.#base };
   }
 
-  /** An equal log that shares the entries, and decodes none. */
+  /** Returns a copy of this log. The entries are shared, so packed ones need not be decoded. */
   copy(): RaftLog {
     const copy = new RaftLog([], this.#base, this.uncompressedLength);
     copy.#packed = this.#packed.copy();
@@ -80,7 +86,10 @@ export class RaftLog {
     return copy;
   }
 
-  /** Packs the oldest entries into bytes: at most `maxRuns` whole runs, up to `index`, which is committed. */
+  /**
+   * Saves memory by encoding the oldest entries as bytes, in complete runs of `runEntries`. Packs at most `maxRuns`
+   * runs, and no entry after `index`, which must be committed.
+   */
   pack(index: number, maxRuns: number, runEntries = RUN_ENTRIES): void {
     const runs = Math.floor((Math.min(index, this.lastIndex) - this.#packedTo) / runEntries);
     const count = Math.min(runs, maxRuns) * runEntries;
@@ -110,7 +119,7 @@ export class RaftLog {
     return end ?? this.#baseEnd;
   }
 
-  /** The index of the oldest entry in memory. Without one, the index of the next entry. */
+  /** The index of the oldest entry in memory or, if the log is empty, of the next entry to be appended. */
   get firstIndex(): number {
     return this.#base.index + 1;
   }
@@ -160,7 +169,7 @@ export class RaftLog {
     return older.concat(newer);
   }
 
-  /** As many entries from `from` on as fit into `maxBytes`, but at least one if there is one. */
+  /** Returns as many entries as fit into `maxBytes`, starting at `from`. The first is included even if it is larger. */
   batch(from: number, maxBytes: number): LogEntry[] {
     assert(from >= this.firstIndex, 'entries to send are not compacted');
     const entries: LogEntry[] = [];
@@ -216,8 +225,8 @@ export class RaftLog {
   }
 
   /**
-   * The newest index, at most `index`, whose term is at most `term`. This log and one with an entry (`index`, `term`)
-   * cannot agree after it, because terms never decrease along a log (§5.3).
+   * Returns the highest index at which this log could match another log that has the entry (`index`, `term`). Terms
+   * never decrease along a log, so this searches back from `index` for an entry whose term is at most `term` (§5.3).
    */
   lastPossibleAgreement(index: number, term: number): number {
     let candidate = Math.min(index, this.lastIndex);

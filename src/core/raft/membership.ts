@@ -65,7 +65,7 @@ function mayChange(raft: Raft): boolean {
   );
 }
 
-/** Once a tick, the leader does the next step that is due: it leaves a joint configuration, or begins a change. */
+/** Leaves a joint configuration, or starts an automatic change if one is due. The leader calls this on every tick. */
 export function maintainConfiguration(raft: Raft, leadership: Leadership): void {
   // Append nothing during a leadership transfer: the target could lose its election if it lacked the new entry.
   if (!mayChange(raft) || isTransferring(raft)) return;
@@ -92,7 +92,7 @@ export function handleLinks(raft: Raft, linked: readonly MemberId[], reached: re
   } else if (wantsToJoin(raft)) askToJoin(raft, reached);
 }
 
-/** The member may be back, so it gets the next heartbeat even if it is considered away. */
+/** Resets a member's heartbeat rate limit. Called when a member that was away may have returned. */
 function callAgain({ progress }: Leadership, id: MemberId): void {
   const known = progress.get(id);
   if (known !== undefined) known.calledAtTick = 0;
@@ -106,8 +106,8 @@ export function repeatJoinRequest(raft: Raft): void {
 export function wantsToJoin(raft: Raft): boolean {
   if (raft.observers.parent !== null) return false; // its parent sends the join requests
   const kind = ownKind(raft);
-  // A learner without a leader may have been added by an entry that was never committed, so it asks again.
-  // So does an app's voter: it may have been removed, and all voters that it knows may be gone.
+  // A learner that knows no leader asks to join again, because the entry that added it may never have been committed.
+  // In an app's room, voters do the same: a voter may have been removed, with no voter that it knows left to tell it.
   const asksAgain = kind === 'learner' || raft.options.driverPlacesVotes === true;
   return !raft.membership.isRemoved && (kind === null || (asksAgain && raft.leader === null));
 }
@@ -117,8 +117,9 @@ function askToJoin(raft: Raft, whom: readonly MemberId[]): void {
 }
 
 /**
- * Sends a join request. The request also asks for entries as an observer, unless the receiver's release lacks observers
- * or this server is known to have been a member. Current and removed members never become observers.
+ * Sends a join request. If the receiver supports observers, the request also asks it for entries (`after`). That part
+ * is omitted if this server's committed configuration includes it, because current and removed members never become
+ * observers.
  */
 export function sendJoinRequest(raft: Raft, to: MemberId): void {
   const { id: from, term, commitIndex } = raft;
@@ -157,13 +158,13 @@ export function handleJoinRequest(raft: Raft, message: JoinRequest): void {
   }
 }
 
-/** At most this many newcomers get the state and the log at a time. The others ask again soon. */
+/** The maximum number of new members that may catch up at the same time. Other joiners must retry. */
 const MAX_JOINING = 3;
 /** A newcomer that is still catching up after this long no longer counts towards `MAX_JOINING`. */
 const JOINING_MS = 5000;
 
 function isBusyWithNewcomers({ ticks, options }: Raft, { progress, electedAtTick }: Leadership): boolean {
-  // Members from before the election are not newcomers, and some of them may be away.
+  // Count only members added since the election. Older members may be absent, and must not block new ones.
   const oldest = Math.max(electedAtTick, ticks - JOINING_MS / options.tickMs);
   let joining = 0;
   for (const { isCaughtUp, sinceTick } of progress.values())
@@ -171,7 +172,7 @@ function isBusyWithNewcomers({ ticks, options }: Raft, { progress, electedAtTick
   return joining >= MAX_JOINING;
 }
 
-/** Adds a learner. In a full configuration, it takes the place of one that is away. */
+/** Adds the joiner as a learner. If the cluster is full, the joiner replaces the learner that has been away longest. */
 function admit(raft: Raft, leadership: Leadership, { members }: Configuration, joiner: MemberId): void {
   if (isBusyWithNewcomers(raft, leadership)) return;
   const leaving = isFull(raft) ? longestAway(raft, leadership) : null;
@@ -186,7 +187,7 @@ function admit(raft: Raft, leadership: Leadership, { members }: Configuration, j
   changeConfiguration(raft, [...changes, { kind: 'add-learner', id: joiner }]);
 }
 
-/** Remembers why the leader does not add this server. */
+/** Records why the leader rejected this server's join request. */
 export function handleJoinRejection(
   raft: Raft,
   { outcome, reason }: { outcome: string; reason: string },
@@ -195,7 +196,7 @@ export function handleJoinRejection(
     raft.membership.joinRejection = { reason, atTick: raft.ticks };
 }
 
-/** Why the leader does not add this server. Null: it has not rejected it recently. */
+/** Returns why the leader rejected this server's join request, or null if there is no recent rejection. */
 export function joinRejection(raft: Raft): string | null {
   const { options, ticks } = raft;
   const rejection = raft.membership.joinRejection;
@@ -210,7 +211,7 @@ export function joinRejection(raft: Raft): string | null {
  */
 function dismissFormer(raft: Raft, { joiner, memberAt }: JoinRequest): boolean {
   const { index } = configurationInForce(raft);
-  // The configuration without the joiner may still be rolled back.
+  // Send no notice while the configuration is uncommitted, because the removal could still be undone.
   if (index > raft.commitIndex) return false;
   const isNamed = raft.configurations.some(({ configuration }) => findMember(configuration, joiner) !== null);
   if (!isNamed && (memberAt === 0 || memberAt >= index)) return false;
@@ -226,8 +227,8 @@ export function settledVoters(raft: Raft): readonly MemberId[] | null {
 }
 
 /**
- * Handles a newly committed configuration. The leader tells the members that it removes. If it removes this server,
- * this server leaves the cluster.
+ * Handles a newly committed configuration. The leader notifies each member that was removed. A server that was itself
+ * removed leaves the cluster, and a leader that lost its vote steps down.
  */
 export function onConfigurationCommitted(raft: Raft, index: number): void {
   const position = raft.configurations.findIndex((known) => known.index === index);
@@ -257,7 +258,7 @@ function startElection(raft: Raft, { progress }: Leadership, configuration: Conf
 
 /** Dissertation §4.2.2: a server leaves once a configuration without it is committed. A leader steps down then. */
 function leaveCluster(raft: Raft, index: number): void {
-  // A later configuration in the log may name this server again.
+  // Leave only if this is the latest configuration, because a later one may add this server again.
   if (configurationInForce(raft).index === index && raft.rules.leavesWhenRemoved()) becomeRemoved(raft);
 }
 
@@ -281,9 +282,9 @@ function sendRemovedNotice(raft: Raft, to: MemberId, configurationIndex: number)
 }
 
 /**
- * Marks this server as removed, unless its log has a later configuration, which may include it again. If that
- * configuration is not known to be committed, it overrides only notices from its own term or earlier. Otherwise an
- * entry left by a deposed leader would make a removed server wait forever.
+ * Marks this server as removed, unless the notice is stale. It is stale if this server has a later configuration, which
+ * may include it again, and that configuration is committed or has at least the notice's term. Without the last
+ * condition, an uncommitted entry from a deposed leader would make a removed server ignore notices forever.
  */
 export function handleRemovedNotice(raft: Raft, { configurationIndex, term }: RemovedNotice): void {
   const { index } = configurationInForce(raft);

@@ -14,7 +14,7 @@ export interface CommandOperation {
   readonly command: Uint8Array;
   /** True if the command is safe to retry, because the state machine deduplicates it (dissertation §6.3). */
   readonly repeatable: boolean;
-  /** The further commands of a batch (`batch.ts`). A batch is always repeatable. */
+  /** For a batch, the commands that follow `command` (`batch.ts`). A batch is always repeatable. */
   readonly more?: readonly Uint8Array[];
   /**
    * How many bytes the command adds to the state, as measured by the local driver. This field is not sent to other
@@ -23,7 +23,7 @@ export interface CommandOperation {
   readonly growth?: number;
 }
 
-/** What a client asks the leader to do. */
+/** An operation that only the leader can perform. Other servers forward it. */
 export type LeaderOperation =
   | CommandOperation
   /** Makes all changes at once, through a joint configuration if necessary (dissertation §4.3). */
@@ -78,7 +78,7 @@ export interface PreVoteRequest extends Envelope {
   readonly lastTerm: number;
 }
 
-/** `term` is the request's if `granted`, else the voter's own. */
+/** If the pre-vote is granted, `term` repeats the term of the request. Otherwise it is the voter's current term. */
 export interface PreVoteResponse extends Envelope {
   readonly type: 'preVoteResponse';
   readonly granted: boolean;
@@ -101,9 +101,9 @@ export interface VoteResponse extends Envelope {
 }
 
 /**
- * The path from an observer's parent to the leader (docs/decisions/large-clusters.md). `leader` is null if the parent
- * knows no leader. `ancestors` are the servers between the parent and the leader's followers, nearest first. Empty: the
- * parent is a member.
+ * Describes how an observer's parent is connected to the leader (docs/decisions/large-clusters.md). `leader` is null if
+ * the parent knows no leader. `ancestors` lists the observers through which the log reaches the receiver, starting with
+ * the parent. It is empty if the parent is a member.
  */
 export interface Route {
   readonly leader: MemberId | null;
@@ -160,7 +160,7 @@ export interface HeartbeatResponse extends Envelope {
   readonly readRound: number;
 }
 
-/** A chunk of a snapshot (§7). The leader keeps several chunks in flight. `route`: as in `AppendRequest`. */
+/** A chunk of a snapshot (§7). The leader keeps several in flight. `route` is set if the receiver is an observer. */
 export interface SnapshotRequest extends Envelope {
   readonly type: 'snapshotRequest';
   readonly route?: Route;
@@ -192,8 +192,8 @@ export interface ForwardRequest extends Envelope {
 }
 
 /**
- * The `request` of a `forwardResponse` that rejects a `joinRequest`. No client's request has this id, so that earlier
- * releases ignore the response.
+ * A reserved request id that marks a `forwardResponse` as the rejection of a `joinRequest`. No client request has this
+ * id, so earlier releases ignore such a response.
  */
 export const JOIN_REQUEST: RequestId = 0;
 
@@ -214,8 +214,9 @@ export interface Placement {
 export const MAX_PLACEMENTS = 1024;
 
 /**
- * The leader stores its log up to `storedIndex`, and forms a quorum with the receiver. So the receiver commits these
- * entries once it stores them too, and responds to its own clients (docs/decisions/commits.md).
+ * Allows the receiver to commit the entries up to `storedIndex` as soon as it has stored them, and then to respond to
+ * its own clients. This is safe because the leader has stored the entries and forms a quorum with the receiver, or
+ * because they are already committed (docs/decisions/commits.md).
  */
 export interface CommitOffer extends Envelope {
   readonly type: 'commitOffer';
@@ -245,12 +246,12 @@ export interface TimeoutNow extends Envelope {
 }
 
 /**
- * A server outside the configuration asks to be added. Followers forward the request to the leader. `memberAt` is the
- * index of the newest configuration that the joiner knows to be committed, if that one names the joiner; else 0.
+ * Asks for `joiner` to be added to the configuration. Followers forward the request to the leader. `memberAt` is the
+ * index of the joiner's latest committed configuration if the joiner is a member of it, and 0 otherwise.
  *
- * With `after`, the joiner also asks the receiver itself for all committed entries after this one, in case the
- * configuration is full. An observer repeats that to its parent. A server that forwards the request keeps `after` if
- * the leader's release reads it.
+ * If `after` is set and the cluster is full, the joiner also wants to be the receiver's observer, and to get the
+ * committed entries after that index. Observers poll their parents with this message. A forwarded request keeps `after`
+ * only if the leader supports observers.
  */
 export interface JoinRequest extends Envelope {
   readonly type: 'joinRequest';

@@ -17,9 +17,9 @@ import {
 } from './state.ts';
 
 /**
- * An observer is a server that does not fit into the full configuration (docs/decisions/large-clusters.md). It gets committed
- * entries and snapshots from a parent, and forwards its operations to the parent as a follower does to the leader. It
- * has no vote and counts towards no quorum.
+ * An observer is a server that cannot join because the cluster has reached its member limit
+ * (docs/decisions/large-clusters.md). It gets committed entries and snapshots from a parent, and forwards its
+ * operations to the parent as a follower does to the leader. It has no vote and counts towards no quorum.
  */
 
 /** Handles entries or a chunk from a parent. The first server that sends any becomes the parent. */
@@ -28,7 +28,7 @@ export function handleSupply(raft: Raft, message: AppendRequest | SnapshotReques
   if (message.type === 'snapshotRequest') receiveChunk(raft, message);
   else takeCommitted(raft, message);
   const { configuration } = configurationUpTo(raft, raft.commitIndex);
-  // The leader has made this server a member, and sends it the log from now on.
+  // If this server has become a member, leave the parent, because the leader now sends it the log directly.
   if (findMember(configuration, raft.id) !== null) leaveParent(raft);
 }
 
@@ -39,7 +39,7 @@ function followParent(raft: Raft, message: AppendRequest | SnapshotRequest, rout
     decline(raft, from);
     return false;
   }
-  // The chain of parents has a cycle, or is too long.
+  // Leave the parent if the chain of parents has a cycle or is too long.
   if (route.ancestors.includes(raft.id) || route.ancestors.length > MAX_ANCESTORS) {
     leaveParent(raft);
     return false;
@@ -61,8 +61,8 @@ function followParent(raft: Raft, message: AppendRequest | SnapshotRequest, rout
 }
 
 /**
- * The newest term known to have had a leader, which a majority has therefore seen. The parent may be in a later term
- * whose election failed. An observer must not adopt that term, because spreading it would depose the leader.
+ * Returns the term that an observer should adopt: the latest one known to have had a leader. The parent's own term may
+ * be higher after a failed election. If the observer adopted and spread that term, it would depose the leader.
  */
 function electedTerm(message: AppendRequest | SnapshotRequest, { leader }: Route): number {
   if (leader !== null) return message.term;

@@ -28,7 +28,7 @@ export function planOffer(raft: Raft, { unoffered }: Leadership, origin: Origin,
   unoffered.set(node, placements);
 }
 
-/** Runs at the end of each leader's turn. */
+/** Sends the commit offers that are due. Runs at the end of each of the leader's turns. */
 export function sendOffers(raft: Raft, leadership: Leadership): void {
   const stored = raft.rules.offeredIndex(raft.disk.durableIndex, raft.log.lastIndex);
   offerToWriters(raft, leadership, stored);
@@ -77,8 +77,9 @@ function offerCommitted(raft: Raft, leadership: Leadership): void {
 }
 
 /**
- * Makes sure that a reading member has a commit offer up to its read index. The index comes from an earlier offer, so
- * it is durable on this leader. Returns false if the member must wait for the leader to commit instead.
+ * Sends a member a commit offer up to `readIndex`, unless it already has one, so that it can complete its reads. The
+ * leader has offered that index before, so it is already on the leader's disk. Returns false if the member cannot use
+ * an offer, and must wait for the leader to commit.
  */
 export function offerToReader(raft: Raft, leadership: Leadership, to: MemberId, readIndex: number): boolean {
   if (raft.options.offersToAll !== true || !canUseOffer(raft, leadership, to, readIndex)) return false;

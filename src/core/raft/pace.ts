@@ -18,8 +18,8 @@ const HEARTBEATS_PER_TIMEOUT = 5;
 const LEARNER_TIMEOUT_FACTOR = 2;
 
 /**
- * The shortest election timeout, in round trips. It allows for a few retransmissions of a lost packet, during which all
- * later packets are blocked.
+ * The minimum election timeout, in round trips. It leaves time to retransmit a lost packet a few times, because
+ * heartbeats are blocked until that packet arrives.
  */
 const TIMEOUT_ROUND_TRIPS = 8;
 /** The width of the timeout range, in round trips. It allows for a pre-vote and a vote, so votes rarely split. */
@@ -30,7 +30,10 @@ const SPREAD_ROUND_TRIPS = 4;
  */
 export const MAX_ROUND_TRIP_MS = 1500;
 
-/** The range of election timeouts for this round trip. It is never below the configured one (docs/decisions/slow-networks.md). */
+/**
+ * Returns the election timeout range for the given round-trip time. The timeouts are never shorter than the configured
+ * ones (docs/decisions/slow-networks.md).
+ */
 export function timeoutsFor(
   { electionTimeoutTicks: [min, max], tickMs }: RaftOptions,
   roundTripMs: number,
@@ -58,7 +61,10 @@ export function idleHeartbeatTicks({
   );
 }
 
-/** With many learners, each gets only one in this many heartbeats of an idle leader (docs/decisions/large-clusters.md). */
+/**
+ * Returns the factor by which a learner's heartbeat interval exceeds the idle interval, in a cluster with many learners
+ * (docs/decisions/large-clusters.md).
+ */
 function learnerHeartbeatFactor(options: RaftOptions): number {
   return options.idleHeartbeatTicks === undefined ? 3 : 2;
 }
@@ -83,7 +89,10 @@ export function learnerQuietTicks(raft: Raft, configuration: Configuration, id: 
   return waitsForever ? learnerHeartbeatFactor(raft.options) * ticks : ticks;
 }
 
-/** How much earlier a learner gets its second heartbeat. The offset staggers the responses of many learners. */
+/**
+ * Returns the number of ticks by which to shorten a learner's first heartbeat interval. The offset varies between
+ * learners, so that their heartbeats and responses are spread over time.
+ */
 export function headStartTicks({ options }: Raft, configuration: Configuration, id: MemberId): number {
   return (
     ((learnerPosition(configuration, id) ?? 0) % learnerHeartbeatFactor(options)) *

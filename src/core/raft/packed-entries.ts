@@ -7,7 +7,7 @@ const MAX_MEAN_BYTES = 1024;
 
 interface Run {
   readonly first: number;
-  /** The size of all entries of the log before the first one. */
+  /** The cumulative size of the log before this run's first entry. */
   readonly start: number;
   /** The term of all entries in the run, or null if their terms differ. */
   readonly term: number | null;
@@ -17,17 +17,18 @@ interface Run {
 interface DecodedRun {
   readonly run: Run;
   readonly entries: readonly LogEntry[];
-  /** For each entry, the size of all entries of the log up to it. */
+  /** For each entry, the cumulative size of the log up to and including that entry. */
   readonly ends: readonly number[];
 }
 
 /**
- * The older entries of a long log, as runs of bytes. Only a member that lags needs them. As objects they would take several
- * times the memory, and each garbage collection would visit them.
+ * Holds the older entries of a long log as runs: groups of consecutive entries, each encoded into one byte array. Only
+ * lagging members need these entries. As objects they would take several times the memory, and slow down garbage
+ * collection.
  */
 export class PackedEntries {
   #runs: Run[] = [];
-  /** The run that was read last. The next entry is usually in it. */
+  /** Caches the last decoded run, because entries are usually read in order. */
   #open: DecodedRun | null = null;
 
   constructor(private readonly sizeOf: (entry: LogEntry) => number) {}
@@ -60,7 +61,7 @@ export class PackedEntries {
     return ends[index - run.first];
   }
 
-  /** Removes the runs before the one with this entry. */
+  /** Removes all runs that end before `index`. */
   dropBefore(index: number): void {
     this.#runs.splice(0, this.#placeOf(index));
     this.#open = null;
@@ -71,7 +72,7 @@ export class PackedEntries {
     this.#open = null;
   }
 
-  /** Shares the runs, because they never change. */
+  /** Returns a copy that shares the runs, which are immutable. */
   copy(): PackedEntries {
     const copy = new PackedEntries(this.sizeOf);
     copy.#runs = this.#runs.slice();

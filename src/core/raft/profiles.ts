@@ -20,7 +20,7 @@ export const PROFILES = {
   lab: LAB,
   /** An app's room. */
   room: { ...LAB, driverPlacesVotes: true, offersToAll: true, offersCommitted: true, yieldsToRival: true },
-  /** No product runs this one. It replays the seeds and links of earlier releases. */
+  /** Used only to replay the simulator seeds and lab links of earlier releases. */
   released: RELEASED_SEEDS,
 } as const satisfies Record<string, Profile>;
 

@@ -27,7 +27,10 @@ export interface Progress {
   state: 'probe' | 'replicate' | 'snapshot';
   matchIndex: number;
   nextIndex: number;
-  /** In `probe`: an append is in flight. The next one waits for its response or for a heartbeat's. */
+  /**
+   * True if an append is in flight in the `probe` state. The leader sends no other append until the member responds to
+   * that one or to a heartbeat.
+   */
   probeSent: boolean;
   inflight: { readonly lastIndex: number; readonly bytes: number }[];
   inflightBytes: number;
@@ -48,13 +51,13 @@ export interface Progress {
    */
   heardAtTick: number;
   /**
-   * The leader's tick at which it last sent a heartbeat to a learner that does not get every one. 0: the learner gets
-   * the next one.
+   * The tick of the last heartbeat to this member, if it is a learner that gets heartbeats at a reduced rate
+   * (`pace.ts`). It is reset to 0 to make the next heartbeat due.
    */
   calledAtTick: number;
   /** The leader's tick at which it last sent this member entries. */
   suppliedAtTick: number;
-  /** The leader's tick at which this member last forwarded a write or a read. Null: it has not. */
+  /** The leader's tick at which this member last forwarded a write or a read, or null if it never has. */
   askedAtTick: number | null;
   /**
    * The last index of the current catch-up round (dissertation §4.2.1). A round replicates the entries that the log
@@ -95,7 +98,7 @@ export function createProgress(nextIndex: number, tick: number): Progress {
  * its rate with each round trip. A larger window would overflow the receiver's socket and stall for seconds.
  */
 const CATCH_UP_WINDOW_BYTES = 1_048_576;
-/** Bytes in one message to a member that is not caught up. */
+/** The maximum size of one message to a member that is still catching up. */
 const CATCH_UP_MESSAGE_BYTES = 131_072;
 
 export interface Window {
@@ -142,7 +145,10 @@ export function recordSent(progress: Progress, lastIndex: number, bytes: number)
   }
 }
 
-/** Allows one more append. Its response shows whether the appends in flight arrived. */
+/**
+ * Drops the oldest append from the window, to make room for a new one. The response to the new append will show whether
+ * the earlier ones arrived.
+ */
 export function forgetOldestInflight(progress: Progress): void {
   progress.inflightBytes -= progress.inflight.shift()?.bytes ?? 0;
 }
@@ -165,7 +171,7 @@ export function recordAccepted(progress: Progress, matchIndex: number): void {
   progress.nextIndex = progress.matchIndex + 1;
 }
 
-/** Whether a rejection belongs to an append that is older than what the leader knows by now. */
+/** Whether a rejection should be ignored, because it answers an earlier append that has since been superseded. */
 export function isStaleRejection(progress: Progress, prevIndex: number): boolean {
   switch (progress.state) {
     case 'probe':
@@ -199,7 +205,7 @@ export function abandonTransfer(progress: Progress): void {
   awaitSnapshot(progress);
 }
 
-/** The member lacks compacted entries, so it gets `snapshot` first. */
+/** Switches to the `snapshot` state, for a member that needs entries which have been compacted. */
 export function beginSnapshot(progress: Progress, snapshot: HeldSnapshot): void {
   assert(
     snapshot.metadata.index > progress.matchIndex,

@@ -13,7 +13,10 @@ import { configurationInForce, isFull, resetElectionTimer, type Raft } from './s
 
 /** A silent member prevents quiescence for this long, which gives it time to return or to be demoted. */
 const ABSENT_MS = 10_000;
-/** A new leader adds at most this much to log time. Sessions should not expire while a room has no leader. */
+/**
+ * The cap on the time that a new leader adds to log time after quiescence (`msSinceQuiescence`). It keeps sessions from
+ * expiring just because the room had no leader for a long time.
+ */
 const MAX_ADDED_MS = 10_000;
 
 /** Whether this server has applied its whole log, and waits for nothing. */
@@ -24,9 +27,9 @@ export function isSettled({ log, appliedIndex, requests, reads, transfer }: Raft
 }
 
 /**
- * The members that would become quiescent together with this leader, including itself. They form a quorum. Null: this
- * server does not lead, or must keep watching a member. Observers keep asking their parents, so a full room stays
- * awake.
+ * Returns the responsive members, including this leader, that can become quiescent together. Returns null if this
+ * server is not the leader, a change is pending, a member has only recently fallen silent, or the responsive members
+ * are not a quorum. A full room never becomes quiescent, because observers keep polling their parents.
  */
 export function membersToQuiesce(raft: Raft): MemberId[] | null {
   const { leadership, ticks, options } = raft;
@@ -65,8 +68,9 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
     raft.lastRest = { index: raft.log.lastIndex, tick: raft.ticks - ticks };
     return;
   }
-  // Reset the silence of members that took part in quiescence, and let that of absent members grow. If the room is
-  // waking, backdate the reset by half a timeout, so that heartbeats use the busy rate until everyone has responded.
+  // Treat the members that took part in quiescence as just heard from. Absent members keep their old `heardAtTick`. If
+  // the room is waking, backdate the new value by half an election timeout, so that the leader sends heartbeats at the
+  // busy rate until every member has responded.
   const doubtTicks = outcome === 'complete' ? 0 : raft.election.timeoutRange[0] / 2;
   for (const progress of raft.leadership.progress.values()) {
     if (!isPresent(raft, progress)) continue;
@@ -79,9 +83,11 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
 }
 
 /**
- * The time that a new leader adds to log time: how long ago it last answered a quiescent ping, or 0 if its log has
- * changed since. No lease can have been renewed in that time, because a later ping round needs this server's response,
- * and a later quiescent period with a lease starts with a new entry.
+ * Returns the time that a new leader adds to log time, which stood still during quiescence. This is the time since it
+ * last answered a ping as a follower, or 0 if its log has changed since.
+ *
+ * Adding it cannot expire a lease early, because none was renewed in that time. A renewal needs either another ping
+ * round, which this server must answer, or a new quiescent period, which starts with a new log entry if a lease exists.
  */
 export function msSinceQuiescence({ lastRest, log, ticks, options }: Raft): number {
   if (lastRest?.index !== log.lastIndex) return 0;

@@ -30,14 +30,20 @@ import {
 } from './state.ts';
 import * as transfer from './transfer.ts';
 
-/** How many of the newest applied entries stay unpacked. By default, a small state never has a longer log. */
+/**
+ * How many of the newest applied entries stay in memory as objects. Older ones are packed into bytes. This equals the
+ * default snapshot interval, so the log of a small state is compacted before it needs packing.
+ */
 const UNPACKED_ENTRIES = 10_000;
-/** The maximum number of runs packed per turn, which keeps turns short after a restart with a long log. */
+/**
+ * The maximum number of runs (groups of consecutive entries) to pack in one turn. The limit keeps turns short after a
+ * restart with a long log.
+ */
 const RUNS_PACKED_AT_ONCE = 4;
 
 /**
- * One turn of the state machine. Takes all inputs that have come since the last turn, and returns the effects to
- * carry out, in order. Everything that came together is written and sent together.
+ * Runs one turn of the Raft core. Takes all inputs that have arrived since the last turn, and returns the effects to
+ * carry out, in order. The writes and messages that result from these inputs are batched.
  */
 export function step(raft: Raft, inputs: readonly Input[]): Effect[] {
   const { leader } = raft;
@@ -145,8 +151,8 @@ function handleInput(raft: Raft, input: Input): void {
 }
 
 function handleCommitted(raft: Raft, input: Extract<Input, { type: 'committed' }>): void {
-  // If this log's entry has the committed entry's term, the same leader wrote both. This entry and all earlier ones are
-  // then committed too (Log Matching).
+  // The local log may end before the committed entry. If the local entry at `index` has the same term, the same leader
+  // wrote both, so the local log is committed up to `index` (Log Matching).
   const index = Math.min(input.index, raft.log.lastIndex);
   if (raft.log.termAt(index) === input.term) raft.commitIndex = Math.max(raft.commitIndex, index);
 }
@@ -313,7 +319,8 @@ function handleApplied(raft: Raft, index: number, responses: readonly CommandRes
 
 function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
   replication.advanceCommit(raft, leadership);
-  // Leave a joint configuration without waiting for a tick, because one more closed tab could cost it the quorum.
+  // Leave a joint configuration without waiting for a tick. It needs a majority of both the old and the new voters, so
+  // one more closed tab could block the cluster.
   if (raft.options.driverPlacesVotes && configurationInForce(raft).configuration.outgoing !== null)
     membership.maintainConfiguration(raft, leadership);
   reads.confirmReadRound(raft, leadership);
@@ -330,8 +337,8 @@ function emitWrites(raft: Raft): void {
   const { term, votedFor, commitIndex } = raft;
   const { writtenHardState } = raft.disk;
   const isNewVote = term !== writtenHardState.term || votedFor !== writtenHardState.votedFor;
-  // A new commit index alone is not worth a write: it travels with the next one, or the driver stores it once the node
-  // is idle. The exception is a commit that removes this server, because the server must know that after a restart.
+  // Skip the write if only the commit index has changed. The index is stored with the next write, or by the driver once
+  // the node is idle. The exception is a commit that removes this server, which it must remember after a restart.
   const isRemoval = raft.membership.isRemoved && commitIndex > writtenHardState.commitIndex;
   const hasEntries = raft.unwritten.from <= raft.log.lastIndex;
   const isIdle = !hasEntries && raft.unwritten.removeFrom === null && !raft.unwritten.snapshot;
@@ -341,8 +348,8 @@ function emitWrites(raft: Raft): void {
   const isNewHardState = isNewVote || commitIndex !== writtenHardState.commitIndex;
   const hardState = isNewHardState ? { term, votedFor, commitIndex } : null;
   if (hardState !== null) raft.disk.writtenHardState = hardState;
-  // The storage may skip a snapshot only if its log is complete without it. That is not so if an installed snapshot
-  // replaces the log, or if a local one has compacted entries that were never written.
+  // Storage may skip a snapshot only if the stored log is complete without it. The snapshot is therefore required if it
+  // came from another server and replaces the log, or if it covers entries that were compacted before being written.
   const isSnapshotOptional =
     raft.unwritten.snapshot &&
     raft.unwritten.removeFrom === null &&
@@ -367,7 +374,10 @@ function emitWrites(raft: Raft): void {
   raft.unwritten.removeFrom = null;
 }
 
-/** Hands newly committed entries to the state machine. Settles waiters that need no response from it. */
+/**
+ * Hands newly committed entries to the state machine. Clients that are waiting on a non-command entry get their result
+ * here, because the state machine produces no response for such entries.
+ */
 function emitCommitted(raft: Raft): void {
   if (raft.delivered.index >= raft.commitIndex) return;
   const entries = raft.log.range(raft.delivered.index + 1, raft.commitIndex);

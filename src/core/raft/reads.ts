@@ -26,7 +26,7 @@ import {
 
 // ── The node that clients talk to ───────────────────────────────────────────────────────────────
 
-/** Sends the next batch if none is in flight. Asks again for a batch whose request was lost. */
+/** Requests a read index for the waiting reads, unless a request is in flight. Also retries a request that was lost. */
 export function routeReads(raft: Raft): void {
   if (raft.options.offersToAll === true) requeueVoid(raft);
   const { reads, leader } = raft;
@@ -57,8 +57,8 @@ function markAsked(raft: Raft, request: RequestId): void {
 }
 
 /**
- * Whether the request of the batch in flight will get no response. A leader responds to its own request as long as it
- * leads. A request to another server counts as lost after the shortest election timeout.
+ * Whether the read index request in flight should be treated as lost. That is the case if the leader has changed, or if
+ * a remote leader has not responded within the minimum election timeout. A leader's own request never times out.
  */
 function isLost(raft: Raft, askedOf: MemberId, atTick: number): boolean {
   if (raft.leader === null) return false;
@@ -69,15 +69,15 @@ function isLost(raft: Raft, askedOf: MemberId, atTick: number): boolean {
 }
 
 /**
- * Whether the leader still holds this server's own batch. A server that was deposed and elected again has a new
- * `Leadership`, which does not.
+ * Whether this leader is still tracking its own read batch. It loses track of the batch if it is deposed and then
+ * re-elected, because each election creates a new `Leadership`.
  */
 function isKnownTo({ waitingReads, roundReads, heldReads }: Leadership, { id, reads }: Raft): boolean {
   const batch = reads.inFlight?.batch;
   return waitingReads.get(id) === batch || roundReads.get(id) === batch || heldReads.get(id)?.batch === batch;
 }
 
-/** Asks again for the batch in flight, if its request went to `server`. */
+/** Requeues the reads in flight if their read index request was sent to `server`, so that the request is retried. */
 export function repeatAskedOf(raft: Raft, server: MemberId): void {
   if (raft.reads.inFlight?.askedOf === server) requeue(raft);
 }
@@ -220,9 +220,9 @@ export function releaseHeldReads(raft: Raft, leadership: Leadership): void {
 }
 
 /**
- * Gives a node its confirmed read index, or holds the response until the leader has committed that index. A voter that
- * can use a commit offer also gets a response immediately. The held one is then a fallback, in case the offer is lost
- * or the voter's disk is slow.
+ * Gives a node the read index for its confirmed batch. If that index is not committed yet, the response is held until
+ * it is. A voter that can commit the index through an offer gets two responses: one immediately, and the held one as a
+ * fallback in case the offer is lost or the voter's disk is slow.
  */
 function grant(
   raft: Raft,

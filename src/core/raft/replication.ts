@@ -56,8 +56,8 @@ function truncateLog(raft: Raft, from: number): void {
   raft.configurations = raft.configurations.filter(({ index }) => index < from);
   raft.versions.history = raft.versions.history.filter(({ index }) => index < from);
   raft.disk.durableIndex = Math.min(raft.disk.durableIndex, from - 1);
-  // A write in flight no longer proves that anything from here on is durable. Another entry may be written at the
-  // same index before that write completes (the ABA problem of asynchronous storage).
+  // Exclude the removed indexes from all writes in flight. Otherwise, completing such a write would mark a new entry at
+  // the same index as durable before it is stored (the ABA problem of asynchronous storage).
   for (const write of raft.disk.writes) write.lastIndex = Math.min(write.lastIndex, from - 1);
   if (from < raft.unwritten.from) {
     raft.unwritten.removeFrom = Math.min(raft.unwritten.removeFrom ?? from, from);
@@ -112,7 +112,7 @@ export function appendAsLeader(raft: Raft, payload: Payload): number {
   return index;
 }
 
-/** The leader's progress for `id`, created when a configuration first names `id`. Null: `id` is not a member. */
+/** Returns the leader's progress record for `id`, creating it on first use. Null for the leader and non-members. */
 function progressOfMember(raft: Raft, leadership: Leadership, id: MemberId): Progress | null {
   const known = leadership.progress.get(id);
   if (known !== undefined) return known;
@@ -145,8 +145,8 @@ export function tellCommitIndex(raft: Raft, leadership: Leadership, to: MemberId
 }
 
 /**
- * Sends the commit index to all members that are not away and have no append in flight. The others learn it after they
- * have responded, or with the next entries.
+ * Sends the commit index to the members, except for learners that are away or whose entries are being delayed. Members
+ * with an append in flight are also skipped: they get the index after they respond, or with the next entries.
  */
 export function tellCommitIndexToAll(raft: Raft, leadership: Leadership): void {
   const { configuration } = configurationInForce(raft);
@@ -159,8 +159,8 @@ export function tellCommitIndexToAll(raft: Raft, leadership: Leadership): void {
 
 function sendAppend(raft: Raft, to: MemberId, progress: Progress): void {
   if (isOutdated(raft, to)) {
-    // Tell the member that it is outdated, unless it has the whole log. In that case it supports this version, and just
-    // has not announced that yet.
+    // Tell the member that its release is too old. Skip this if it has stored the whole log, including the upgrade
+    // entry: it must then support the cluster version, and has just not announced that yet.
     if (progress.matchIndex < raft.log.lastIndex) sendSnapshot(raft, to, progress, versionOnlySnapshot(raft));
     return;
   }
@@ -255,7 +255,10 @@ export function handleSnapshotResponse(raft: Raft, message: SnapshotResponse): v
   if (progress !== null) advanceSnapshot(raft, progress, message);
 }
 
-/** Records that member `id` is alive. Null: this server does not lead, or `id` is not a member. */
+/**
+ * Records that member `id` has responded, and returns its progress. Returns null if this server is not the leader, or
+ * if `id` is not a member.
+ */
 function heardFrom(raft: Raft, id: MemberId, what: string): Progress | null {
   if (raft.leadership === null) return null;
   const progress = progressOfMember(raft, raft.leadership, id);
@@ -265,11 +268,12 @@ function heardFrom(raft: Raft, id: MemberId, what: string): Progress | null {
 }
 
 /**
- * Commits what a quorum stores, if that entry is of the current term (§5.3, §5.4). The leader counts its own disk.
+ * Advances the commit index to the highest entry that a quorum has stored, if that entry is from the current term
+ * (§5.3, §5.4). The leader counts towards the quorum only for entries that are durable on its own disk.
  */
 export function advanceCommit(raft: Raft, leadership: Leadership): void {
-  // Commit nothing until a sole voter's handover is durable. On a leader, no other write can leave `termSequence`
-  // pending, because the term and vote were stored before it was elected.
+  // Commit nothing until a sole voter's handover is durable. On a leader, a `termSequence` that is not yet durable
+  // always indicates such a handover, because the term and vote were stored before the election was won.
   if (!raft.rules.mayCountReplicas(raft.disk.termSequence > raft.disk.durableSequence)) return;
   const { configuration } = configurationInForce(raft);
   const own = raft.rules.ownMatchIndex(raft.disk.durableIndex, raft.log.lastIndex);
@@ -287,7 +291,7 @@ export function noteUse({ ticks }: Raft, { progress }: Leadership, id: MemberId)
   if (known !== undefined) known.askedAtTick = ticks;
 }
 
-/** Sends a member what is committed, without waiting for the next tick or batch. */
+/** Marks a member as active, and sends it any committed entries or commit index that the leader was delaying. */
 export function supply(raft: Raft, id: MemberId): void {
   const { leadership } = raft;
   if (leadership?.progress.has(id) !== true) return;
@@ -298,7 +302,7 @@ export function supply(raft: Raft, id: MemberId): void {
 /** Whether the leader has recently heard from a quorum. Without one it can neither commit nor serve reads. */
 export function hearsQuorum(raft: Raft, leadership: Leadership): boolean {
   const oldest = raft.ticks - raft.election.timeoutRange[1];
-  // A new leader has not had time to hear from other members.
+  // Give a new leader one election timeout to hear from the other members.
   if (leadership.electedAtTick >= oldest) return true;
   const { configuration } = configurationInForce(raft);
   return isQuorum(raft.rules.electorates(configuration), (id) => {
@@ -309,8 +313,8 @@ export function hearsQuorum(raft: Raft, leadership: Leadership): boolean {
 // ── Follower ────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Follows the sender: only a leader sends entries, heartbeats and snapshots. Election Safety rules out two leaders in
- * one term. A message that claims to come from a second one is broken or forged, so it is rejected.
+ * Accepts the sender as leader, because only a leader sends entries, heartbeats and snapshots. Returns false if this
+ * term already has a different leader. Election Safety rules that out, so the message must be corrupt or forged.
  */
 export function followLeader(
   raft: Raft,
@@ -336,7 +340,8 @@ export function handleAppendRequest(raft: Raft, message: AppendRequest): void {
     reject(raft, message.from, message.type, 'it contradicts committed entries');
     return;
   }
-  // Compacted entries are committed, so the leader's log has the same ones (Leader Completeness).
+  // Skip the consistency check if the previous entry is compacted. It is committed, so the leader's log has the same
+  // entry (Leader Completeness).
   const isCompacted = prevIndex < raft.log.firstIndex && prevIndex <= raft.commitIndex;
   if (!isCompacted && raft.log.termAt(prevIndex) !== prevTerm) {
     rejectAppend(raft, message);
@@ -371,12 +376,12 @@ export function contradictsCommitted(raft: Raft, { prevIndex, prevTerm, entries 
 }
 
 function isCommittedOtherwise({ log, commitIndex }: Raft, index: number, term: number): boolean {
-  // The log knows the term at its base, but nothing about earlier entries.
+  // `termAt` returns null for entries before the log's base, so these are never reported as conflicts.
   const known = log.termAt(index);
   return index <= commitIndex && known !== null && known !== term;
 }
 
-/** The response leaves once all entries are durable (`rules.durableBefore`). */
+/** Acknowledges the log up to `matchIndex`. The response is sent once the log is durable (`rules.durableBefore`). */
 export function respondAccepted(raft: Raft, to: MemberId, matchIndex: number): void {
   const result = { kind: 'accepted' as const, matchIndex };
   send(raft, { type: 'appendResponse', from: raft.id, to, term: raft.term, result });
@@ -384,7 +389,7 @@ export function respondAccepted(raft: Raft, to: MemberId, matchIndex: number): v
 
 function rejectAppend(raft: Raft, { from, prevIndex, prevTerm }: AppendRequest): void {
   const possible = raft.log.lastPossibleAgreement(prevIndex, prevTerm);
-  // Committed entries agree with every leader's log.
+  // The leader need not backtrack past the commit index, because committed entries match every leader's log.
   const hintIndex = Math.max(possible, Math.min(raft.commitIndex, prevIndex));
   const hintTerm = raft.log.termAt(hintIndex) ?? 0;
   const result = { kind: 'rejected' as const, prevIndex, hintIndex, hintTerm };

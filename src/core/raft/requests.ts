@@ -49,8 +49,9 @@ function failed(code: FailureCode, reason: string): OperationResult {
 }
 
 /**
- * The result for a command that cannot be decoded. It is `unknown`, because an earlier leader may have appended a
- * duplicate. `isKnown` is true if the receiver understands the code `unreadable`, as all that support batches do.
+ * Creates the result for a command that cannot be decoded. The outcome is `unknown`, because an earlier leader may have
+ * appended a duplicate. `isKnown` is true if the receiver understands the error code `unreadable`. Every release that
+ * supports batches does.
  */
 export function rejected(why: string, isKnown = true): OperationResult {
   const code = isKnown ? 'unreadable' : 'session-expired';
@@ -59,7 +60,10 @@ export function rejected(why: string, isKnown = true): OperationResult {
 
 // ── The node that a client talks to ─────────────────────────────────────────────────────────────
 
-/** Whether a batch is likely to be accepted now. False near the size limit, where commands are measured singly. */
+/**
+ * Whether a batch of commands is likely to be accepted now. Returns false if space is scarce, because each command must
+ * then be checked against the size limit individually.
+ */
 export function takesBatches(raft: Raft): boolean {
   return raft.leader !== null && readsBatches(raft, raft.leader) && !isSpaceScarce(raft);
 }
@@ -139,9 +143,9 @@ function isNewcomer(raft: Raft, term: number): boolean {
 }
 
 /**
- * Sends a newcomer's commands right behind its join request. `server` may not lead, or may not add it yet. So this
- * sends only commands that the state machine deduplicates and that this server retries itself: those that open a
- * session.
+ * Forwards a newcomer's commands directly after its join request. The attempt may fail, because `server` may not be the
+ * leader or may not add the newcomer yet. It is therefore limited to commands that are safe to repeat and that the core
+ * retries itself. In practice, these are the commands that open a session.
  */
 export function forwardWithJoin(raft: Raft, server: MemberId): void {
   if (!isNewcomer(raft, raft.term) || raft.leader !== null) return;
@@ -231,8 +235,9 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
   if (result.outcome === 'ok') needEntry(raft, result.index);
   const pending = raft.requests.get(request);
   if (pending === undefined || pending.attempts < attempt) return;
-  // A successful response to a command proves that its entry is committed, but one to a leadership transfer does not. A
-  // server that has since become leader ignores this proof, and commits only by counting replicas.
+  // A successful response to a command proves that its entry is committed, so use it to advance the commit index. The
+  // response to a leadership transfer proves no such thing. Skip this if this server has since become leader, because a
+  // leader commits only by counting replicas.
   const isNews =
     raft.options.commitsOnResponses && pending.operation.kind === 'command' && raft.leadership === null;
   if (result.outcome === 'ok' && isNews) {
@@ -246,7 +251,7 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
   }
   const isCurrent =
     pending.stage.kind === 'forwarded' && pending.stage.to === from && pending.attempts === attempt;
-  // The success of an earlier attempt is the operation's success. Its failure says nothing about the current attempt.
+  // Accept a success from any attempt. Ignore the failure of an earlier attempt, because the current one may succeed.
   if (!isCurrent && result.outcome !== 'ok') return;
   if (result.outcome !== 'ok' && pending.stage.kind === 'forwarded' && pending.stage.isGuess) {
     queueAgain(raft, request, pending, raft.ticks);
@@ -298,15 +303,15 @@ export function whyUnreadable(raft: Raft, operation: LeaderOperation): string | 
 const MAX_FORWARDED = 1024;
 
 /**
- * Whether this operation was forwarded before. The network may duplicate a message. Rejecting the copy, because the
- * first one is in progress or done, would tell the client that its operation failed. Commands need no such check: the
- * state machine recognises a copy, and the node that forwarded a command never reports it as `failed`.
+ * Whether this forwarded operation is a duplicate created by the network. Duplicates must be ignored, because rejecting
+ * one would report a failure even if the original succeeds. Commands need no such check: the state machine deduplicates
+ * them, and a forwarded command is never reported as `failed`.
  */
 function isCopy({ forwarded }: Raft, { node, request, attempt }: Origin): boolean {
   return !isFirstCopy(forwarded, `${node} ${request} ${attempt}`);
 }
 
-/** Adds `name` to a bounded set. False: it was there already. */
+/** Adds `name` to `seen`, evicting the oldest names if the set is full. Returns false if it was already present. */
 export function isFirstCopy(seen: Set<string>, name: string): boolean {
   if (seen.has(name)) return false;
   seen.add(name);
@@ -367,8 +372,8 @@ function acceptChange(
 }
 
 /**
- * Starts a leadership transfer. Only a voter can lead, so a target that is a learner only to keep the voter count odd
- * is promoted first. As leader, it then demotes another voter.
+ * Starts a leadership transfer. The target may be a learner that was left without a vote to keep the number of voters
+ * odd. Only voters can lead, so it is promoted first. Once it is the leader, it demotes another voter.
  */
 function acceptTransfer(raft: Raft, leadership: Leadership, origin: Origin, to: MemberId): void {
   const needsVote = raft.transfer === null && isSpareLearner(raft, leadership, to);
@@ -391,9 +396,9 @@ export function isWanted(raft: Raft, index: number): boolean {
 }
 
 /**
- * Settles all operations that were ever appended at `index`, now that the committed entry there is known. The
- * operation of the same term happened. Any other can never be committed (State Machine Safety). Removal from this log
- * alone proves nothing: another server may still hold the entry and become leader.
+ * Settles all operations that were appended at `index`, now that the entry there is committed. The operation appended
+ * in `term` has succeeded, and the others can never be committed (State Machine Safety). They could not be failed
+ * earlier, when their entries were truncated, because another server could still have committed those entries.
  */
 export function settleWaiters(raft: Raft, index: number, term: number, value: Uint8Array): void {
   const waiters = raft.waiters.get(index);
@@ -414,8 +419,8 @@ export function settleWaiters(raft: Raft, index: number, term: number, value: Ui
 }
 
 /**
- * Moves a batch's waiter to its next entry. A new leader may have replaced the rest of the batch. Its no-op produces no
- * reply to settle the waiter, so if the next entry has already been delivered, its term is checked here.
+ * Moves a batch's waiter to its next entry. A new leader may have replaced that entry with a no-op. If the no-op has
+ * already been delivered, nothing would settle the waiter later, so the replacement is detected here by its term.
  */
 function waitForNext(raft: Raft, index: number, waiter: Waiter): void {
   if (index <= raft.delivered.index && raft.log.termAt(index) !== waiter.term) replaced(raft, waiter);
@@ -435,7 +440,10 @@ function replaced(raft: Raft, { origin, batch }: Waiter): void {
   }
 }
 
-/** Stops waiting for entries that a snapshot covers, because it does not show which entries were committed. */
+/**
+ * Stops waiting for the entries that an installed snapshot covers. The snapshot does not show whether those entries
+ * were committed or replaced.
+ */
 export function abandonWaiters(raft: Raft, upToIndex: number): void {
   for (const [index, waiters] of raft.waiters.where((_, at) => at <= upToIndex)) {
     raft.waiters.delete(index);

@@ -2,20 +2,20 @@ import type { MemberId } from '../common/ids.ts';
 import type { Raft } from './state.ts';
 
 /**
- * Decides when to resend data in flight (docs/decisions/slow-networks.md). Heartbeats and their responses overtake
- * entries and snapshots, so a response does not show that those are lost. A server that sent them again at once would
- * fill a slow link with copies, and make it slower still.
+ * Decides when to resend data in flight (docs/decisions/slow-networks.md). Heartbeats can overtake entries and snapshot
+ * chunks, so a heartbeat response does not prove that unacknowledged data was lost. Resending immediately would fill a
+ * slow link with duplicates, and make it even slower.
  */
 
 /** The link speed assumed for retries. Without flow control, a slower link gets needless retransmissions. */
 const SLOWEST_BYTES_PER_MS = 128;
 /**
- * The cap on the extra wait: the time that the slowest link needs for one message of the default maximum size. Messages
- * queued behind the first do not delay its response.
+ * The cap on `transitTicks`, in milliseconds. It is about the time that the slowest link needs for one message of the
+ * default maximum size. That is enough for any amount of data, because the sender waits only for the first response.
  */
 const LONGEST_WAIT_MS = 2000;
 
-/** How long the first response to this many bytes may take beyond a round trip. 0 for small messages. */
+/** Estimates how many ticks a slow link needs to transmit `bytes`, excluding latency. Small messages take 0 ticks. */
 export function transitTicks({ options }: Raft, bytes: number): number {
   return Math.floor(Math.min(LONGEST_WAIT_MS, bytes / SLOWEST_BYTES_PER_MS) / options.tickMs);
 }
@@ -25,8 +25,8 @@ export function retryTick(raft: Raft, bytesInFlight: number): number {
 }
 
 /**
- * The link to `member` is still delivering, so the wait for a response starts anew. Requests that the core retries by
- * itself are exempt: they are lease renewals and the like, which do not wait behind bulk data.
+ * Restarts the retry timers for `member`, because the link is still delivering earlier messages. Requests without
+ * `reportsLoss`, such as lease renewals, keep their timers, because they do not queue behind bulk data.
  */
 export function postponeRetries(raft: Raft, member: MemberId): void {
   const receiver = raft.leadership?.progress.get(member) ?? raft.observers.children.get(member);

@@ -15,8 +15,8 @@ export interface Vote {
 }
 
 /**
- * A leader's ReadIndex rounds. `roundReads` holds each member's batch that the current round confirms, `waitingReads`
- * those that wait for the next round.
+ * The state of a leader's ReadIndex rounds. Both maps hold one read batch id per member: `roundReads` for the round in
+ * progress, and `waitingReads` for the next round.
  */
 export interface ReadRounds {
   readonly readRound: number;
@@ -41,7 +41,8 @@ export const RULES = {
   },
 
   /**
-   * §5.2, Figure 2: a server has one vote a term, first come, first served. `isUpToDate` judges the candidate's log.
+   * §5.2, Figure 2: a server votes for at most one candidate per term, first come, first served. The candidate's log is
+   * checked separately, by `isUpToDate`.
    */
   hasVoteToGive(votedFor: MemberId | null, candidate: MemberId): boolean {
     return votedFor === null || votedFor === candidate;
@@ -64,8 +65,8 @@ export const RULES = {
   },
 
   /**
-   * Dissertation §4.2.2: a server does not lead once its demotion is committed. A candidate can learn of its demotion
-   * in the middle of its election, from a late response to a write.
+   * Dissertation §4.2.2: a candidate abandons its election if it is no longer a voter. This can happen during an
+   * election, when a late response to a write shows that the candidate's demotion is committed.
    */
   staysCandidate(isVoter: boolean): boolean {
     return isVoter;
@@ -140,7 +141,7 @@ export const RULES = {
     return Math.min(durableIndex, lastIndex);
   },
 
-  /** Only a follower that forms a quorum with the leader gets an offer. */
+  /** Whether the leader and this follower alone form a quorum. Only then may it be offered uncommitted entries. */
   isQuorumOfTwo(configuration: Configuration, leader: MemberId, follower: MemberId): boolean {
     return isQuorum(this.electorates(configuration), (id) => id === leader || id === follower);
   },
@@ -200,8 +201,8 @@ export const RULES = {
   },
 
   /**
-   * A read index from an earlier term is void unless it is committed. It may have come from a commit offer, and the new
-   * leader's log may never reach it.
+   * Whether a read must get a new read index, because its current one is from an earlier term and is not committed.
+   * Such an index may have come from a commit offer, and the new leader's log may never reach it.
    */
   isReadIndexVoid(readIndex: number, givenInTerm: number, commitIndex: number, term: number): boolean {
     return givenInTerm < term && readIndex > commitIndex;
@@ -216,8 +217,8 @@ export const RULES = {
   },
 
   /**
-   * A read index request confirms the leader only for its sender's reads. Another member's reads may have arrived after
-   * the request was sent.
+   * The members whose reads a read index request can confirm: only its sender. Another member's reads may have arrived
+   * after the request was sent, so it does not prove that this server was still the leader by then.
    */
   readsConfirmedByQuestion(_: ReadRounds, asker: MemberId): readonly MemberId[] {
     return [asker];
@@ -235,7 +236,7 @@ export const RULES = {
   /** For how long a learner may be silent before the leader removes it. */
   allowedAbsenceTicks: (usualTicks: number): number => usualTicks,
 
-  /** A command's uncompressed length. The core compresses nothing, so a node that does overrides this rule. */
+  /** Returns a command's uncompressed length. A node that compresses its commands overrides this default. */
   uncompressedLength: (command: Uint8Array): number => command.length,
 
   /** Dissertation §6.4: a read is linearizable if a quorum confirmed the leader after the read came. */
@@ -260,9 +261,9 @@ export const RULES = {
   },
 
   /**
-   * Whether an operation may still succeed after a rejection, once it has been forwarded. The network may duplicate the
-   * message, and the leader appends each copy of a command, so one copy may succeed where another failed. The leader
-   * recognises copies of all other operations.
+   * Whether a forwarded operation may still succeed after the leader has rejected it. A command may: the network can
+   * duplicate the message, and the leader may accept one copy after rejecting the other. For all other operations, the
+   * leader ignores duplicates.
    */
   staysPossible({ kind }: LeaderOperation): boolean {
     return kind === 'command';
@@ -316,8 +317,9 @@ export const RULES = {
   },
 
   /**
-   * A version-only snapshot has term 0, which matches no entry. A receiver whose log has a snapshot's last entry
-   * commits that entry, but this snapshot ends at the leader's last entry, which may be uncommitted.
+   * The term for a version-only snapshot, which tells an outdated server the cluster version. It is 0, so that it
+   * matches no entry. With the real term, a receiver that has the snapshot's last entry would commit that entry,
+   * although the leader may not have committed it.
    */
   termOfVersionOnlySnapshot(_lastTerm: number): number {
     return 0;

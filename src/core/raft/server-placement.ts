@@ -11,7 +11,7 @@ import { configurationInForce, type Leadership, type Raft } from './state.ts';
  * (docs/decisions/membership.md). These functions only read the state. The tick `at` may be in the future.
  */
 
-/** The next change that is due. Empty: none is. The configuration in force must not be joint. */
+/** Returns the changes that are due at tick `at`, if any. The current configuration must not be joint. */
 export function dueChanges(
   raft: Raft,
   leadership: Leadership,
@@ -28,7 +28,7 @@ export function dueChanges(
     .map(({ id }) => ({ kind: 'remove', id }));
 }
 
-/** The promotions and demotions that are due in a cluster which treats its members as servers. */
+/** Returns the automatic promotions and demotions that are due. Not used if the driver chooses the voters. */
 function dueMoves(
   raft: Raft,
   leadership: Leadership,
@@ -54,8 +54,8 @@ function dueMoves(
 }
 
 /**
- * Whether this learner would not slow the cluster down as a voter (dissertation §4.2.1). A silent learner would raise
- * the quorum and not help to reach it.
+ * Whether this learner is up to date and responsive enough to be promoted (dissertation §4.2.1). Promoting a silent
+ * learner could enlarge the quorum without helping to reach it.
  */
 export function isCaughtUp(raft: Raft, { progress }: Leadership, id: MemberId, at = raft.ticks): boolean {
   const known = progress.get(id);
@@ -69,14 +69,14 @@ function isSilent(raft: Raft, { heardAtTick }: Progress, at: number): boolean {
 }
 
 /**
- * A learner that has been silent for the longest election timeout. The leader sends it fewer heartbeats than the
- * others, so that members which never return cost almost nothing.
+ * Whether the member is away, which means that it is a learner and has been silent for the maximum election timeout.
+ * The leader sends such learners fewer heartbeats, so that those which never return cost almost nothing.
  */
 export function isAway(raft: Raft, configuration: Configuration, id: MemberId, progress: Progress): boolean {
   return !isVoter(configuration, id) && progress.heardAtTick < raft.ticks - raft.election.timeoutRange[1];
 }
 
-/** The learner that has been away for longest. Null: none is away. */
+/** Returns the learner that has been away the longest, or null if none is away. */
 export function longestAway(raft: Raft, { progress }: Leadership): MemberId | null {
   const { configuration } = configurationInForce(raft);
   const away = [...progress].filter(([id, known]) => isAway(raft, configuration, id, known));
@@ -85,8 +85,9 @@ export function longestAway(raft: Raft, { progress }: Leadership): MemberId | nu
 }
 
 /**
- * The voter to demote when the number of voters is even. Null: none, or a learner may soon make the number odd. The
- * leader keeps its vote, so that it can continue alone if all others leave.
+ * Chooses a voter to demote, to make an even number of voters odd. Returns null if the demotion should wait, for
+ * example because a learner may soon be promoted instead. The leader never chooses itself, so that it can continue
+ * alone if all others leave.
  */
 function spareVoter(
   raft: Raft,
@@ -100,7 +101,7 @@ function spareVoter(
     return known !== undefined && isSilent(raft, known, at);
   };
   if (promotedOnRequest) return null;
-  // A new leader does not know yet which members are reachable.
+  // Wait for one election timeout, because a new leader does not know yet which members are reachable.
   if (at - electedAtTick <= raft.election.timeoutRange[1]) return null;
   if (!learners.every(({ id }) => isGone(id))) return null;
   const others = voters(configuration).filter((id) => id !== raft.id);
@@ -142,7 +143,10 @@ export function withReplacement(
   return replacement === undefined ? changes : [...changes, { kind: 'promote', id: replacement.id }];
 }
 
-/** Whether this learner has caught up and has no vote only because the number of voters is odd. */
+/**
+ * Whether this member is a caught-up learner in a cluster with fewer voters than its target. Such a learner was left
+ * unpromoted only to keep the number of voters odd.
+ */
 export function isSpareLearner(raft: Raft, leadership: Leadership, id: MemberId): boolean {
   const { configuration } = configurationInForce(raft);
   const isMissing = voters(configuration).length < raft.options.targetVoters;

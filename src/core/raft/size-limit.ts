@@ -3,8 +3,8 @@ import type { CommandOperation } from './message.ts';
 import type { Raft } from './state.ts';
 
 /**
- * Rejects commands that would make the state too large to be kept, before they are in a log. A command in the log must
- * be applied by every server, so the state machine itself never rejects one for its size.
+ * Enforces the limit on the state's size by rejecting commands before they enter the log. Every server must apply a
+ * committed command, so the state machine itself never rejects one for its size.
  */
 
 /** The estimated state size once the whole log is applied, assuming that each command adds about its own length. */
@@ -12,17 +12,21 @@ function expectedBytes({ stateBytes, appliedIndex, log }: Raft): number {
   return stateBytes + log.bytesAfter(appliedIndex);
 }
 
-/** Whether the driver must measure how much each command adds to the state. Otherwise its length is enough. */
+/**
+ * Whether space is so scarce that the driver must measure how much each command adds to the state. Otherwise the
+ * command's length serves as an estimate.
+ */
 export function isSpaceScarce(raft: Raft): boolean {
   return raft.disk.isShort || expectedBytes(raft) > raft.options.maxStateBytes / 2;
 }
 
 /**
- * Why a command does not fit. Null: it fits. A command that does not grow the state always fits.
+ * Returns why there is no space for a command, or null if it fits. The state size limit never blocks a command that
+ * does not grow the state.
  *
- * The client's node checks before it sends the command, while a rejection can still be reported as `failed`. The leader
- * checks again, with a higher limit for commands of other nodes (`isForwarded`). A copy of such a command may be in
- * flight, so the leader's rejection ends as `unknown`.
+ * The client's node checks first, while a rejection can still be reported as `failed`. The leader checks again, but
+ * applies a higher limit to forwarded commands. Rejecting one of those gives the client an `unknown` result, because a
+ * duplicate may still be in flight.
  */
 export function whyNoSpace(raft: Raft, operation: CommandOperation, isForwarded: boolean): string | null {
   const { command } = operation;

@@ -64,7 +64,10 @@ function committedTerm({ rules }: Raft, { metadata, part }: SnapshotRequest): nu
   return isVersionOnly ? rules.termOfVersionOnlySnapshot(metadata.term) : metadata.term;
 }
 
-/** Whether the log already has all of the snapshot's entries. If so, the snapshot proves them committed. */
+/**
+ * Whether this server already has all entries that the snapshot covers. If so, this also commits them, because a
+ * snapshot covers only committed entries.
+ */
 function isCovered(raft: Raft, { index, term }: SnapshotMetadata): boolean {
   if (index > raft.commitIndex && raft.log.termAt(index) !== term) return false;
   raft.commitIndex = Math.max(raft.commitIndex, index);
@@ -87,7 +90,8 @@ export function handleChunkStaged(raft: Raft, metadata: SnapshotMetadata, bytes:
   const { incoming } = raft.snapshots;
   if (incoming === null || !isSameSnapshot(incoming.metadata, metadata)) return;
   if (bytes > incoming.receivedBytes) return;
-  // Ignore repeated reports, except for the last chunk: its earlier report may predate a restart of the transfer.
+  // Ignore repeated reports, except for the last chunk. If the transfer was restarted, the first report for that chunk
+  // may have come from the previous attempt, so the snapshot must be loaded again.
   if (bytes <= incoming.stagedBytes && bytes < metadata.bytes) return;
   incoming.stagedBytes = bytes;
   if (bytes >= metadata.bytes) {
@@ -141,7 +145,7 @@ function isIntact(
   return false;
 }
 
-/** Replaces the whole log, which ends before the snapshot or contradicts it (§7). */
+/** Installs a snapshot and discards the whole log, which either ends before the snapshot or conflicts with it (§7). */
 function install(raft: Raft, snapshot: HeldSnapshot, clusterVersion: number): void {
   const { index, term, timeMs, configuration, configurationIndex, bytes } = snapshot.metadata;
   raft.disk.durableIndex = Math.min(raft.disk.durableIndex, raft.commitIndex);

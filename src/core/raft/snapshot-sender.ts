@@ -19,7 +19,7 @@ export function offerSnapshot(raft: Raft, to: MemberId, progress: Progress): voi
   else sendSnapshot(raft, to, progress, snapshot);
 }
 
-/** The snapshot to send. Null: it is large, and the storage does not have it yet. */
+/** Returns the current snapshot, or null if its chunks must be read from storage and it is not durable yet. */
 export function snapshotToSend(raft: Raft): HeldSnapshot | null {
   const { snapshot } = raft;
   return snapshot?.data === null && !isSnapshotDurable(raft) ? null : snapshot;
@@ -31,7 +31,10 @@ export function sendSnapshot(raft: Raft, to: MemberId, progress: Progress, snaps
   sendChunks(raft, to, progress);
 }
 
-/** The large snapshots that members are getting. The storage has to keep them, also when it gets a newer one. */
+/**
+ * Returns the indexes of the stored snapshots that are being sent to members or observers. Storage must keep their
+ * chunks even after it has saved a newer snapshot.
+ */
 export function snapshotsInTransfer(raft: Raft): number[] {
   const { leadership } = raft;
   const { children } = raft.observers;
@@ -55,7 +58,10 @@ function sendChunks(raft: Raft, to: MemberId, progress: Progress): void {
   }
 }
 
-/** Sends up to `chunkBytes` of the snapshot. Returns where they end. `route`: the receiver is an observer. */
+/**
+ * Sends up to `chunkBytes` of the snapshot, and returns the offset of the next chunk. Pass `route` if the receiver is
+ * an observer.
+ */
 export function sendChunk(
   raft: Raft,
   to: MemberId,
@@ -90,9 +96,9 @@ export function advanceSnapshot(raft: Raft, progress: Progress, message: Snapsho
 }
 
 /**
- * Called when the member responds to a heartbeat, and the chunks in flight have had time to arrive. If it has
- * acknowledged none since its last such response, they are lost and are sent again. Otherwise each acknowledgement
- * already allows more chunks.
+ * Resends the unacknowledged chunks if the transfer has made no progress since the previous call. Called when the
+ * member responds to a heartbeat after the chunks have had time to arrive. A transfer that is making progress needs no
+ * help, because each acknowledgement triggers more chunks.
  */
 export function resumeSnapshot(raft: Raft, to: MemberId, progress: Progress): void {
   const { transfer } = progress;

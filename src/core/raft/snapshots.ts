@@ -6,7 +6,7 @@ import { configurationUpTo, snapshotIndex, trace, type Raft } from './state.ts';
 /** Log compaction (§7; dissertation, chapter 5): taking snapshots. */
 
 const LARGE_STATE_BYTES = 8 * 1024 * 1024;
-/** For a member on a slow link, the log keeps up to this many times `snapshotBytes`. */
+/** For a member on a slow link, compaction keeps up to this multiple of `snapshotBytes` in log entries. */
 const MAX_NEEDED_FACTOR = 4;
 
 /**
@@ -41,9 +41,9 @@ export function askForSnapshot(raft: Raft): void {
 }
 
 /**
- * How much the log must grow before the next snapshot: normally by the size of the last one (dissertation §5.1.2). For
- * a large state half is enough, to limit the log's memory, unless a member is catching up. Compacting early would force
- * that member to fetch another snapshot.
+ * Returns how many bytes the log must grow before the next snapshot. This is normally the size of the last snapshot
+ * (dissertation §5.1.2). For a large state it is halved, to limit the log's memory use. It is not halved while a member
+ * is catching up, because early compaction would force that member to fetch another snapshot.
  */
 function leastLogBytes(raft: Raft): number {
   const bytes = raft.snapshot?.metadata.bytes ?? 0;
@@ -72,8 +72,8 @@ export function handleSnapshotStaged(raft: Raft, index: number, { bytes, checksu
 }
 
 /**
- * After a failed snapshot, the log stays as it is. The next snapshot is due after as many entries as if this one had
- * been taken.
+ * Abandons a failed snapshot without compacting the log. The next attempt waits until the usual number of entries has
+ * been applied after `index`.
  */
 export function handleSnapshotFailed(raft: Raft, index: number): void {
   if (raft.snapshots.inFlight?.index !== index) return;

@@ -25,25 +25,25 @@ import type { Progress } from './progress.ts';
 import { RULES, type Rules, type Vote } from './rules.ts';
 
 /**
- * The client that waits for a response. `node` is the member that received its request: this one, or one that
- * forwarded it.
+ * Identifies the client request to which a result belongs. `node` is the member that received the request from the
+ * client: either this server, or the one that forwarded the request.
  */
 export interface Origin {
   readonly node: MemberId;
   readonly request: RequestId;
   /**
-   * How often the operation was handed to a leader, this time included. 0 for reads and for responses that need no
-   * leader.
+   * How many times the operation has been handed to a leader, including this attempt. It is 0 for reads, and for
+   * results that a node produces without asking a leader.
    */
   readonly attempt: number;
 }
 
-/** How far an operation of this node's own clients has got. */
+/** The current stage of an operation that a local client has requested. */
 export type RequestStage =
   | { readonly kind: 'queued'; readonly notBeforeTick: number }
   /**
-   * Sent to another server. `graceTicks` extends the retry timeout if large commands were in flight when it expired.
-   * `isGuess` is true if the operation was sent before a leader was known.
+   * The operation was forwarded to server `to`. When the retry timeout first expires, `graceTicks` extends it by the
+   * estimated transfer time of all overdue commands. `isGuess` is true if no leader was known at the time of sending.
    */
   | {
       readonly kind: 'forwarded';
@@ -52,7 +52,10 @@ export type RequestStage =
       graceTicks?: number;
       isGuess?: true;
     }
-  /** This node accepted the operation as leader, or the operation is a read whose batch waits for its read index. */
+  /**
+   * Either this node is handling the operation as leader, or the operation is a read for which a read index has been
+   * requested.
+   */
   | { readonly kind: 'accepted' }
   /** The client was told to retry. */
   | { readonly kind: 'lost' };
@@ -66,8 +69,8 @@ export interface PendingRequest {
   readonly operation: Operation;
   stage: RequestStage;
   /**
-   * How often the operation was handed to a leader. While this is 0 and the stage is `queued`, it is certain not to
-   * happen.
+   * How many times the operation has been handed to a leader. While this is 0 and the stage is `queued`, no log can
+   * contain the operation, so a timeout can safely be reported as `failed`.
    */
   attempts: number;
   /** True if an earlier attempt or a duplicate may still succeed, so a failure must be reported as `unknown`. */
@@ -79,7 +82,10 @@ export interface PendingRequest {
 export interface Waiter {
   readonly term: number;
   readonly origin: Origin;
-  /** Present for a batch, whose waiter moves from entry to entry and collects the replies. */
+  /**
+   * Set if the request is a batch of commands. As each entry is applied, the waiter collects its reply and moves to the
+   * next index, until it reaches `lastIndex`.
+   */
   readonly batch?: { readonly lastIndex: number; readonly replies: Uint8Array[] };
 }
 
@@ -115,29 +121,41 @@ export interface Reads {
 export interface Leadership {
   readonly progress: Map<MemberId, Progress>;
   readonly electedAtTick: number;
-  /** The last requested change added a voter. This leader keeps that voter, even if the number of voters is even. */
+  /**
+   * True if the last change that a client requested included a promotion. The leader then does not demote a voter just
+   * to make the number of voters odd.
+   */
   promotedOnRequest: boolean;
-  /** The newest ReadIndex round (dissertation §6.4). */
+  /**
+   * The number of the latest read round: a heartbeat broadcast with which the leader confirms its leadership before it
+   * serves reads (ReadIndex, dissertation §6.4).
+   */
   readRound: number;
   /** The newest round that a quorum has confirmed. */
   confirmedRound: number;
   /** The read index when the newest round began. */
   roundReadIndex: number;
-  /** Each member's batch that the current round confirms. */
+  /** For each member, the id of the read batch that the current round will confirm. */
   roundReads: Map<MemberId, RequestId>;
-  /** Each member's newest batch that waits for the next round. */
+  /** For each member, the id of its newest read batch that must wait for the next round. */
   waitingReads: Map<MemberId, RequestId>;
-  /** Each member's confirmed batch whose read index this leader has not committed yet. */
+  /** For each member, a confirmed read batch whose response is delayed until this leader commits its read index. */
   readonly heldReads: Map<MemberId, { readonly batch: RequestId; readonly readIndex: number }>;
-  /** Each follower's forwarded commands, which get a commit offer once the leader has stored them (`offers.ts`). */
+  /**
+   * For each follower, the log positions of the commands that it has forwarded. The leader sends the follower a commit
+   * offer for them once they are on the leader's disk (`offers.ts`).
+   */
   readonly unoffered: Map<MemberId, Placement[]>;
-  /** The highest index in any offer. A follower may have committed up to it. */
+  /** The highest index in any commit offer that this leader has sent. A follower may have committed up to it. */
   offeredIndex: number;
-  /** How often this leader has made an offer to all voters in this tick. */
+  /** The number of commit offer broadcasts in the current tick, which is used to limit their rate. */
   offerRounds: number;
 }
 
-/** A leadership transfer that this node began as leader (dissertation §3.10). It outlives the leadership. */
+/**
+ * A leadership transfer that this node began as leader (dissertation §3.10). The node keeps this record after it steps
+ * down, so that it can report the outcome to the client.
+ */
 export interface Transfer {
   readonly to: MemberId;
   readonly origin: Origin;
@@ -147,7 +165,10 @@ export interface Transfer {
   isSent: boolean;
 }
 
-/** An election that starts before the timeout. It ends at `untilTick`, in a new term, or once a leader is known. */
+/**
+ * An attempt to elect a leader without waiting for the election timeout. The attempt ends after `untilTick`, when the
+ * term changes, or when a leader becomes known.
+ */
 export interface EarlyElection {
   readonly term: number;
   readonly untilTick: number;
@@ -155,7 +176,7 @@ export interface EarlyElection {
   askAtTick: number;
 }
 
-/** A batch that was handed to the driver and is not durable yet. */
+/** A `persist` effect that the driver has not yet reported as durable. */
 interface WriteInFlight {
   readonly sequence: number;
   lastIndex: number;
@@ -172,36 +193,45 @@ export interface IncomingSnapshot {
   checksum: number;
 }
 
-/** The server from which this one gets the log as an observer (`observer.ts`). */
+/** An observer's record of its parent, the server that sends it the log (`observer.ts`). */
 export interface Parent {
   readonly id: MemberId;
   route: Route;
   heardAtTick: number;
   askedAtTick: number;
-  /** Clients wait for the entries up to this one. The parent was asked for those up to `askedIndex`. */
+  /**
+   * The highest log index that a local client is waiting for. `askedIndex` is the value that this field had when the
+   * observer last asked its parent for entries.
+   */
   neededIndex: number;
   askedIndex: number;
 }
 
 /** An observer that gets the log from this server (`children.ts`). */
 export interface Child {
-  /** The observer has all committed entries up to this one. */
+  /** The log index up to which the observer has reported having all committed entries. */
   index: number;
-  /** The observer waits for further entries. False: it is still storing those that it was sent. */
+  /** True if the observer is ready for more entries. False until it acknowledges the last ones sent, or asks again. */
   isWaiting: boolean;
-  /** The observer gets a response in this turn, even if nothing is new. */
+  /** True if the observer must be sent a message in this turn, even if there are no new entries. */
   isAsking: boolean;
   heardAtTick: number;
   suppliedAtTick: number;
-  /** Before this tick, the last message to the observer may still be in flight (`retry.ts`). */
+  /** The earliest tick at which the last message to the observer may be treated as lost and resent (`retry.ts`). */
   retryAtTick: number;
   /** The tick at which this server last asked the leader to make the observer a member. */
   proposedAtTick: number;
-  /** The observer lacks compacted entries, and has the first `receivedBytes` of this snapshot. */
+  /**
+   * The snapshot being sent to the observer, and how many bytes of it the observer has acknowledged. Null unless the
+   * observer needs entries that have been compacted.
+   */
   transfer: { readonly snapshot: HeldSnapshot; receivedBytes: number } | null;
 }
 
-/** A message of this turn. `chunkBytes`: the size of the chunk that the storage adds to it. */
+/**
+ * A message queued in this turn. If `chunkBytes` is not null, the driver must read that many bytes of the snapshot from
+ * storage and attach them to the message.
+ */
 type Outgoing =
   | { readonly message: RaftMessage; readonly chunkBytes: null }
   | { readonly message: Omit<SnapshotRequest, 'part'>; readonly chunkBytes: number };
@@ -223,7 +253,7 @@ interface Election {
   /** The votes or pre-votes that this candidate has received. */
   votes: readonly Vote[];
   early: EarlyElection | null;
-  /** The shortest and the longest election timeout. They follow the round trips to the voters (`pace.ts`). */
+  /** The minimum and maximum election timeout. Both adapt to the round-trip time to the voters (`pace.ts`). */
   timeoutRange: readonly [number, number];
   /** The current timeout, drawn from `timeoutRange`. */
   timeoutTicks: number;
@@ -231,11 +261,11 @@ interface Election {
   leaderHeardAtTick: number;
 }
 
-/** This server's own place in the cluster (`membership.ts`). */
+/** This server's own membership status (`membership.ts`). */
 interface Membership {
   /** The leader or the committed log said that this server is no longer a member. */
   isRemoved: boolean;
-  /** Why the leader does not add this server, and when it said so. */
+  /** The reason for which the leader last rejected this server's join request, and when the rejection arrived. */
   joinRejection: { readonly reason: string; readonly atTick: number } | null;
   /** The servers to which a link is open. */
   linked: readonly MemberId[];
@@ -243,19 +273,19 @@ interface Membership {
 
 /** The cluster versions that this server knows (`cluster-versions.ts`). */
 interface Versions {
-  /** The upgrades in the snapshot and the log, oldest first. Empty: the cluster has the first version. */
+  /** The version upgrades in the snapshot and the log, oldest first. Empty if the cluster was never upgraded. */
   history: KnownVersion[];
   /** The highest version that each other server has announced. */
   readonly ofMembers: Map<MemberId, number>;
-  /** The servers that have announced that they read forwarded batches. */
+  /** The servers that have announced that they can decode forwarded batches of commands. */
   readonly batchReaders: Set<MemberId>;
 }
 
-/** This server's place in the tree that supplies observers with the log. */
+/** This server's parent and children in the tree through which observers receive the log. */
 interface Observers {
-  /** The servers that have announced that they supply observers. */
+  /** The servers that have announced that they can act as an observer's parent. */
   readonly suppliers: Set<MemberId>;
-  /** Null: this server is a member, or has found no parent. */
+  /** The server that sends this observer the log. Null if this server is a member, or has not found a parent. */
   parent: Parent | null;
   readonly children: Map<MemberId, Child>;
 }
@@ -268,7 +298,10 @@ interface Delivered {
   bytes: number;
   /** The log time of the last delivered command. */
   timeMs: number;
-  /** The last index of any batch whose first entry was delivered. Clients need the replies up to this index. */
+  /**
+   * The highest index at which a command batch ends, among the awaited batches whose delivery has begun. The state
+   * machine must report its replies for all entries up to this index.
+   */
   wantedIndex: number;
 }
 
@@ -276,43 +309,46 @@ interface Delivered {
 interface Snapshots {
   /** The snapshot that the state machine is taking. Its size and checksum are not known yet. */
   inFlight: Omit<SnapshotMetadata, 'bytes' | 'checksum'> | null;
-  /** A snapshot is due, whatever the thresholds are. */
+  /** True if a snapshot was requested explicitly, so the entry and size thresholds do not apply. */
   isWanted: boolean;
-  /** The storage had no space for the snapshot at this index. The next one is due after as many entries as usual. */
+  /**
+   * The index of the last snapshot that failed for lack of space. The `snapshotEntries` threshold counts from this
+   * index, so that the server does not retry immediately.
+   */
   failedIndex: number;
   incoming: IncomingSnapshot | null;
 }
 
-/** The batches that were handed to the driver's storage. Each has a sequence number. */
+/** Tracks the writes to storage. Each write is one `persist` effect, identified by an increasing sequence number. */
 interface Disk {
-  /** The last entry that is durable here, as far as the driver has reported. */
+  /** The index of the last log entry that the driver has reported as durable. */
   durableIndex: number;
-  /** The newest batch. */
+  /** The sequence number of the latest write. */
   lastSequence: number;
-  /** The newest batch that is durable. */
+  /** The sequence number of the latest durable write. */
   durableSequence: number;
   /**
-   * The newest batch that changed the term or vote, or that contains a sole voter's handover. Outgoing messages and a
-   * leader's commits wait until it is durable.
+   * The sequence number of the latest write that changes the term or vote, or that stores a sole voter's handover.
+   * Until that write is durable, new messages are held back and a leader commits nothing.
    */
   termSequence: number;
-  /** The batch that carried the snapshot. 0: it was stored before this server started. */
+  /** The sequence number of the write that stores the current snapshot, or 0 if it was stored before startup. */
   snapshotSequence: number;
   writes: WriteInFlight[];
   writtenHardState: HardState;
-  /** The disk of some member has hardly any space left, so commands that need more are rejected. */
+  /** True if any member's disk is nearly full. Commands that would need more space are then rejected. */
   isShort: boolean;
 }
 
-/** The changes that the next batch carries to the storage. */
+/** The changes to include in the next `persist` effect. */
 interface Unwritten {
-  /** The first entry that no batch has carried yet. */
+  /** The index of the first entry that has not been handed to storage yet. */
   from: number;
   /** True if the current snapshot has not been handed to storage yet. */
   snapshot: boolean;
-  /** The storage may delete the entries up to this one. Null: none. */
+  /** The index up to which storage may delete compacted entries, or null if there are none to delete. */
   compactTo: number | null;
-  /** The storage must remove the entries from this one on. Null: none. */
+  /** The index from which storage must truncate the log, or null if no truncation is needed. */
   removeFrom: number | null;
 }
 
@@ -327,7 +363,7 @@ export interface Raft {
   term: number;
   votedFor: MemberId | null;
   readonly log: RaftLog;
-  /** Stands for the compacted part of the log. Null: nothing is compacted. */
+  /** The latest snapshot, which replaces the compacted part of the log. Null if there is no snapshot yet. */
   snapshot: HeldSnapshot | null;
   /** The configurations in the snapshot and the log, oldest first. The last one is in force (dissertation §4.1). */
   configurations: KnownConfiguration[];
@@ -336,7 +372,7 @@ export interface Raft {
   role: RaftRole;
   leader: MemberId | null;
   readonly election: Election;
-  /** Null: this server does not lead. */
+  /** The leader-only state, or null if this server is not the leader. */
   leadership: Leadership | null;
   transfer: Transfer | null;
 
@@ -362,17 +398,20 @@ export interface Raft {
   // Time.
   ticks: number;
   heartbeatElapsedTicks: number;
-  /** Log time. It is never behind any command in the log, and advances with each tick while this server leads. */
+  /**
+   * The log time with which a leader stamps new commands. It is at least the timestamp of every command in the log, and
+   * advances with each tick while this server is the leader.
+   */
   logTimeMs: number;
   /**
-   * The last log index when this follower was last quiescent, and the tick of its last response then. Absent if it
-   * never was.
+   * Describes this follower's most recent quiescent period, if any. `index` is its last log index at that time, and
+   * `tick` is when it last answered the leader's ping.
    */
   lastRest?: { readonly index: number; readonly tick: number };
 
   // Clients.
   readonly requests: IntegerMap<PendingRequest>;
-  /** Queued operations, without reads. Some may have ended meanwhile. */
+  /** The operations, other than reads, that are waiting to be handed to a leader. May include finished requests. */
   queued: RequestId[];
   reads: Reads;
   /** The clients that wait for an entry, by the entry's index. */
@@ -499,12 +538,12 @@ function storedTimeMs({ snapshot, entries }: InitialState): number {
 
 const NO_CONFIGURATION: KnownConfiguration = { index: 0, configuration: EMPTY_CONFIGURATION };
 
-/** The configuration in force. Index 0: there is none. */
+/** Returns the latest configuration, committed or not. If there is none, returns an empty one with index 0. */
 export function configurationInForce({ configurations }: Pick<Raft, 'configurations'>): KnownConfiguration {
   return configurations.at(-1) ?? NO_CONFIGURATION;
 }
 
-/** The newest configuration at or before entry `upTo`. Index 0: there is none. */
+/** Returns the latest configuration at or before index `upTo`. If there is none, returns an empty one with index 0. */
 export function configurationUpTo(
   { configurations }: Pick<Raft, 'configurations'>,
   upTo: number,
@@ -512,19 +551,23 @@ export function configurationUpTo(
   return configurations.findLast(({ index }) => index <= upTo) ?? NO_CONFIGURATION;
 }
 
-/** The last index that the snapshot covers. 0: there is no snapshot. */
+/** Returns the last index that the snapshot covers, or 0 if there is no snapshot. */
 export function snapshotIndex(raft: Raft): number {
   return raft.snapshot?.metadata.index ?? 0;
 }
 
-/** A leader that transfers its leadership accepts no new operations (dissertation §3.10). */
+/**
+ * Whether this server has a leadership transfer in progress in the current term. If so, it must accept no new
+ * operations (dissertation §3.10).
+ */
 export function isTransferring(raft: Raft): boolean {
   return raft.transfer?.term === raft.term;
 }
 
 /**
- * Whether this server is a voter or a learner. Null: it is not a member. If an uncommitted configuration leaves it out or
- * takes its vote, it keeps its previous kind: its log may be the one that has to win the election (dissertation §4.2.2).
+ * Returns this server's kind (voter or learner), or null if it is not a member. A removal or demotion counts only once
+ * it is committed, because until then this server may be the only one whose log can win an election (dissertation
+ * §4.2.2).
  */
 export function ownKind(raft: Raft): Member['kind'] | null {
   const { index, configuration } = configurationInForce(raft);
@@ -543,12 +586,12 @@ export function trace(raft: Raft, event: RaftEvent): void {
   raft.effects.push({ type: 'trace', event });
 }
 
-/** Queues a message of this turn. `rules.durableBefore` says what must be durable first. */
+/** Queues a message to be sent at the end of this turn. `rules.durableBefore` decides which writes it waits for. */
 export function send(raft: Raft, message: RaftMessage): void {
   raft.outbox.push({ message, chunkBytes: null });
 }
 
-/** Queues a chunk of a snapshot that only the storage has. */
+/** Queues a snapshot message without its data. The driver reads the chunk from storage before it sends the message. */
 export function sendStored(raft: Raft, message: Omit<SnapshotRequest, 'part'>, chunkBytes: number): void {
   raft.outbox.push({ message, chunkBytes });
 }
@@ -558,8 +601,8 @@ export function reject(raft: Raft, from: MemberId, what: string, reason: string)
 }
 
 /**
- * Rejects a message of a server that is not a member. In a full cluster this is not traced, because a former observer
- * may still send messages.
+ * Records in the trace that a message from a non-member was rejected. A full cluster records nothing, because such
+ * messages are expected there: they may come from a former observer of this server.
  */
 export function rejectStranger(raft: Raft, from: MemberId, what: string): void {
   if (!isFull(raft)) reject(raft, from, what, 'it is not a member');
@@ -602,7 +645,7 @@ export function isFull(raft: Raft): boolean {
   return members.length >= (raft.options.maxMembers ?? MAX_MEMBERS);
 }
 
-/** §5.1: a newer term makes any server a follower that has not voted yet. */
+/** Makes this server a follower. If `term` is newer than its own, it adopts that term and clears its vote (§5.1). */
 export function becomeFollower(raft: Raft, term: number, leader: MemberId | null): void {
   if (term > raft.term) {
     raft.term = term;
@@ -616,14 +659,14 @@ export function becomeFollower(raft: Raft, term: number, leader: MemberId | null
 }
 
 /**
- * Removes finished requests from `waiting`, but only once they may be more than half of it. So the cost of each request
- * stays constant, even if thousands time out together.
+ * Filters finished requests out of `waiting`, but only if the list is more than twice as long as the number of pending
+ * requests. This keeps the amortized cost per request constant, even if thousands time out together.
  */
 export function stillPending({ requests }: Raft, waiting: RequestId[]): RequestId[] {
   return waiting.length > 2 * requests.size ? waiting.filter((request) => requests.has(request)) : waiting;
 }
 
-/** The client gets its result once `count` entries of the current term, up to `lastIndex`, are committed. */
+/** Registers a client to receive its result once its `count` entries, which end at `lastIndex`, are committed. */
 export function waitFor(raft: Raft, lastIndex: number, origin: Origin, count = 1): void {
   const waiter = { term: raft.term, origin, ...(count > 1 && { batch: { lastIndex, replies: [] } }) };
   addWaiter(raft, lastIndex + 1 - count, waiter);

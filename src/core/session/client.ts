@@ -7,7 +7,7 @@ export interface SessionPlace {
   /** The session's id. */
   readonly id: number;
   readonly sequence: number;
-  /** All commands below this number have ended. */
+  /** The lowest sequence number for which the client still awaits a reply. */
   readonly lowestPending: number;
 }
 
@@ -38,13 +38,13 @@ export class ClientSession {
   }
 }
 
-/** The command in the form that the log holds. */
+/** Wraps a command in a session envelope, and encodes it for the log. */
 export function encodeInSession(place: SessionPlace, command: Uint8Array): Uint8Array {
   const { id: session, sequence, lowestPending } = place;
   return encodeEnvelope({ kind: 'session', session, sequence, lowestPending, command });
 }
 
-/** The request that opens a session. Its retry may open a second one, which expires unused. */
+/** Creates the request that opens a session. A retry may open a second session, which simply expires unused. */
 export function openingRequest(ttlMs: number): CommandOperation {
   return { kind: 'command', command: encodeEnvelope({ kind: 'open', ttlMs }), repeatable: true };
 }

@@ -16,11 +16,11 @@ import { readVoting, writeVoting, type VotingPolicy } from './voting.ts';
  * is the index of the entry that opened it.
  */
 export type Envelope =
-  /** The command belongs to no session. It is applied as often as it is in the log. */
+  /** A command without a session. It is not deduplicated, so every copy in the log is applied. */
   | { readonly kind: 'plain'; readonly command: Uint8Array }
-  /** The command concerns the replica set of the registers, not the state machine. Repeating it does no harm. */
+  /** A command for the `EpochMachine`, which tracks the replicas of the ABD registers. It is idempotent. */
   | { readonly kind: 'epochs'; readonly command: Uint8Array }
-  /** Sets the cluster's voting policy. Null: the default. */
+  /** Sets the cluster's voting policy. Null selects the default policy. */
   | { readonly kind: 'voting'; readonly policy: VotingPolicy | null }
   /** Opens a session. The session expires when it was not used for `ttlMs` of log time. */
   | { readonly kind: 'open'; readonly ttlMs: number }
@@ -49,17 +49,17 @@ export type Envelope =
     };
 
 /**
- * `expired`: the session is unknown, or the command is a late copy of one that has ended. The caller decides whether to
- * report that as `failed` or `unknown`.
+ * The state machine's reply to an envelope. `expired` means that the session is unknown, or that the client had already
+ * finished with the command. The caller decides whether to report that as `failed` or `unknown`.
  */
 export type Reply =
   /** For a duplicate command, `index` is the entry at which it was first applied. Absent in cluster version 1. */
   | { readonly kind: 'done'; readonly value: Uint8Array; readonly index?: number }
   | { readonly kind: 'opened'; readonly session: number }
   | { readonly kind: 'expired' }
-  /** This copy of an ordered command came before its predecessor, and was not applied. Another copy still may be. */
+  /** An ordered command was skipped because its predecessor has not been applied yet. A retry may still succeed. */
   | { readonly kind: 'early'; readonly lastApplied: number }
-  /** The bytes cannot be decoded. Nothing changes, on all nodes alike. */
+  /** The command is invalid or cannot be decoded, so every node ignores it. */
   | { readonly kind: 'malformed'; readonly reason: string };
 
 /** Each kind's index is its tag byte. A `compressed` envelope contains an envelope of another kind. */
@@ -102,7 +102,7 @@ export function compressEnvelope(bytes: Uint8Array, clusterVersion: number): Uin
   });
 }
 
-/** Whether an encoded envelope may have to follow an earlier command of its session. */
+/** Whether an encoded envelope may be `ordered`. Compressed envelopes count, because their kind is not visible. */
 export function mayBeOrdered(bytes: Uint8Array): boolean {
   return bytes[0] === COMPRESSED || bytes[0] === ENVELOPE_KINDS.indexOf('ordered');
 }
@@ -119,8 +119,8 @@ export function uncompressedLength(bytes: Uint8Array): number {
 }
 
 /**
- * Reads an envelope in a cluster of this version. Throws `DecodeError`: an `UnknownKindError` if only another release can
- * know the envelope.
+ * Decodes an envelope, allowing only the kinds that `clusterVersion` supports. Throws `DecodeError`, or its subclass
+ * `UnknownKindError` if this release does not know the kind.
  */
 export function decodeEnvelope(bytes: Uint8Array, clusterVersion = CLUSTER_VERSION): Envelope {
   return decodeUncompressed(
@@ -195,7 +195,7 @@ export function decodeReply(bytes: Uint8Array): Reply {
   return reply;
 }
 
-/** Decodes the replies of one state machine. Almost all of them are the same object, so the last result is kept. */
+/** Decodes replies and caches the last one, because a state machine usually returns the same byte array each time. */
 export class ReplyDecoder {
   #last: { readonly bytes: Uint8Array; readonly reply: Reply } | null = null;
 

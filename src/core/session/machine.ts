@@ -21,11 +21,11 @@ import { readVoting, writeVoting, type VotingPolicy } from './voting.ts';
 /** A deterministic state machine that knows nothing of sessions. */
 export interface InnerMachine {
   apply(command: Uint8Array, at: EntryContext): Uint8Array;
-  /** Converts a result from below `SHORT_REPLY_VERSION` to the form of that version. */
+  /** Truncates the strings in a cached result. Called when the cluster upgrades to `SHORT_REPLY_VERSION`. */
   shorten(result: Uint8Array): Uint8Array;
   /** The size of the state. */
   readonly bytes: number;
-  /** By how much the command would change `bytes` now, at most. Negative: it frees room. */
+  /** An upper bound on how much the command would increase `bytes` if applied now. Negative if it frees space. */
   growthBy(command: Uint8Array): number;
   /** Called when the entry at index `revision` upgrades the cluster version. */
   upgrade(from: number, to: number, revision: number): void;
@@ -51,7 +51,7 @@ interface Session {
   usedAtMs: number;
   /** The replies to commands that the client may still repeat, by sequence number. */
   readonly replies: IntegerMap<Known>;
-  /** All commands below this number have ended. A late copy of one is not applied again. */
+  /** The client has finished with all commands below this sequence number, so late copies of them are not applied. */
   lowestPending: number;
   /** The highest sequence number applied. Snapshots omit it, because it is always the highest key in `replies`. */
   lastApplied: number;
@@ -67,7 +67,9 @@ const MAX_SESSIONS = 4096;
 /** The size of the chunks in which `snapshot` encodes the state. */
 const CHUNK_BYTES = 1024 * 1024;
 const MAX_TTL_MS = 30 * 24 * 3_600_000;
-/** Replies kept for one session. A client with more unanswered commands has given up on the oldest ones. */
+/**
+ * The limit on cached replies per session. A client that exceeds it is assumed to have abandoned its oldest commands.
+ */
 export const MAX_REPLIES = 8192;
 
 /**
@@ -78,7 +80,7 @@ export const MAX_REPLIES = 8192;
 export class SessionMachine {
   /** The least recently used session comes first. */
   #sessions = new Map<number, Session>();
-  /** The most recently used session. Null: unknown. */
+  /** The id of the most recently used session, or null if it is not known. */
   protected newest: number | null = null;
   #done: { readonly value: Uint8Array; readonly reply: Uint8Array } | null = null;
   #timeMs = 0;
@@ -90,8 +92,8 @@ export class SessionMachine {
   };
 
   /**
-   * Called before the entry at `revision` changes anything, if it contains a session's next command. If the entry also
-   * expires sessions, this is called both before and after they expire. It must not modify the machine.
+   * Called just before a session's command is applied at `revision`, but not for duplicates. If the same entry also
+   * expires sessions, there is an additional call before they expire. The callback must not modify the machine.
    */
   beforeCommand: (session: number, sequence: number, revision: number) => void = () => undefined;
 
@@ -101,7 +103,7 @@ export class SessionMachine {
 
   constructor(private readonly inner: InnerMachine) {}
 
-  /** `index` and `timeMs` are the entry's. Returns an encoded `Reply`. */
+  /** Applies the command of the log entry with this index and timestamp. Returns an encoded `Reply`. */
   apply(bytes: Uint8Array, index: number, timeMs: number): Uint8Array {
     this.at.revision = index;
     if (timeMs > this.#timeMs) {
@@ -118,14 +120,14 @@ export class SessionMachine {
     return reply.kind === 'done' && reply.index === undefined ? this.#encodeDone(reply) : encodeReply(reply);
   }
 
-  /** Most replies are the same value, so its encoding is kept. */
+  /** Encodes a `done` reply. The last encoding is cached, because most commands return the same value. */
   #encodeDone(reply: Reply & { kind: 'done' }): Uint8Array {
     const { value } = reply;
     if (this.#done?.value !== value) this.#done = { value, reply: encodeReply(reply) };
     return this.#done.reply;
   }
 
-  /** The cluster has a higher version from here on. */
+  /** Applies the log entry at `index`, which upgrades the cluster version. */
   upgrade(clusterVersion: number, index: number): void {
     this.inner.upgrade(this.at.clusterVersion, clusterVersion, index);
     if (this.at.clusterVersion < SHORT_REPLY_VERSION && clusterVersion >= SHORT_REPLY_VERSION)
@@ -156,18 +158,20 @@ export class SessionMachine {
     return next;
   }
 
-  /** How much log time the session has left after the newest entry. 0: there is no such session. */
+  /**
+   * Returns the log time until the session expires, as of the last applied command, or 0 if there is no such session.
+   */
   leftMsOf(id: number): number {
     const session = this.#sessions.get(id);
     return session === undefined ? 0 : session.usedAtMs + session.ttlMs - this.#timeMs;
   }
 
-  /** The log time of the newest entry. */
+  /** The log time of the last applied command. */
   get timeMs(): number {
     return this.#timeMs;
   }
 
-  /** The highest sequence number that the session has applied. Null: there is no such session. */
+  /** Returns the highest sequence number applied in the session, or null if there is no such session. */
   lastAppliedOf(session: number): number | null {
     return this.#sessions.get(session)?.lastApplied ?? null;
   }
@@ -176,12 +180,12 @@ export class SessionMachine {
     return this.#sessions.size;
   }
 
-  /** The size of the state, without the sessions: they keep little more than the replies in flight. */
+  /** The size of the inner state. Sessions are not counted, because they hold little more than a few recent replies. */
   get bytes(): number {
     return this.inner.bytes;
   }
 
-  /** By how much the command would change `bytes` now. Negative: it frees room. */
+  /** Estimates how much the command would increase the state's size if applied now. Negative if it frees space. */
   growthBy(bytes: Uint8Array): number {
     try {
       const envelope = decodeEnvelope(bytes);
@@ -199,8 +203,8 @@ export class SessionMachine {
   }
 
   /**
-   * A snapshot of the state as it is now, in chunks of about `chunkBytes`. They are encoded when they are asked for. The
-   * machine may change meanwhile.
+   * Yields a snapshot of the current state in chunks of about `chunkBytes`. Chunks are encoded on demand, but later
+   * changes to the machine do not affect them.
    */
   capture(chunkBytes: number): Generator<Uint8Array<ArrayBuffer>, void> {
     const head = new Writer();
@@ -222,7 +226,7 @@ export class SessionMachine {
     restoring.finish();
   }
 
-  /** Reads a snapshot that arrives in chunks. This machine keeps its state until the end. */
+  /** Starts to load a snapshot that arrives in chunks. The current state remains in use until `finish` is called. */
   restoring(): Restoring {
     return new ChunkedRestoring((start) => {
       const clusterVersion = readClusterVersion(start);
@@ -239,7 +243,7 @@ export class SessionMachine {
           this.voting = voting;
           this.newest = null;
           replaceSessions();
-          // Snapshots from before the registers existed end here.
+          // Snapshots written before the ABD registers were introduced have no epoch section.
           if (!reader.isAtEnd) this.epochs.restore(reader);
           reader.end();
         },
@@ -296,7 +300,7 @@ export class SessionMachine {
     const known = this.recall(session, sequence);
     if (known !== undefined)
       return known.index === 0 ? { kind: 'done', value: known.value } : { kind: 'done', ...known };
-    // This is a late copy of a command that has ended at its client.
+    // Ignore a late copy of a command for which the client is no longer waiting.
     if (sequence < session.lowestPending) return { kind: 'expired' };
     const { lastApplied } = session;
     if (envelope.kind === 'ordered') {
@@ -378,7 +382,7 @@ export class SessionMachine {
     }
   }
 
-  /** Changes nothing. Returns a function that replaces the current sessions with the decoded ones. */
+  /** Decodes a snapshot's sessions without installing them. Returns a function that installs them. */
   protected readSessions(reader: Reader, clusterVersion: number): () => void {
     const sessions = new Map<number, Session>();
     for (let left = reader.count(MAX_SESSIONS); left > 0; left -= 1) {

@@ -3,16 +3,16 @@ import type { ArrivingState } from '../kv/machine.ts';
 
 /** Loads a snapshot chunk by chunk, while the current state remains in use. Both methods throw `DecodeError`. */
 export interface Restoring {
-  /** Reads the next chunk. Chunks may end anywhere. The state may keep the bytes, so they must not change. */
+  /** Reads the next chunk, which may end mid-record. The bytes may be retained, so the caller must not modify them. */
   add(chunk: Uint8Array): void;
   /** Replaces the current state with the snapshot's. Call this after the last chunk. */
   finish(): void;
 }
 
 export class ChunkedRestoring implements Restoring {
-  /** The bytes that the last attempt left unread. */
+  /** The incomplete data that the last call to `#read` could not parse. */
   #unread = new Uint8Array();
-  /** The chunks that have arrived since that attempt. */
+  /** The chunks that have arrived since the last call to `#read`. */
   #added: Uint8Array[] = [];
   #addedBytes = 0;
   #state: ArrivingState | null = null;
@@ -23,8 +23,8 @@ export class ChunkedRestoring implements Restoring {
   add(chunk: Uint8Array): void {
     this.#added.push(chunk);
     this.#addedBytes += chunk.length;
-    // The sessions and the history are read as a whole, and may span many chunks. An attempt for each chunk would take
-    // quadratic time, so the next one waits until the bytes have doubled.
+    // The sessions and the history can be parsed only when complete, and may span many chunks. Retrying after every
+    // chunk would take quadratic time, so wait until the buffered data has doubled.
     if (this.#addedBytes >= this.#unread.length) this.#read();
   }
 
@@ -38,7 +38,7 @@ export class ChunkedRestoring implements Restoring {
     this.#addedBytes = 0;
     this.#state ??= reader.whole(() => this.begin(reader));
     this.#state?.read(reader);
-    // A copy, so that the chunk does not stay in memory for its last bytes.
+    // Copy the remainder, because a view would keep the whole chunk in memory.
     this.#unread = reader.rest.slice();
   }
 

@@ -4,10 +4,12 @@ import { MAX_MEMBERS } from '../raft/log-entry.ts';
 export const QUORUMS = ['fixed', 'dynamic'] as const;
 export type Quorum = (typeof QUORUMS)[number];
 
-/** How a cluster's voters follow its tabs (docs/decisions/voters.md). The cluster's creator chooses it. */
+/**
+ * Determines how the voters change as tabs open and close (docs/decisions/voters.md). The cluster's creator sets it.
+ */
 export interface VotingPolicy {
   readonly quorum: Quorum;
-  /** The most voters that the cluster has. */
+  /** The maximum number of voters. */
   readonly voters: number;
 }
 
