@@ -1,6 +1,6 @@
 /**
- * What the lab imports from the page side of the cluster. It opens a tab with its own configuration and worker, and sends
- * its own messages between pages (docs/decisions/library.md). The package does not export this module.
+ * The page-side exports for the lab, which opens a tab with its own configuration and worker, and sends its own
+ * messages between pages (docs/decisions/library.md). The package does not export this module.
  */
 
 // Opening a tab

@@ -26,7 +26,7 @@ import type { Schemas } from './api/schemas.ts';
 import { SharedData } from './data/writes/shared-data.ts';
 import { Topics } from './supervisor/topics.ts';
 
-/** Holds one Web Lock at a time for the page. See `openTabLock` for its purpose. */
+/** Holds the Web Lock that tells a duplicated tab that this page is still running its member (see `openTabLock`). */
 class TabLock {
   #name: string | null = null;
   #release: (() => void) | null = null;
@@ -40,12 +40,12 @@ class TabLock {
     this.#release?.();
     if (name === null) return;
     const released = new Promise<void>((resolve) => (this.#release = resolve));
-    // The lock is only a hint. Without it, a duplicate of this tab starts more slowly.
+    // Ignore failures. The lock is only an optimization that lets a duplicate of this tab start faster.
     this.platform.withLock(name, undefined, () => released).catch(() => undefined);
   }
 }
 
-/** Which cluster a page opens, and with what kind of node. */
+/** The options that select a tab's cluster and configure its node. */
 export interface TabSetup<C extends NodeConfig, V> {
   readonly platform: Platform;
   readonly config: C;
@@ -54,33 +54,36 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly app: string | null;
   /** The cluster's secret. If null, the tab opens this browser's most recent cluster, or creates one. */
   readonly secret: string | null;
-  /** The cluster of `secret` does not exist yet, and this tab creates it. */
+  /** True if this tab creates the cluster identified by `secret`, instead of joining it. */
   readonly bootstrap?: boolean;
-  /** The backup with which that cluster starts. */
+  /** A backup to restore into the newly created cluster. */
   readonly from?: Blob | undefined;
   /** Additional fields for the worker's `readBackup`. */
   readonly restoreOptions?: object;
-  /** Validates values by their keys. */
+  /** The schemas that validate values, by key prefix. */
   readonly schemas?: Schemas;
   readonly log?: DataLog;
   /**
    * If true, a removed member stays stored until another node has downloaded the data. Otherwise it is wiped at once.
    */
   readonly keepsRemoved?: boolean;
-  /** Wraps the catalog write of a joining tab, which no call waits for and a navigation may abort. */
+  /**
+   * Wraps the write that adds a joined cluster to the catalog. Nothing awaits that write and a navigation can abort it,
+   * so this hook lets the caller track whether it finished.
+   */
   readonly trackJoin?: (secret: string, write: Promise<void>) => Promise<void>;
   /** Replaces `catalog.list` when the tab looks up the successor of `secret`. */
   readonly listCatalog?: (catalog: Catalog) => Promise<CatalogEntry[]>;
-  /** The key of `tabStorage` that names the member of this tab. Absent: one for each opening of each cluster. */
+  /** The `tabStorage` key that stores this tab's member id. By default, each opening of a cluster gets its own key. */
   readonly memoryKey?: TabKey;
-  /** The user can restart a stopped node, so watches and lock requests wait for that. */
+  /** If true, watches and lock requests stay pending when the node stops, because the user can restart it. */
   readonly outlivesStops?: boolean;
 }
 
-/** A handle whose worker may be of any kind. */
+/** A `NodeHandle` without its `node` property, whose type depends on the kind of worker. */
 type AnyHandle = Omit<NodeHandle, 'node'>;
 
-/** The user of a tab: the cluster object of an app, or the lab's page. */
+/** The object that controls a `MemberTab`: an app's cluster object, or the lab's page. */
 export interface TabOwner<H extends AnyHandle, C extends NodeConfig> {
   createHandle(options: Omit<HandleOptions<C>, 'network'>): H;
   /** Called once the cluster exists, so that its secret may be shared. */
@@ -89,7 +92,7 @@ export interface TabOwner<H extends AnyHandle, C extends NodeConfig> {
    * Called on page lifecycle events. After `restored`, the connections are closed, and another tab may run this member.
    */
   onPageEvent?(event: PageEvent): void;
-  /** The current problem of the cluster, for the message of a timeout. */
+  /** Describes the cluster's current problem, if any. The description is appended to timeout errors. */
   trouble?(): string | null;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
@@ -114,19 +117,20 @@ export class MemberTab<
     () => this.supervisor.run?.mesh ?? null,
     (reason) => this.supervisor.run?.connections.onRejected('control', reason),
   );
-  /** Called after each change of the member or its node, once the owner has handled it. */
+  /** Listeners to call when the member or its node changes. They run after the owner's `onChange`. */
   readonly listeners = new Set<() => void>();
-  /** This opening's key of `tabStorage` for each cluster that it has been in. */
+  /** The `tabStorage` keys under which this opening stores its member id, by cluster id. */
   readonly #memoryKeys = new Map<string, TabKey>();
   readonly #lock: TabLock;
   #owner: TabOwner<H, C> | null = null;
   #stopListening: (() => void) | null = null;
 
   /**
-   * Chooses the cluster with the catalog, the browser's list of its clusters, and calls `start`, which must start the
-   * tab. The secret of a cluster that was started anew leads to its latest successor. `start` is a callback because,
-   * without a secret, it runs under the catalog's lock. Tabs that open together then end up in one cluster, instead of
-   * each creating its own.
+   * Chooses a cluster, creates a tab for it, and passes the tab to `start`, which must start it. If the catalog (the
+   * browser's list of clusters) records a successor for `setup.secret`, the latest successor is opened instead.
+   *
+   * Without a secret, `start` runs under the catalog's lock, so that tabs that open at the same time join one cluster
+   * instead of each creating its own.
    */
   static async open<T, H extends AnyHandle, C extends NodeConfig, V, S extends TabSetup<C, V>>(
     setup: NoInfer<S>,
@@ -138,8 +142,8 @@ export class MemberTab<
       start(new MemberTab(setup, catalog, await platform.deriveKeys(chosen, app), bootstrap));
     if (secret === null)
       return catalog.withMostRecent((known) => open(known ?? platform.createSecret(), known === null));
-    // `rememberKnown` makes the cluster the most recent one, but only if the catalog has it. An unknown invitation may
-    // be mistyped, or its cluster may be gone. The browser remembers it once a tab has joined.
+    // Mark the cluster as most recently used only if it is already in the catalog. An unknown cluster is added after
+    // the tab has joined it, because the invitation may be mistyped or the cluster may no longer exist.
     const current = lastSuccessor(await (setup.listCatalog?.(catalog) ?? catalog.list()), secret);
     await catalog.rememberKnown(current);
     return open(current, setup.bootstrap ?? false);
@@ -209,12 +213,15 @@ export class MemberTab<
     });
   }
 
-  /** Ends the run and the tab's use of the data, and frees its memory keys. `end` replaces the usual end of the run. */
+  /**
+   * Stops the node, ends all watches and lock requests, and releases the reserved `tabStorage` keys. If `end` is given,
+   * it is called to stop the node.
+   */
   async close(end?: (run: H) => Promise<unknown>): Promise<void> {
-    // Only the first call frees the keys. By a second one, another opening may have taken them.
+    // Release the keys only on the first `close`, because another opening may have reserved them since.
     for (const key of this.#memoryKeys.values())
       if (!this.supervisor.isClosed) this.setup.platform.usedKeys.delete(key);
-    // This sends the writes that were held back for other transactions, while the node still runs.
+    // Drop all claims, so that the writes they were delaying are sent while the node is still running.
     this.data.calls.claims.close();
     const closing = this.supervisor.close(end);
     this.data.end(null);
@@ -224,8 +231,7 @@ export class MemberTab<
   }
 
   /**
-   * Reserves and returns the key of `tabStorage` that names this opening's member, so that a reload runs the same
-   * member.
+   * Reserves and returns the `tabStorage` key for this opening's member id, which lets a reload run the same member.
    */
   #memoryKey(): TabKey {
     const { platform, memoryKey } = this.setup;
@@ -237,8 +243,8 @@ export class MemberTab<
   }
 
   /**
-   * Called after each change of the run, and by `close`. Tells `data` which node serves calls, if any. If none will
-   * run, it ends `data`, unless `outlivesStops` is set. It then notifies owner and listeners.
+   * Passes the current node to `data`, and then notifies the owner and the listeners. If the node has stopped and will
+   * not restart, also ends all watches and lock requests, unless `outlivesStops` is set.
    */
   #onChange(): void {
     const { run, keys } = this.supervisor;
@@ -252,8 +258,8 @@ export class MemberTab<
   }
 
   /**
-   * The failure that calls get if no node will run. Null: a node runs, or is being started or replaced, so calls may
-   * wait.
+   * Returns the failure with which to reject calls if the tab is closed or its node will not restart. Returns null
+   * while a node is running, starting or being replaced.
    */
   #stopFailure(): Failure | null {
     const { run, isClosed, isChanging } = this.supervisor;

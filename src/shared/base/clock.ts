@@ -1,11 +1,11 @@
 import { inMicrotask } from './microtask.ts';
 
-/** Returns an object's counters of unfinished work, by name. Null: the object is closed. */
+/** Returns an object's counters of unfinished work, by name, or null if the object is closed. */
 export type ReadCounters = () => Readonly<Record<string, number>> | null;
 
 /** The driver's only source of time, so that a simulator can replace it. All times are in milliseconds. */
 export interface Clock {
-  /** Monotonic, from an arbitrary start. It may stay constant within a task. */
+  /** Returns the monotonic time since an arbitrary origin. It may stay constant within a task. */
   now(): number;
   /** Calls `callback` after `delayMs`. Returns a function that cancels the call. */
   after(delayMs: number, callback: () => void): () => void;
@@ -38,7 +38,7 @@ function timeOfTask(): number {
 }
 
 export function after(delayMs: number, callback: () => void): () => void {
-  // Node warns of a negative delay.
+  // Clamp the delay, because Node warns about negative values.
   const timer = setTimeout(callback, Math.max(0, delayMs));
   // Capture `clearTimeout` now, because a fake one that a test installs later could not clear this timer.
   const clear = clearTimeout;
@@ -51,17 +51,20 @@ export const systemClock: Clock = {
   soon: (callback) => queueMicrotask(callback),
 };
 
-/** The time of a page or a worker. `now` and the timers may stop while the device sleeps. */
+/** A `Clock` that also provides the date, which keeps advancing during sleep, when `now` and timers may stop. */
 export interface DeviceClock extends Clock {
   /** Milliseconds since 1970. It includes sleep, and is the same in page and worker unless a test fakes it. The user can change it. */
   deviceNow(): number;
   /** Like `now`, but also advances within a task, and may have a different origin. If absent, use `now`. */
   exactNow?(): number;
-  /** Whether an app's test has replaced the date. Absent: it has not. */
+  /** Whether an app's test has replaced `Date` with a fake. If this method is absent, the date is real. */
   isFaked?(): boolean;
 }
 
-/** The date and the monotonic clock have diverged if one has gained more than this on the other. */
+/**
+ * If the offset between the date and the monotonic clock changes by more than this, the device is assumed to have slept
+ * or had its date changed.
+ */
 export const PARTED_MS = 1000;
 
 /** The date minus the monotonic time. It changes when the device sleeps, and when its date is set. */
@@ -75,7 +78,7 @@ export const deviceClock: DeviceClock = {
   exactNow: () => performance.now(),
 };
 
-/** Read once, because reading it from the browser costs as much as reading the time. */
+/** The time origin is cached, because reading it from the browser costs as much as reading the time. */
 const { timeOrigin } = performance;
 
 /** Milliseconds since 1970, to the microsecond. Never runs backwards within one process. */

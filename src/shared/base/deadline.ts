@@ -15,7 +15,7 @@ export class TransferProgress {
     this.#advancedAt = this.clock.now();
   }
 
-  /** Starts a timeout that counts from the last progress. Without any progress, it ends after `leftMs`. */
+  /** Starts a timeout that expires after `leftMs`, or `idleMs` after the last transfer progress, whichever is later. */
   timeout(idleMs: number, leftMs = idleMs): SlidingDeadline {
     const earliestAt = this.clock.now() + leftMs;
     // Reuse the deadline for calls in the same task, because writes are batched only if they share this object.
@@ -61,7 +61,7 @@ export function leftMsOf(timeout: Timeout, now: number): number {
   return typeof timeout === 'number' ? timeout : Math.max(0, Math.min(timeout.idleMs, timeout.at - now));
 }
 
-/** Like `clock.after`, but it follows a deadline that moves. */
+/** Like `clock.after`, but keeps waiting if a sliding deadline is extended. */
 export function afterTimeout(
   clock: Pick<Clock, 'now' | 'after'>,
   timeout: Timeout,

@@ -1,4 +1,4 @@
-/** The browser's estimate of this site's storage. It is empty in Safari 16, which has none. */
+/** Returns the browser's storage estimate for this site, or an empty object in Safari 16, which lacks the API. */
 export async function estimateStorage(): Promise<StorageEstimate> {
   const storage: Partial<StorageManager> = navigator.storage;
   return (await storage.estimate?.()) ?? {};

@@ -11,7 +11,7 @@ export interface Failure {
 }
 
 export type ReadResult = { outcome: 'ok'; value: string | null } | Failure;
-/** `index` and `term` identify the write's log entry. */
+/** The result of a write. `index` and `term` identify the write's log entry. */
 export type WriteResult = { outcome: 'ok'; index: number; term: number } | Failure;
 export type SessionResult = { outcome: 'ok'; session: number } | Failure;
 

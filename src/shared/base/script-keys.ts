@@ -1,16 +1,13 @@
-/** Tests and lessons are scripts. They write keys of their own, so that they overwrite none of the user's. */
+/** The kinds of script that the lab runs. Each uses its own key prefix, so that it never overwrites the user's keys. */
 export type ScriptKind = 'test' | 'lesson';
 
-/**
- * Marks the log entries starting at index `from` as written by a test or a finished lesson. The only other entries
- * among them are internal ones.
- */
+/** Records that a test or a finished lesson wrote all log entries from index `from` on, apart from internal entries. */
 export interface ScriptRun {
   readonly by: ScriptKind;
   readonly from: number;
 }
 
-/** The keys of lessons begin with this. */
+/** The prefix of the keys that lessons write. */
 export const LESSON_KEY = 'lesson:';
 
 /** Matches a test's keys. Its six-character run id contains a digit, so a user's `test-key-1` does not match. */

@@ -1,12 +1,19 @@
 type Store = 'localStorage' | 'sessionStorage';
 
 /**
- * How long a key stays at most. `tab`: until the tab closes. `member`: until that member's replica is deleted. `room`:
- * until the browser deletes the room, or its guest signs out. `site`: until the user clears the site's data.
+ * The longest time that a key is kept.
+ *
+ * - `tab`: until the tab closes.
+ * - `member`: until the member's replica is deleted.
+ * - `room`: until the browser deletes the room, or its guest signs out.
+ * - `site`: until the user clears the site's data.
  */
 type Lifetime = 'tab' | 'member' | 'room' | 'site';
 
-/** Only `STORAGE_KEYS` creates these types, so the compiler rejects an undeclared key, or one of the other store. */
+/**
+ * A Web Storage key, branded with its store. Only `STORAGE_KEYS` creates such keys, so the compiler rejects keys that
+ * are undeclared or used with the wrong store.
+ */
 export type StorageKey<S extends Store = Store> = string & { readonly store: S };
 export type BrowserKey = StorageKey<'localStorage'>;
 export type TabKey = StorageKey<'sessionStorage'>;
@@ -25,7 +32,7 @@ function define<S extends Store, Parts extends unknown[]>(
   return { store, lifetime, key: (...parts) => nameOf(...parts) as StorageKey<S> };
 }
 
-/** Deleting a room removes all keys, databases and locks with this prefix. */
+/** Returns the prefix of a room's storage keys, databases and locks. Deleting the room removes everything under it. */
 export function roomPrefix(clusterId: string): string {
   return `tabraft/${clusterId}/`;
 }
@@ -54,7 +61,7 @@ export const STORAGE_KEYS = {
    * write leaves its room unlisted until the link is opened again.
    */
   pendingRooms: define('localStorage', 'room', (app: string) => `tabraft/pending/${app}`),
-  /** The member that the tab's nth opening of a room runs. If lost, a reload may run another stored member. */
+  /** The member id for the tab's nth opening of a room. If lost, a reload may run a different stored member. */
   tabMember: define(
     'sessionStorage',
     'tab',
@@ -63,33 +70,48 @@ export const STORAGE_KEYS = {
   /** The log index up to which the tab has shown data. If lost, local reads after a reload may return older data. */
   shownIndex: define('sessionStorage', 'tab', (tabMember: string) => `${tabMember}/shown`),
   /**
-   * The member that was leader last or, in an app, a member whose tab stayed open after that leader's closed. A new tab
-   * prefers it, because it may be the only voter. If lost, a new tab may start more slowly, with an older replica.
+   * The stored member that a new tab tries first, because it may be the only voter. This is the browser's last leader
+   * or, in an app, a member whose tab stayed open after the leader's tab closed. If lost, a new tab may start more
+   * slowly, with an older replica.
    */
   preferredMember: define('localStorage', 'room', ofRoom('leader')),
 
   // ── Members ───────────────────────────────────────────────────────────────────────────────────
 
-  /** `self.id`. If lost, it is read from IndexedDB, and a reloaded tab forgets its taken link. */
+  /**
+   * The browser's `self.id` in the room. If lost, the id is read from IndexedDB, and a reloaded tab discards the link
+   * saved in `takenLink`.
+   */
   selfId: define('localStorage', 'room', ofRoom('self')),
   /** The shared clock's offset from the device's date. If lost, a tab that is alone falls back to that date. */
   clockOffset: define('localStorage', 'room', ofRoom('clock')),
-  /** A recent backward step of the device's date. If lost, correcting the date advances the shared clock by that step. */
+  /**
+   * A record that the device's date was recently set back. If lost, correcting the date makes the shared clock jump
+   * forward by the same amount.
+   */
   clockStepBack: define('localStorage', 'room', ofRoom('step-back')),
-  /** The cluster time up to which timers have started. If lost, a timer that blocked its page may block one more. */
+  /**
+   * The cluster time up to which this browser has started action timers. If lost, a timer that hung one page may run
+   * again and hang another.
+   */
   timersBegun: define('localStorage', 'room', ofRoom('timers')),
-  /** The voters that remained when a member left. If lost, an outage may name that member as missing. */
+  /**
+   * The voters that remained when a member left. If lost, the status may list that member as missing during an outage.
+   */
   lastVoters: define('localStorage', 'room', ofRoom('last-voters')),
   /** The member's page and lease. If lost, the locks of a crashed tab stay held until the lease expires. */
   lease: define('localStorage', 'member', ofMember('lease')),
   /**
-   * The member's last applied write. If lost, a copy of this browser profile can silently overwrite the writes from a
-   * closed tab's last half second.
+   * The member's last applied write. If lost, and the browser profile has been cloned, the clone can silently overwrite
+   * the writes made in the last half second before a tab closed.
    */
   seenWrite: define('localStorage', 'member', ofMember('seen')),
   /** Written and removed at once, to test whether `localStorage` has space. Nothing reads it. */
   probe: define('localStorage', 'site', () => 'tabraft/probe'),
-  /** `stored` or `lost`: the browser has had the room's data. If lost, an eviction of that data causes no warning. */
+  /**
+   * A flag, with the value `stored` or `lost`, showing that the browser once stored the room's data. Without the flag,
+   * an eviction of that data causes no warning.
+   */
   roomCopyFlag: define('localStorage', 'room', ofRoom('copy')),
   /**
    * Like `roomCopyFlag`, for an app's last room. If lost, an eviction that includes the room list causes no warning.
@@ -102,27 +124,41 @@ export const STORAGE_KEYS = {
   successor: define('localStorage', 'room', ofRoom('successor')),
   /** The secret of a fork's other side. If lost, the tab learns it again while that side is open. */
   otherSide: define('localStorage', 'room', ofRoom('outdated')),
-  /** The replica from which a related room started. If lost, the status cannot tell whether it was an older one. */
+  /**
+   * Identifies the replica from which the room with `secret` was created. If lost, the status cannot tell whether that
+   * room started from older data.
+   */
   base: define(
     'localStorage',
     'room',
     (clusterId: string, secret: string) => `${roomPrefix(clusterId)}base/${secret}`,
   ),
-  /** The room from which this browser has moved here. If lost, a local read may return an empty replica. */
+  /** The room that this browser left to join this one. If lost, a local read may return an empty replica. */
   predecessor: define('localStorage', 'room', ofRoom('predecessor')),
-  /** The rooms from which tabs have recently moved here. If lost, only the ancestors in the room's data are visited. */
+  /**
+   * The rooms that tabs have recently left to join this one. If lost, only the earlier rooms that are recorded in this
+   * room's data are contacted.
+   */
   predecessors: define('localStorage', 'room', ofRoom('predecessors')),
-  /** The expiry of a fork's report. If lost, the report ends until the other side is seen again. */
+  /** The time until which the status reports a fork. If lost, reporting stops until the other side is seen again. */
   forkedUntil: define('localStorage', 'room', ofRoom('forked')),
   /** The last change to a fork's report. If lost, the fork's kind is `unknown`, or a dismissed report returns. */
   forkRecord: define('localStorage', 'room', ofRoom('fork-record')),
-  /** A fork with this closed member has been reported. If lost, it is reported again. */
+  /** Set once a fork involving this closed tab's member has been reported. If lost, the fork is reported again. */
   reportedMember: define('localStorage', 'room', ofMember('reported')),
-  /** The last write of an ancestor's member when it was compared with this room. If lost, it is compared again. */
+  /**
+   * For a stored member of an earlier room, the index of its last write when its data was compared with this room's. If
+   * lost, the comparison is repeated.
+   */
   comparedMember: define('localStorage', 'room', ofMember('compared')),
-  /** The latest revocations that the browser has seen. If lost, a restore or a recovery without a rollback undoes them. */
+  /**
+   * The latest invitation revocations that the browser has seen. If lost, restoring a backup, or recovering without a
+   * rollback, makes those invitations valid again.
+   */
   revocations: define('localStorage', 'room', ofRoom('revocations')),
-  /** The last room that could not be joined, by reason. If lost, the status advises that attempt again. */
+  /**
+   * The secret of the last room that could not be joined for `reason`. If lost, the status advises joining it again.
+   */
   failedJoin: define(
     'localStorage',
     'room',
@@ -138,9 +174,12 @@ export const STORAGE_KEYS = {
 
   // ── Guests ────────────────────────────────────────────────────────────────────────────────────
 
-  /** The secret behind a guest's `self.id`. If lost, the browser becomes a new guest. */
+  /** The secret from which a guest's `self.id` is derived. If lost, the browser becomes a new guest. */
   guestSecret: define('localStorage', 'room', (address: string) => `tabraft/guest/${address}`),
-  /** The address of the app's room that the browser last opened as a guest. If lost, creating a room causes no warning. */
+  /**
+   * The address of the last room that the browser opened as a guest of this app. If lost, no warning is shown when the
+   * browser later creates its own room.
+   */
   lastGuestRoom: define('localStorage', 'room', (app: string) => `tabraft/guest-of/${app}`),
   /** An invitation's cached views. If lost, views are empty until a member responds. */
   guestCache: define('localStorage', 'room', (invitation: string) => `tabraft/guest-cache/${invitation}`),
@@ -155,7 +194,7 @@ export const STORAGE_KEYS = {
   labNewCluster: define('sessionStorage', 'tab', () => 'tabraft.founds'),
   /** The last known state of each node. If lost, the logs of unreachable nodes are unknown after a reload. */
   labLastSeen: define('sessionStorage', 'tab', () => 'tabraft.seen'),
-  /** The user's fault rules. If lost, a reload of all tabs heals them. */
+  /** The user's fault rules. If lost, reloading all tabs removes the faults. */
   labFaults: define('sessionStorage', 'tab', () => 'tabraft.faults'),
   /** The running consistency test. If lost, a reload does not report it as interrupted. */
   labRunningTest: define('sessionStorage', 'tab', () => 'tabraft.interrupted-test'),
@@ -167,7 +206,7 @@ export const STORAGE_KEYS = {
   labDetails: define('localStorage', 'site', () => 'tabraft.details'),
   /** The lessons that were opened. If lost, they appear as new. */
   labLessons: define('localStorage', 'site', () => 'tabraft.lessons'),
-  /** A finished step of the tour, or its verdict. If lost, that step appears as open. */
+  /** A completed step of the tour, or its verdict. If lost, that step appears unfinished. */
   labTour: define(
     'localStorage',
     'site',

@@ -35,7 +35,7 @@ export function checkKey(key: unknown, maxBytes: number): string | null {
   return checkText('key', key, maxBytes);
 }
 
-/** `null` stands for a key that does not exist. */
+/** Validates a value. Null is valid, and stands for a key that does not exist. */
 export function checkValue(value: unknown, maxBytes: number): string | null {
   if (value === null) return null;
   if (typeof value !== 'string') return 'value: expected a string, or null for none';

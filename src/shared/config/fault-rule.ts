@@ -1,17 +1,20 @@
-/** `hold`: kept until the rule is cleared, then delivered late. `reorder`: overtaken by later messages. */
+/**
+ * The effect of a fault rule on a message. `hold` withholds the message until the rule is cleared, and `reorder` lets
+ * later messages overtake it.
+ */
 export type FaultKind = 'drop' | 'delay' | 'hold' | 'duplicate' | 'reorder';
 
 /** A fault that applies to messages between members, which it identifies by their display names. */
 export interface FaultRule {
   id: string;
   kind: FaultKind;
-  /** Names of sending members; absent: every member. */
+  /** The names of the senders that the rule applies to. Default: all members. */
   from?: string | string[];
-  /** Names of receiving members; absent: every member. */
+  /** The names of the receivers that the rule applies to. Default: all members. */
   to?: string | string[];
-  /** Message types; absent: every type. */
+  /** The message types that the rule applies to. Default: all types. */
   messages?: string[];
-  /** From 0 to 1; absent: 1. */
+  /** The probability that a matching message is affected, from 0 to 1. Default: 1. */
   probability?: number;
   /**
    * The inclusive range of the delay, in milliseconds. It is required for `delay`. The default is 10 to 200 for
@@ -25,7 +28,7 @@ interface FaultTraits {
   readonly counter: string;
   /** How an affected message arrives while the rule is active. */
   readonly delivery: 'never' | 'in-order' | 'out-of-order' | 'twice';
-  /** The default of `delayMs`. Null: the rule must specify it, unless the message is never delivered. */
+  /** The default for `delayMs`. If null, rules must specify `delayMs`, unless this kind prevents delivery. */
   readonly defaultDelayMs: readonly [number, number] | null;
   /** How the lab shows an affected link. */
   readonly linkState: 'holding' | 'lossy' | 'slow' | 'shuffled';

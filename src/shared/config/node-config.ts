@@ -3,18 +3,18 @@
  * docs/configuration.md explains each.
  */
 export interface NodeConfig {
-  /** The number of entries is the target number of voters. The first members get these names, in order. */
+  /** The names for the first members, in order. The list's length is the target number of voters. */
   readonly servers: readonly { readonly name: string }[];
   readonly timing: {
     readonly tickMs: number;
     readonly heartbeatMs: number;
-    /** The heartbeat period of an idle leader. Absent: twice that of a busy one, as in the lab. */
+    /** The heartbeat period of an idle leader. Defaults to twice `heartbeatMs`, which the lab uses. */
     readonly idleHeartbeatMs?: number;
     readonly electionTimeoutMs: readonly [min: number, max: number];
     readonly requestTimeoutMs: number;
-    /** Null: a lost voter is never replaced. */
+    /** How long a voter may be unreachable before it is replaced, or null to never replace it. */
     readonly replaceVoterMs: number | null;
-    /** Null: an unreachable learner is never removed. */
+    /** How long a learner may be unreachable before it is removed, or null to never remove it. */
     readonly removeLearnerMs: number | null;
   };
   readonly storage: { readonly kind: 'indexeddb' | 'opfs' | 'memory' };
@@ -57,7 +57,9 @@ export const NODE_DEFAULTS = {
   },
 } as const satisfies NodeConfig;
 
-/** An app may stay open all day on a metered connection, so its idle leader sends fewer heartbeats. */
+/**
+ * The defaults for apps. An idle leader sends fewer heartbeats, because an app may run all day on a metered connection.
+ */
 export const APP_DEFAULTS = {
   ...NODE_DEFAULTS,
   timing: { ...NODE_DEFAULTS.timing, idleHeartbeatMs: 400 },

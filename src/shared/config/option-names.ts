@@ -1,7 +1,6 @@
 /**
- * Checks that `given` is an object with no other keys than `names`, so that a misspelt option is not mistaken for an
- * omitted one. Returns the problem, or null. The caller throws its own kind of error. `noun` is what the message calls
- * a key.
+ * Checks that `given` is an object whose keys are all in `names`, so that misspelt options are not silently ignored.
+ * Returns an error message, or null if the object is valid. `noun` is the message's word for a key, such as "option".
  */
 export function checkNames(given: unknown, names: readonly string[], noun?: string): string | null {
   if (typeof given !== 'object' || given === null) return `expected an object with ${names.join(', ')}`;

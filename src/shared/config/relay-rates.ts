@@ -1,6 +1,6 @@
 const MIB = 1024 * 1024;
 
-/** The default byte rates of the signaling server's relay. A room's rate carries a state of 100 MB in six seconds. */
+/** The default rate limits of the signaling server's relay. At the per-room limit, 100 MB takes six seconds. */
 export const RELAY_RATES = {
   relayRoomBytesPerSecond: 16 * MIB,
   relayAddressBytesPerSecond: 32 * MIB,

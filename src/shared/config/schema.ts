@@ -37,7 +37,7 @@ const Text = (expected: string, fits: (text: string) => boolean) =>
 const OneOf = <const Options extends readonly string[]>(options: Options) =>
   v.picklist(options, `expected one of ${options.join(', ')}`);
 
-/** `[min, max]`, both included. */
+/** A schema for a pair of integers `[low, high]`, with `min <= low <= high <= max`. */
 const Range = (min: number, max: number) =>
   v.pipe(
     v.strictTuple(
@@ -150,7 +150,7 @@ const Rules = v.pipe(
 );
 
 const ConfigSchema = Keys({
-  /** The number of entries is the target number of voters. The first members get these names, in order. */
+  /** The names for the first members, in order. The list's length is the target number of voters. */
   servers: v.optional(Servers, [...SERVERS]),
   timing: v.optional(
     Keys({
@@ -158,9 +158,9 @@ const ConfigSchema = Keys({
       heartbeatMs: v.optional(HeartbeatMs, TIMING.heartbeatMs),
       electionTimeoutMs: v.optional(ElectionTimeoutMs, [...TIMING.electionTimeoutMs]),
       requestTimeoutMs: v.optional(Integer(100, HOUR_MS), TIMING.requestTimeoutMs),
-      /** Null: a lost voter is never replaced. */
+      /** How long a voter may be unreachable before it is replaced, or null to never replace it. */
       replaceVoterMs: v.optional(v.nullable(Integer(1000, 24 * HOUR_MS)), TIMING.replaceVoterMs),
-      /** Null: an unreachable learner is never removed. */
+      /** How long a learner may be unreachable before it is removed, or null to never remove it. */
       removeLearnerMs: v.optional(v.nullable(Integer(1000, 720 * HOUR_MS)), TIMING.removeLearnerMs),
     }),
     {},
@@ -168,12 +168,12 @@ const ConfigSchema = Keys({
   storage: v.optional(Keys({ kind: v.optional(StorageKind, STORAGE.kind) }), {}),
   signaling: v.optional(
     Keys({
-      /** Null: the server that the page came from. */
+      /** The signaling server's URL, or null to use the server that served the page. */
       url: v.optional(v.nullable(SocketUrl), null),
       reconnectMs: v.optional(Range(50, HOUR_MS), [...SIGNALING_RECONNECT_MS]),
       /** For the server only: the origins whose pages may use it, besides its own. */
       origins: v.optional(List(PageOrigin, 0, 100), []),
-      /** For the server only. */
+      /** For the server only: the maximum number of connections from one client address. */
       connectionsPerAddress: v.optional(Integer(1, 1_000_000), 1000),
       /** For the server only: the secret that it shares with the TURN servers, to make credentials that expire. */
       turnSecret: v.optional(v.nullable(Text('a string', (text) => text !== '')), null),
@@ -194,7 +194,7 @@ const ConfigSchema = Keys({
       enabled: v.optional(Switch, true),
       /** How many bytes of events a node keeps, across reloads too. The oldest are dropped first. */
       bytes: v.optional(Integer(65_536, 1_073_741_824), 16_777_216),
-      /** How many bytes of inputs a node keeps in memory for a replay. 0: none. */
+      /** How many bytes of inputs a node keeps in memory for a replay. Use 0 to keep none. */
       inputBytes: v.optional(Integer(0, 1_073_741_824), 16_777_216),
     }),
     {},
@@ -225,13 +225,14 @@ export type PageConfig = Config & {
   channel: 'auto' | 'relay';
 };
 
-/** `turnSecret` takes precedence over the configuration's own. */
+/** Validates a configuration and fills in the defaults. If given, `turnSecret` overrides `signaling.turnSecret`. */
 export function parseConfig(json: unknown, turnSecret: string | null = null): Checked<Config> {
   const result = v.safeParse(ConfigSchema, json);
   if (!result.success) return { ok: false, problems: result.issues.map((i) => describe(i, 'config.json')) };
   const { signaling, ...rest } = result.output;
   const config = { ...rest, signaling: { ...signaling, turnSecret: turnSecret ?? signaling.turnSecret } };
-  // Recommend the secret only for tabraft's server. A static host would publish it, so the page rejects it there.
+  // The error message suggests `turnSecret` only for tabraft's own server. A static host would publish the secret with
+  // the file, so the page rejects it there.
   const secretOption = 'signaling.turnSecret if tabraft’s server reads this file';
   const problems = config.signaling.turnSecret === null ? missingCredentials(config, secretOption) : [];
   return problems.length === 0 ? withTimingChecked(config) : { ok: false, problems };
@@ -267,7 +268,7 @@ export function parseFaultRule(
   return { ok: false, problems: result.issues.map((i) => describe(i, 'rule')) };
 }
 
-/** The few options that the page's URL may set (docs/configuration.md). Other parameters are ignored. */
+/** Applies the options set in the page's query string (docs/configuration.md). Unknown parameters are ignored. */
 export function applyUrlOverrides(config: Config, search: URLSearchParams): Checked<PageConfig> {
   const problems: string[] = [];
   const override = <Schema extends v.GenericSchema>(
@@ -338,7 +339,7 @@ function withTimingChecked<C extends Config>(config: C): Checked<C> {
 
 function describe(issue: v.BaseIssue<unknown>, root: string): string {
   const path = v.getDotPath(issue) ?? root;
-  // Everyone who opens the page sees the problems, so they must not quote a credential.
+  // Omit the received value if it may be a credential, because everyone who opens the page sees these messages.
   const mayHoldCredential =
     /^(iceServers(?!\.\d+\.urls)|signaling\.(turnSecret|redis))/.test(path) || issue.expected === 'never';
   return mayHoldCredential
@@ -353,7 +354,7 @@ function shown({ input, received }: v.BaseIssue<unknown>): string {
     const json: unknown = JSON.stringify(input); // undefined for a function, whatever its type says
     if (typeof json === 'string') text = json;
   } catch {
-    // A rule can come from a script, with values that JSON cannot express, so the message names their type.
+    // Fall back to the validator's description. A script can pass a fault rule with values that JSON cannot encode.
   }
   return text.length <= 80 ? text : `${text.slice(0, 80)}…`;
 }

@@ -1,4 +1,4 @@
-/** Converts a time of `config.json` to ticks, the unit of the cores. The result is at least 1. */
+/** Converts milliseconds to the nearest number of ticks, with a minimum of 1. */
 export function ticksOf(ms: number, tickMs: number): number {
   return Math.max(1, Math.round(ms / tickMs));
 }

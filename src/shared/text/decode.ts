@@ -33,7 +33,7 @@ export function decodeText(bytes: Uint8Array): string {
 /** Decodes a file piece by piece. */
 export class TextFileDecoder {
   #decoder: TextDecoder | null = null;
-  /** Bytes at the end of the last piece whose character is not complete. */
+  /** The bytes of an incomplete character at the end of the previous piece, kept for the next call. */
   #held = new Uint8Array();
 
   decode(piece: Uint8Array, isLast: boolean): string {
@@ -84,7 +84,10 @@ function decodeValid(decoder: TextDecoder, bytes: Uint8Array): string {
   }
 }
 
-/** Decodes line by line, so that a binary file with many invalid bytes takes no longer than a text file. */
+/**
+ * Decodes input that contains invalid bytes. Only the first error in each line is located, which keeps binary files
+ * with many errors fast.
+ */
 function decodeLines(decoder: TextDecoder, bytes: Uint8Array): string {
   const texts: string[] = [];
   for (let from = 0; from < bytes.length;) {

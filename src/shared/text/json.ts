@@ -22,10 +22,10 @@ const REASONS: Readonly<Record<string, string>> = {
   InvalidCharacter: 'this string has a control character, which needs an escape',
 };
 
-/** Parses JSON. Throws a `TextError` that names the place and the cause. `start` is where the text begins. */
+/** Parses JSON, or throws a `TextError` with the position and cause. `start` is the position of `text` in its file. */
 export function parseJson(text: string, start?: TextPlace): unknown {
   try {
-    // JSON.parse would accept the `INVALID` marker inside a string.
+    // Check for the `INVALID` marker first, because `JSON.parse` would accept it inside a string.
     if (indexOfInvalid(text) === -1) return JSON.parse(text);
   } catch (error) {
     throw jsonError(text, start) ?? error;
@@ -33,7 +33,7 @@ export function parseJson(text: string, start?: TextPlace): unknown {
   throw new TextError(placeIn(text, indexOfInvalid(text), start), INVALID_REASON);
 }
 
-/** Why a text is not JSON. Null: no reason was found. */
+/** Returns an error that explains why `text` is not valid JSON, or null if no problem is found. */
 export function jsonError(text: string, start?: TextPlace): TextError | null {
   const invalid = indexOfInvalid(text);
   if (invalid !== -1) return new TextError(placeIn(text, invalid, start), INVALID_REASON);
@@ -54,7 +54,7 @@ export function jsonError(text: string, start?: TextPlace): TextError | null {
 /** Describes each duplicate key in a JSON text. `JSON.parse` silently drops the earlier value. */
 export function repeatedKeys(text: string): string[] {
   const found: string[] = [];
-  /** The line of each key, for each object that is open. */
+  /** A stack with one map per enclosing object, from each key seen so far to its line number. */
   const objects: Map<string, number>[] = [];
   visit(text, {
     onObjectBegin: () => void objects.push(new Map()),

@@ -1,12 +1,12 @@
 const LINE_END = /\r\n|\r|\n/;
 
-/** Splits a text that comes in pieces into lines, which end with LF, CRLF or a lone CR. */
+/** Splits streamed text into lines, which may end with LF, CRLF or a lone CR. */
 export class LineSplitter {
   #rest = '';
   /** Whether the last piece ended with a CR. It may be the first half of a CRLF. */
   #hasReturn = false;
 
-  /** The lines that `piece` completes. The last piece also completes the last line. */
+  /** Returns the lines that `piece` completes. If `isLast` is true, this includes the final unterminated line. */
   split(piece: string, isLast: boolean): string[] {
     let text = this.#hasReturn ? `\r${piece}` : piece;
     this.#hasReturn = !isLast && text.endsWith('\r');

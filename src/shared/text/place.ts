@@ -17,7 +17,7 @@ export class TextError extends Error {
 /** Lines end with LF, CRLF or a lone CR. */
 const LINE_END = /\r\n|\r|\n/g;
 
-/** The place of a character in a text that begins at `start`. */
+/** Converts an offset in `text` to a line and column. `start` is the position of `text` in its file. */
 export function placeIn(text: string, offset: number, start: TextPlace = { line: 1, column: 1 }): TextPlace {
   let { line } = start;
   let lineStart = 1 - start.column;

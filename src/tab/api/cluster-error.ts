@@ -22,7 +22,10 @@ export type ErrorCode =
   | 'undecodable'
   | 'closed';
 
-/** `failed`: the call did not and will not take effect. `unknown`: it may have, or may still. */
+/**
+ * Whether an unsuccessful call took effect. A `failed` call did not and never will. An `unknown` call may have taken
+ * effect, or may still do so.
+ */
 export type Outcome = 'failed' | 'unknown';
 
 const BRAND = Symbol.for('tabraft/ClusterError');
@@ -34,7 +37,9 @@ export class ClusterError extends Error {
   constructor(
     /** The machine-readable cause. `message` describes it for users. */
     readonly code: ErrorCode,
-    /** `failed`: the call did not and will not take effect. `unknown`: it may have, or may still. */
+    /**
+     * `failed` if the call did not and will not take effect. `unknown` if it may have taken effect or may still do so.
+     */
     readonly outcome: Outcome,
     message: string,
     options?: ErrorOptions,
@@ -42,7 +47,8 @@ export class ClusterError extends Error {
     super(message, options);
   }
 
-  // `tabraft`, `tabraft/guest` and `tabraft/actions` each have a copy of this class. `instanceof` accepts all of them.
+  // `tabraft`, `tabraft/guest` and `tabraft/actions` each bundle a copy of this class. Tag the prototype with a shared
+  // symbol, so that `instanceof` accepts errors from any copy.
   static {
     Object.defineProperty(this.prototype, BRAND, { value: true });
     Object.defineProperty(this, Symbol.hasInstance, {
@@ -60,7 +66,7 @@ export function invalid(problem: string, options?: ErrorOptions): ClusterError {
 }
 
 /**
- * Unlike other options, an invitation comes from a user, so it has its own code. The app can then distinguish a bad
+ * Creates the error for a bad invitation. Its code differs from `invalid`, so that the app can distinguish a user's bad
  * link from a programming error.
  */
 export function badInvitation(reason: string): ClusterError {

@@ -18,7 +18,7 @@ export const JSON_CODEC: Codec<unknown> = {
 
 export const BYTES: Codec<Uint8Array> = {
   encode(value) {
-    // `instanceof` would reject an array created in an iframe.
+    // Check the type tag, because `instanceof` would reject an array created in an iframe.
     if (Object.prototype.toString.call(value) === '[object Uint8Array]') return toBase64Url(value);
     throw new TypeError('expected a Uint8Array');
   },

@@ -16,14 +16,14 @@ export type SchemaResult<T> =
       }[];
     };
 
-/** A schema for each key prefix. The longest prefix of a key applies. */
+/** Maps key prefixes to schemas. If several prefixes match a key, the longest one applies. */
 export type Schemas = Readonly<Record<string, Schema>>;
 
 /** The schemas of a cluster that has none. */
 // eslint-disable-next-line @typescript-eslint/no-generated-empty-object-type -- only its keys are used
 export type NoSchemas = Readonly<Record<never, Schema>>;
 
-/** The values of the schemas with the prefixes `P`. */
+/** The union of the output types of the schemas that `S` defines for the prefixes in `P`. */
 export type SchemaValue<S extends Schemas, P extends keyof S> = P extends unknown
   ? Extract<Awaited<ReturnType<S[P]['~standard']['validate']>>, { readonly value: unknown }>['value']
   : never;
@@ -43,12 +43,13 @@ export type LongestPrefix<P extends string, All extends string = P> = P extends 
   : never;
 
 /**
- * A key that starts with `P`. Calls find its schema by the optional mark, which exists only in the type. A template literal
- * type would reject working code, such as looking up a plain string in a `Map` of these keys.
+ * A key that starts with `P`. The prefix is recorded in an optional property that exists only at compile time, and is
+ * used to infer the key's value type. A template literal type would reject working code, such as looking up a plain
+ * string in a `Map` of these keys.
  */
 export type KeyUnder<P extends string> = string & Partial<Readonly<Record<`prefix:${P}`, never>>>;
 
-/** The prefix with which `KeyUnder` has marked a key type, or else `never`. */
+/** Extracts `P` from `KeyUnder<P>`. The result is `never` for any other key type. */
 export type MarkedPrefix<K, Name = K extends unknown ? keyof K : never> = Name extends `prefix:${infer P}`
   ? P
   : never;
@@ -81,8 +82,8 @@ export type ValueUnder<V, S extends Schemas, P extends string> = [keyof S] exten
   : ValueAt<V, S, P> | SchemaValue<S, Extract<keyof S, `${P}${string}`>>;
 
 /**
- * The types that may be written as a `V`. TypeScript does not accept an interface as `Json`, so the codec checks
- * objects at run time.
+ * The types that may be written as a `V`. If `V` is `Json`, any object is allowed, because TypeScript does not consider
+ * interfaces assignable to `Json`. The codec checks such objects at run time.
  */
 export type Writable<V> = V | (Json extends V ? object : never);
 
@@ -106,7 +107,8 @@ export function validate<V>(schemas: Schemas, key: string, value: V): V {
   if (result === undefined) return value;
   if ('then' in result) {
     result.catch(() => undefined); // The caller gets the error below.
-    // Zod also returns a promise if a synchronous check throws. Awaiting it would let later calls overtake this one.
+    // Throw instead of awaiting the promise, which would let later calls overtake this one. The message names two
+    // causes, because Zod also returns a promise if a synchronous check throws.
     throw new TypeError(
       `the schema of "${prefix}" returned a promise: either a refinement or transform threw an exception, or the schema has an asynchronous step, which is not supported`,
     );

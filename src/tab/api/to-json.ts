@@ -1,6 +1,7 @@
 /**
- * The maximum nesting depth. An array counts as two levels, because V8 needs twice the stack for it. The smallest
- * measured stack, Node's, overflows after 4,095 objects or 2,192 arrays.
+ * The maximum nesting depth, chosen to avoid a stack overflow. An array counts as two levels, because V8 needs about
+ * twice as much stack for it as for an object. Node, which has the smallest stack measured, overflows after 4,095
+ * nested objects or 2,192 nested arrays.
  */
 const MAX_LEVELS = 4000;
 
@@ -20,7 +21,7 @@ export type OnGarbled = (path: string) => void;
  */
 export function toJson(root: unknown, onGarbled?: OnGarbled): string {
   const path: Step[] = [];
-  // The replacer gets each value after its `toJSON`, depth first.
+  // `JSON.stringify` calls this replacer depth first. `this` is the parent, and `toJSON` has already been applied.
   function check(this: Record<string, unknown>, key: string, value: unknown): unknown {
     while (path.length > 0 && path.at(-1)?.value !== this) path.pop();
     const lost = value === null && this[key] instanceof Date ? 'Invalid Date' : nameIfLost(value);
@@ -35,7 +36,7 @@ export function toJson(root: unknown, onGarbled?: OnGarbled): string {
     return value;
   }
   const json = JSON.stringify(root, check) as string | undefined;
-  // A reader would mistake null for a deleted key.
+  // Reject a `toJSON` result of null as well, because a reader would mistake it for a deleted key.
   if (json === undefined || json === 'null') throw new TypeError(`its toJSON returns ${String(json)}`);
   return json;
 }
@@ -66,7 +67,10 @@ function isHeldByFields(value: object): boolean {
   return !CONTAINERS.has(tag) && !ArrayBuffer.isView(value) && Object.keys(value).length > 0;
 }
 
-/** The name of an accessor that holds state of the instance. A getter that only computes from public fields holds none. */
+/**
+ * Returns the name of an accessor whose state JSON would omit, or null. An accessor is assumed to hold state if it has
+ * a setter, a matching `_name` field, or reads a private field.
+ */
 function omittedState(instance: object): string | null {
   for (let level = instance; !isPlain(level);) {
     level = Object.getPrototypeOf(level) as object;

@@ -16,11 +16,11 @@ export interface Entry<V, K extends string = string> {
 }
 
 export type Condition<V> =
-  /** Holds if the key has this value. Null: if the key does not exist. */
+  /** Holds if the key has this value. Use null to require that the key does not exist. */
   | { readonly key: string; readonly value: V | null }
-  /** Holds if this was the key's newest change. 0: if the key does not exist. */
+  /** Holds if the key was last changed at this revision. Use 0 to require that the key does not exist. */
   | { readonly key: string; readonly revision: number }
-  /** Holds if the key was set exactly this many times. 0: if it does not exist. */
+  /** Holds if the key was set exactly this many times. Use 0 to require that the key does not exist. */
   | { readonly key: string; readonly version: number }
   /** Holds as long as the lock is held with this token. */
   | { readonly lock: string; readonly token: number };
@@ -28,7 +28,7 @@ export type Condition<V> =
 export type Change<V> =
   | { readonly put: string; readonly value: V; readonly ephemeral?: boolean; readonly delete?: never }
   | { readonly delete: string; readonly put?: never }
-  /** Deletes all keys that start with this. */
+  /** Deletes all keys that start with this prefix. */
   | { readonly deletePrefix: string; readonly put?: never; readonly delete?: never };
 
 export interface Transaction<V> {
@@ -40,13 +40,13 @@ export interface Transaction<V> {
   readonly else?: readonly Change<V>[];
 }
 
-/** `revision` is a position in the cluster's log: of two changes, the later one has the higher revision. */
+/** The result of a write. `revision` is its position in the cluster's log, so later writes have higher revisions. */
 export interface Written {
   readonly revision: number;
 }
 
 export interface TransactionResult extends Written {
-  /** False: a condition did not hold. Then only the changes in `else` were made. */
+  /** True if all conditions held and `then` was applied. If false, only the changes in `else` were applied. */
   readonly applied: boolean;
 }
 
@@ -59,9 +59,9 @@ export interface KeyChange<V, K extends string = string> {
   readonly previous?: V | null;
 }
 
-/** A range of keys, in the order in which `sort` puts them. */
+/** A range of keys. Keys are ordered by UTF-16 code units, as in `Array.prototype.sort`. */
 export interface Range<P extends string = string> {
-  /** All keys that start with this. */
+  /** Limits the range to keys that start with this prefix. */
   readonly prefix?: P;
   /** The first key, inclusive. */
   readonly from?: string;
@@ -69,7 +69,7 @@ export interface Range<P extends string = string> {
   readonly to?: string;
   /** The maximum number of entries to return. */
   readonly limit?: number;
-  /** Begins with the last key. */
+  /** If true, entries are returned in descending key order. */
   readonly reverse?: boolean;
 }
 
@@ -87,12 +87,15 @@ export interface ReadOptions extends CallOptions {
 }
 
 export interface ExportOptions extends ReadOptions {
-  /** True: the guests' links work in the restored cluster too. The backup is then a password. Default: false. */
+  /**
+   * If true, the backup includes invitations, so guest links also work in the restored cluster. Keep such a backup as
+   * secret as a password. Default: false.
+   */
   readonly invitations?: boolean | undefined;
 }
 
 export interface PutOptions extends CallOptions {
-  /** The key is deleted when this tab closes or reloads, or ten seconds after it is killed or cut off. */
+  /** If true, the key is deleted when this tab closes or reloads, or ten seconds after it is killed or cut off. */
   readonly ephemeral?: boolean;
 }
 
@@ -146,7 +149,7 @@ export interface Lock {
 export interface LockOptions {
   /** `exclusive`, the default: the lock has no other holder. `shared`: others may share it. */
   readonly mode?: LockMode;
-  /** The callback gets null if the lock is not free. */
+  /** If true, the request does not wait: the callback receives null if the lock is not free. */
   readonly ifAvailable?: boolean;
   /** Takes the lock from its holder. */
   readonly steal?: boolean;
@@ -170,7 +173,7 @@ export interface LockManager {
     options: LockOptions & { readonly ifAvailable?: false },
     callback: (lock: Lock) => T,
   ): Promise<Awaited<T>>;
-  /** With `ifAvailable`, it does not wait for the lock: the callback gets null if the lock is not free. */
+  /** Requests the lock. With `ifAvailable`, the callback receives null instead of waiting if the lock is not free. */
   request<T>(name: string, options: LockOptions, callback: (lock: Lock | null) => T): Promise<Awaited<T>>;
   /** Lists the held and the requested locks of all tabs. */
   query(): Promise<{ readonly held: readonly LockInfo[]; readonly pending: readonly LockInfo[] }>;
@@ -190,9 +193,9 @@ export interface Updated<V> extends Written {
 
 /** The reads and writes of one attempt of `runTransaction`. Reads see the attempt's own writes, with revision 0. */
 export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
-  /** Reads a key. Null: there is no such key. */
+  /** Reads a key. Resolves with null if the key does not exist. */
   get<K extends string>(key: K): Promise<Entry<ValueAt<V, S, K>> | null>;
-  /** Reads a range. The transaction also conflicts with a key that appears in the range meanwhile. */
+  /** Reads a range of keys. A key that another write adds to the range before the commit also causes a conflict. */
   entries<P extends string = ''>(range?: Range<P>): Promise<Entry<ValueUnder<V, S, P>, EntryKey<S, P>>[]>;
   /** Writes a key when the transaction commits. */
   put<K extends string>(
@@ -209,8 +212,8 @@ export interface Snapshot<V, K extends string = string> {
   /** True once the initial state has arrived. Until then, `entries` may be incomplete. */
   readonly loaded: boolean;
   /**
-   * The entries come from a copy that no majority has confirmed since the view opened. A view shows this tab's own copy even
-   * before it is `loaded`.
+   * True if the entries may be out of date, because no majority has confirmed them since the view opened. A view shows
+   * the entries from this tab's replica even before `loaded` is true.
    */
   readonly stale: boolean;
   readonly revision: number;
@@ -220,7 +223,7 @@ export interface Snapshot<V, K extends string = string> {
   readonly error: ClusterError | null;
 }
 
-/** A store for React's `useSyncExternalStore`, Svelte and others. Its functions need no `this`. */
+/** A store for React's `useSyncExternalStore`, Svelte and others. Its methods can be called without binding. */
 export interface LiveView<V, K extends string = string> {
   /** Returns the same object until a key, `loaded`, `stale` or `error` changes. */
   readonly getSnapshot: () => Snapshot<V, K>;
@@ -231,7 +234,9 @@ export interface LiveView<V, K extends string = string> {
 }
 
 export interface PredictedEntry<V, K extends string = string> extends Entry<V, K> {
-  /** The entry is predicted. Its revisions and its version are 0. */
+  /**
+   * True if the entry is predicted from a pending write. Its `revision`, `createdRevision` and `version` are then 0.
+   */
   readonly pending?: true;
 }
 
@@ -241,7 +246,7 @@ export interface PredictedSnapshot<V, K extends string = string> extends Snapsho
   readonly pending: boolean;
 }
 
-/** A live view that also shows this tab's pending calls. Its functions need no `this`. */
+/** A live view that also shows this tab's pending writes. Its methods can be called without binding. */
 export interface PredictingView<V, K extends string = string> {
   /** Returns the same object until a key or a flag changes. */
   readonly getSnapshot: () => PredictedSnapshot<V, K>;
@@ -262,7 +267,10 @@ export interface Presence<V> extends LiveView<V> {
    * lost. Resolves once this value or a later one is stored, or when the cluster closes or stops.
    */
   readonly set: (value: Writable<V> | null) => Promise<void>;
-  /** Call it once for each call of `presence`. The last one removes this tab's entry, and stops the updates. */
+  /**
+   * Closes the view. Call `close` once for each call of `presence`. The last `close` removes this tab's entry and stops
+   * the updates.
+   */
   readonly close: () => void;
 }
 
@@ -274,14 +282,14 @@ export interface ChannelMessage<T> {
   readonly value: T;
 }
 
-/** Carries small JSON values to the other tabs that are present. Nothing is stored. Its functions need no `this`. */
+/** Sends small JSON values to the other open tabs, without storing them. Its methods can be called without binding. */
 export interface Channel<T> {
   /**
    * Sends a value, without guaranteeing delivery. Returns false if it was dropped because this tab exceeded its rate
    * limit or its node is not running.
    */
   readonly send: (value: Writable<T>) => boolean;
-  /** Returns a function that unsubscribes. */
+  /** Calls the listener for each incoming message. Returns a function that unsubscribes. */
   readonly subscribe: (listener: (message: ChannelMessage<T>) => void) => () => void;
   /** Ends the subscriptions of this object. */
   readonly close: () => void;
@@ -289,7 +297,9 @@ export interface Channel<T> {
 
 /** The keys and locks that all tabs of a cluster share. Calls throw a `ClusterError` if they do not succeed. */
 export interface Shared<V = string, S extends Schemas = NoSchemas> {
-  /** Reads a key, and sees every write that has succeeded before. Null: there is no such key. */
+  /**
+   * Reads a key, or resolves with null if it does not exist. By default, the read sees all earlier successful writes.
+   */
   get<K extends string>(key: K, options?: ReadOptions): Promise<Entry<ValueAt<V, S, K>> | null>;
   /** Reads a range of keys, in key order and at one revision. */
   entries<P extends string = ''>(
@@ -308,7 +318,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
     transaction: Transaction<Writable<ValueAt<V, S, string>>>,
     options?: CallOptions,
   ): Promise<TransactionResult>;
-  /** Yields whole states and whole transactions, in place of single changes. */
+  /** Watches keys in batches. Each batch is either the full state or all changes from one transaction. */
   watch<P extends string>(
     scope: Watched<P>,
     options: WatchOptions & { readonly batch: true },

@@ -2,8 +2,8 @@ import type { Catalog, CatalogEntry, ExaminedReplica } from '../supervisor/platf
 import { withStore, type Store, type StoreAddress } from './database.ts';
 
 /**
- * The clusters of one app that this browser knows. Their members have databases of their own. The lab uses the unnamed
- * catalog.
+ * Stores the list of an app's clusters that this browser knows. The clusters' data is stored separately, per member.
+ * The lab passes null for `app`.
  */
 export class ClusterCatalog implements Catalog {
   readonly #address: StoreAddress;

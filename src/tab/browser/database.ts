@@ -2,7 +2,7 @@ import { openDB, type IDBPObjectStore } from 'idb';
 
 export type Store<Mode extends IDBTransactionMode> = IDBPObjectStore<unknown, [string], string, Mode>;
 
-/** A database that has one store, and only ever had version 1. */
+/** Identifies an IndexedDB database and its only object store. The database's version is always 1. */
 export interface StoreAddress {
   readonly database: string;
   readonly store: string;

@@ -1,19 +1,24 @@
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { HintStorage } from '../supervisor/platform.ts';
 
-/** The visible effects of each storage being full or blocked. */
+/** The consequence that the warning describes when each kind of storage is full or blocked. */
 const CONSEQUENCES = {
   localStorage:
     'a guest’s self.id may differ in other tabs and after a reload, and a member may start more slowly',
   sessionStorage: 'a reload may give this tab another member, with older data for local reads',
 };
 
-/** The size of the write that tests for free space. It is enough for the last applied writes of dozens of members. */
+/**
+ * The size of the test write that checks `localStorage` for free space. This much space fits the `seenWrite` hints of
+ * dozens of members.
+ */
 const PROBE_CHARS = 4096;
 
 interface OwnHint {
   readonly value: string;
-  /** The older value that stayed in the storage, because the write failed. Null: there is none. */
+  /**
+   * The old value that remained in storage when writing `value` failed. Null if the write succeeded or none remained.
+   */
   readonly outdated: string | null;
 }
 
@@ -21,8 +26,8 @@ interface OwnHint {
 export type OwnHints = Map<string, OwnHint>;
 
 /**
- * Web Storage may be blocked or full, and the app may clear it. So the page keeps a copy of its own hints. `warn` is called
- * for the first write that fails.
+ * Wraps Web Storage so that it never throws. The page's writes are also kept in `own`, so that the page can read them
+ * back even if the storage is blocked, full or cleared by the app. `warn` is called for the first write that fails.
  */
 export function hintStorage(
   name: keyof typeof CONSEQUENCES,

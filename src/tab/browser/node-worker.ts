@@ -1,7 +1,10 @@
 import type { NodeWorker, WorkerFailure } from '../supervisor/platform.ts';
 import { RELOAD } from '../supervisor/stop-advice.ts';
 
-/** The `error` event has no message if a worker's script is missing. A failed `importScripts` throws a NetworkError. */
+/**
+ * Whether a worker's `error` message means that a script failed to load. The message is empty if the worker's own
+ * script is missing, and mentions NetworkError if `importScripts` failed.
+ */
 export function isLoadFailure(message: string | undefined): boolean {
   return !message || message.includes('NetworkError');
 }

@@ -1,18 +1,20 @@
 import { deviceClock, type DeviceClock } from '../../shared/base/clock.ts';
 
-/** The part of the browser's `scheduler` that is a timer. Fake clocks do not replace it. */
+/** The browser's `scheduler.postTask`, which serves as a real timer because fake clocks do not replace it. */
 interface TaskScheduler {
   postTask(task: () => void, options: { delay: number; signal: AbortSignal }): Promise<void>;
 }
 
-/** The time that the library's timers have waited while a fake clock was paused. */
+/**
+ * The offset added to `pageClock.now()`. It grows when a real timer fires before the fake clock has reached its time.
+ */
 let pausedMs = 0;
 const taskTime = withoutStepsBack(() => deviceClock.now());
 
 /**
- * The page's clock, which an app's tests may fake (docs/decisions/leases.md). Timers and `now` advance with a fake
- * clock, but do not pause with it, because the worker and the other tabs keep running. `exactNow`, the date and the
- * time that the app sees do pause.
+ * The page's clock, which an app's tests may fake (docs/decisions/leases.md). Advancing the fake clock advances the
+ * library's timers and `now`. Pausing it does not stop them, because the worker and the other tabs keep running.
+ * Pausing does stop `exactNow`, `deviceNow` and the time that the app sees.
  */
 export const pageClock: DeviceClock = {
   ...deviceClock,
@@ -26,7 +28,7 @@ export const pageClock: DeviceClock = {
   },
 };
 
-/** Calls back once the delay has passed on the fake clock, or in real time. */
+/** Calls `callback` once the delay has passed on the fake clock or in real time, whichever comes first. */
 function afterEither(scheduler: TaskScheduler, delayMs: number, callback: () => void): () => void {
   const dueAt = pageClock.now() + delayMs;
   const real = new AbortController();
@@ -41,12 +43,12 @@ function afterEither(scheduler: TaskScheduler, delayMs: number, callback: () => 
   };
   const cancelFake = deviceClock.after(delayMs, fire);
   const options = { delay: Math.max(0, Math.ceil(delayMs)), signal: real.signal };
-  // A cancelled task rejects. `fire` runs outside of the task, so that its errors are reported.
+  // Ignore the rejection that cancelling causes. Run `fire` after the task, so that its errors are not ignored too.
   scheduler.postTask(() => undefined, options).then(fire, () => undefined);
   return cancel;
 }
 
-/** Makes a clock monotonic. A fake clock starts at 0, even in a page that has been open for a while. */
+/** Makes a clock monotonic. Installing a fake clock resets the time to 0, which would otherwise be a backward jump. */
 function withoutStepsBack(read: () => number): () => number {
   let last = 0;
   let steppedMs = 0;

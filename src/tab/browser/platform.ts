@@ -9,7 +9,7 @@ import { browserMeshWeb } from './mesh-web.ts';
 import { onPageEvent } from './page.ts';
 import { usedKeys } from './used-keys.ts';
 
-/** `warn` is called if Web Storage is full or blocked. */
+/** Creates the `Platform` for a real browser. `warn` is called if Web Storage is full or blocked. */
 export function browserPlatform(
   startWorker: () => NodeWorker,
   warn: (text: string) => void = () => undefined,

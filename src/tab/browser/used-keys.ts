@@ -1,8 +1,8 @@
 import type { UsedKeys } from '../supervisor/platform.ts';
 
 /**
- * The frames of one origin in a tab share its `sessionStorage`, so they must agree on which frame uses which key. Each
- * of their windows keeps a table from keys to the documents that use them.
+ * The window property that holds a table from `sessionStorage` keys to the documents that use them. Same-origin frames
+ * in a tab share `sessionStorage`, so they consult these tables to avoid using the same key.
  */
 const TABLE = Symbol.for('tabraft/used-keys');
 
@@ -23,7 +23,7 @@ function tables(): Table[] {
   for (const each of windows) {
     const parent = each.parent as Window | null; // A removed frame has no parent.
     if (parent !== null) windows.add(parent);
-    // A window of another origin has a length and indexes, but no iterator.
+    // Access child frames by index, because a cross-origin window cannot be iterated.
     for (const at of Array.from({ length: each.length }).keys()) windows.add(each[at] ?? each);
   }
   return [...windows].flatMap((each) => ifSameOrigin(() => tableOf(each)) ?? []);
@@ -35,12 +35,15 @@ function tableOf(owner: Window): Table {
   return table;
 }
 
-/** Whether the document is still loaded. A frame that is removed or navigates away does not close its clusters. */
+/**
+ * Whether the document is still loaded. This check is needed because a frame that is removed or navigates away leaves
+ * its keys in the tables.
+ */
 function isShown(user: Document | undefined): boolean {
   return user !== undefined && ifSameOrigin(() => user.defaultView?.document) === user;
 }
 
-/** The browser throws if a script touches a window of another origin. */
+/** Returns the result of `use`, or null if it throws, as it does when it accesses a cross-origin window. */
 function ifSameOrigin<T>(use: () => T): T | null {
   try {
     return use();

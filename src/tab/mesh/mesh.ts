@@ -28,7 +28,7 @@ export interface MeshOptions {
   readonly keys: ClusterKeys;
   readonly memberId: string;
   readonly iceServers: RTCIceServer[];
-  /** Renews `iceServers` before they expire. Absent: they never expire. */
+  /** Renews `iceServers` before their credentials expire. Omit it if they never expire. */
   readonly renewer?: Pick<IceServers, 'isFresh' | 'renew' | 'offer'>;
   /** The signaling server's URL. If null, only tabs of this browser can find each other. */
   readonly signalingUrl: string | null;
@@ -37,9 +37,12 @@ export interface MeshOptions {
   readonly relay?: boolean | undefined;
   /** A socket to `signalingUrl` that was opened in advance. The mesh owns it. */
   readonly socket?: WebSocket | undefined;
-  /** Whether the state to send to a new tab is so large that WebRTC should get a head start. Default: false. */
+  /**
+   * Whether the cluster's data is so large that the mesh should wait briefly for WebRTC before using the relay.
+   * Default: false.
+   */
   readonly hasLargeState?: () => boolean;
-  /** This page's id. Absent: a random one. */
+  /** This page's id. Defaults to a random id. */
   readonly page?: string;
   /** Selects the pages to connect to. By default, the mesh connects to the pages that its member needs. */
   readonly isWanted?: (page: string) => boolean;
@@ -48,9 +51,9 @@ export interface MeshOptions {
 export interface MeshHandlers {
   onChange(): void;
   onSignaling(state: SignalingState): void;
-  /** A control channel has opened. The handler sends what the other page should know. */
+  /** Called when a connection to `page` opens, so that the handler can send its initial messages. */
   onConnected(page: string): void;
-  /** The page has announced which member it runs. This is the first message on every connection. */
+  /** Called when `page` sends its greeting, the first message on every connection, which names the member it runs. */
   onGreeted?(page: string, memberId: string): void;
   /**
    * Handles a message that is not about connections, and returns false if its type is unknown. `link` identifies the
@@ -58,7 +61,7 @@ export interface MeshHandlers {
    */
   onMessage?(page: string, message: object, link: string | null): boolean;
   onTopic?(page: string, message: TopicMessage): void;
-  /** Input from outside was rejected. `what` is the name of a counter. */
+  /** Reports a rejected message or another connection problem. `what` is the category under which it is counted. */
   onRejected(what: string, reason: string): void;
 }
 
@@ -69,7 +72,7 @@ export interface PeerView {
   /** How many attempts to connect have failed in a row. */
   readonly failures: number;
   readonly link: Remote['link'];
-  /** The page has announced itself within this browser. */
+  /** True if the other page is known to be in the same browser as this one. */
   readonly isLocal: boolean;
   /** The browser's local network permission. Null if it has not affected this connection. */
   readonly permission: PermissionState | null;
@@ -94,11 +97,11 @@ export class Mesh {
   /** This page's id. Every page has a new one, while a member keeps its id across reloads. */
   readonly self: string;
   readonly #remotes = new Map<string, Remote>();
-  /** The pages in the room. The server relays signals only to these. */
+  /** The pages that the signaling server lists in this room. The server relays signals only to these. */
   readonly #listed = new Set<string>();
   /** The open pages of this browser. */
   readonly #here = new Set<string>();
-  /** Pages that have said goodbye. The server and other tabs may still list them for a moment. */
+  /** Pages that have said goodbye. The mesh does not reconnect to them, even if the server or other tabs list them. */
   readonly #dismissed = new Set<string>();
   /** Pages that were disconnected because another page announced that it runs the same member. */
   readonly #superseded = new Set<string>();
@@ -106,16 +109,16 @@ export class Mesh {
   readonly #neighbourhood: Neighbourhood;
   /** Connections that are being set up with pairing codes, and are not open yet. */
   readonly #carried = new Set<Connection>();
-  /** Null: this mesh has no signaling server. */
+  /** The connection to the signaling server, or null if no server is configured. */
   readonly #signaling: SignalingClient | null;
   readonly #local: LocalNetwork;
   readonly #lastWords: LastWords;
   readonly #context: RemoteContext;
   #signalingState: SignalingState = { state: 'connecting', detail: null };
-  /** Sealing and unsealing are asynchronous. These promises keep signals in order in both directions. */
+  /** Promise chains that keep outgoing and incoming signals in order during asynchronous encryption and decryption. */
   #sealing = Promise.resolve();
   #unsealing = Promise.resolve();
-  /** Set while pages that the server no longer lists may still be reconnecting to it. */
+  /** Cancels the grace period in which other pages may still be reconnecting to the server. Undefined outside it. */
   #cancelRejoining: (() => void) | undefined;
   #isDirectBlocked: (page: string) => boolean = () => false;
   #isClosed = false;
@@ -227,12 +230,12 @@ export class Mesh {
     return (!isTopicMessage(message) || remote.reads('topic')) && remote.send(message);
   }
 
-  /** Whether a connected page understands messages that old releases do not know. */
+  /** Whether `page` has announced support for the message type `what`. Older releases lack some types. */
   reads(page: string, what: Readable): boolean {
     return this.#remotes.get(page)?.reads(what) === true;
   }
 
-  /** Closes the connection to a page that has left, and opens no other. */
+  /** Closes the connection to a page that has left, and prevents reconnecting to it. */
   dismiss(page: string): void {
     if (this.#dismissed.size >= MAX_KNOWN_PAGES) this.#dismissed.clear();
     this.#dismissed.add(page);
@@ -245,7 +248,7 @@ export class Mesh {
     this.#lastWords.set(message, this.#remotes.values());
   }
 
-  /** For tests of apps: this page uses no WebRTC with the pages for which the function returns true now. */
+  /** Disables WebRTC with the pages for which `isBlocked` returns true. Apps use this in their tests. */
   blockDirect(isBlocked: (page: string) => boolean): void {
     this.#isDirectBlocked = isBlocked;
     for (const remote of [...this.#remotes.values()]) remote.review();
@@ -265,8 +268,8 @@ export class Mesh {
   }
 
   /**
-   * The members run by the pages that the signaling server lists. A null stands for a page that has not announced its
-   * member, or that may be about to rejoin.
+   * Returns the member id of each page that the signaling server lists, or null for a page whose member is unknown. An
+   * extra null is appended while other pages may still be reconnecting to the server.
    */
   listedMembers(): (string | null)[] {
     const members = [...this.#listed]
@@ -280,7 +283,7 @@ export class Mesh {
     return this.#here.has(page) || (this.#signalingState.state === 'connected' && this.#listed.has(page));
   }
 
-  /** The page at the other end of a link. Undefined: the link has closed. */
+  /** Returns the page at the other end of a link, or undefined if the link has closed. */
   pageOf(link: string): string | undefined {
     return this.#connected().find((remote) => remote.hasLink(link))?.page;
   }
@@ -294,7 +297,7 @@ export class Mesh {
     return [...this.#remotes.values()].filter((remote) => remote.isConnected);
   }
 
-  /** All pages that `send` reaches. */
+  /** Returns all pages that `send` can reach, directly or through a third page. */
   knownPeers(): readonly KnownPeer[] {
     return this.#router.knownPeers();
   }
@@ -304,7 +307,9 @@ export class Mesh {
     if (this.#neighbourhood.setMembers(members, place)) this.#router.update();
   }
 
-  /** Whether another node can reach a member to which this node needs no link. */
+  /**
+   * Whether the member is reachable through another node. Always false if this page needs a direct connection to it.
+   */
   isHeardByOthers(memberId: string): boolean {
     return this.#router.isHeardByOthers(memberId);
   }
@@ -388,7 +393,7 @@ export class Mesh {
         }
       },
       onRejected: (code, reason) => {
-        // Each limit of the relay has its own counter and warning.
+        // Report each relay rate limit under its own code, so that it gets a separate counter and warning.
         if (code !== 'no-such-peer')
           this.handlers.onRejected(code.startsWith('relay-') ? code : 'signaling', reason);
       },
@@ -420,7 +425,10 @@ export class Mesh {
     for (const page of pages) this.#onListed(page);
   }
 
-  /** After a server restart, each page rejoins only when its own backoff delay ends. */
+  /**
+   * Starts a grace period for pages that are missing from the server's list. After a server restart, they may still be
+   * open and waiting for their reconnect delay to end.
+   */
   #awaitRejoining(): void {
     this.#cancelRejoining?.();
     this.#cancelRejoining = this.web.clock.after(this.options.reconnectMs[1] + JOINING_MS, () => {
@@ -443,14 +451,14 @@ export class Mesh {
   #onUnlisted(page: string): void {
     this.#listed.delete(page);
     this.#endCircuit(page);
-    // Probe the link, because the tab may have crashed. An idle node would not notice until its next round.
+    // Probe the link, because the tab may have crashed. An idle node would not notice until its next periodic ping.
     const link = this.#remotes.get(page)?.link;
     if (link) this.#context.host.probeLink(link.id);
     this.#forgetIfGone(page);
     this.#onAttendanceChange(page);
   }
 
-  /** Reports that a dismissed page has appeared or left. It has no connection whose events would report that. */
+  /** Calls `onChange` when a dismissed page appears or leaves, because such a page has no connection to trigger it. */
   #onAttendanceChange(page: string): void {
     if (this.#dismissed.has(page) && !this.#isClosed) this.handlers.onChange();
   }
@@ -465,10 +473,10 @@ export class Mesh {
     if (remote === null || remote.isLocal) return;
     remote.onHere();
     this.#here.add(page);
-    // The page's lock shows at once that the page is gone. ICE takes half a minute.
+    // Watch the page's Web Lock, which is released as soon as the page is gone. ICE would take half a minute to notice.
     this.#local.onGone(page, () => {
       this.#here.delete(page);
-      // The `Remote` may have been dropped and recreated in the meantime.
+      // Look up the `Remote` again, because it may have been dropped and recreated in the meantime.
       this.#forget(this.#remotes.get(page) ?? remote);
       this.#onAttendanceChange(page);
     });
@@ -528,7 +536,10 @@ export class Mesh {
     return this.connectedPages().filter((page) => this.#remotes.get(page)?.isDoubted === false);
   }
 
-  /** Tabs that may relay a signal to `page`: if possible those that are connected to it. */
+  /**
+   * Returns the pages that could relay a signal to `page`: those known to be connected to it or, if there are none, all
+   * responsive pages.
+   */
   #relays(page: string): string[] {
     const heard = this.#heardPages().filter((other) => other !== page);
     const introducers = this.#router.introductions
@@ -556,8 +567,8 @@ export class Mesh {
     this.#sealing = this.#next(this.#sealing, async () => {
       const payload = await seal(this.options.keys, envelope, message);
       if (this.#listed.has(page) && this.#signaling?.relay(page, payload) === true) return;
-      // Old releases do not announce their connections, so the relay may be unable to reach `page`. Choose randomly, so
-      // that the next attempt is likely to use another relay.
+      // Send the signal through another tab. That tab may be unable to reach `page`, because old releases do not
+      // announce their connections. Choose randomly, so that a retry is likely to use a different tab.
       const relays = this.#relays(page);
       const [random = 0] = this.web.crypto.getRandomValues(new Uint8Array(1));
       const relay = relays[random % relays.length];
@@ -568,7 +579,7 @@ export class Mesh {
   #onRelayed(from: string, payload: string): void {
     this.#unsealing = this.#next(this.#unsealing, async () => {
       const message = parseSignal(await unseal(this.options.keys, { from, to: this.self }, payload));
-      await this.options.renewer?.renew(); // this page may respond with a connection
+      await this.options.renewer?.renew(); // Answering the signal may need fresh ICE servers.
       if (message === null) this.handlers.onRejected('signal', `a signal from ${from} is forged or damaged`);
       else if (message.type !== 'last-words') this.#remote(from)?.onSignal(message);
       else if (!this.#isClosed) this.#onForwarded(from, message.message);
@@ -632,8 +643,8 @@ export class Mesh {
   }
 
   /**
-   * When a member greets from a new page, its previous page has usually closed, so disconnect it. If that page
-   * reconnects, it is running a duplicate of the member, and both connections are kept.
+   * Disconnects other pages that run `memberId`, because a member's previous page has usually closed when a new one
+   * appears. Each page is disconnected only once: if it reconnects, it runs a duplicate of the member and is kept.
    */
   #hangUpOlder(page: string, memberId: string): void {
     if (this.#superseded.has(page)) return;
@@ -645,7 +656,10 @@ export class Mesh {
     }
   }
 
-  /** Relays over one hop only. The message is for this page, or comes from its original sender. */
+  /**
+   * Handles a signal addressed to this page, or passes it on. Only signals that come directly from their original
+   * sender are passed on, so that each crosses at most one intermediate page.
+   */
   #onRelay(page: string, message: Extract<ControlMessage, { type: 'relay' }>): void {
     if (message.to === this.self) this.#onRelayed(message.from, message.payload);
     else if (message.from === page) this.#remotes.get(message.to)?.send(message);

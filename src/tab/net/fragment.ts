@@ -2,12 +2,17 @@ import { fromBase64Url, toBase64Url } from '../../shared/base/base64url.ts';
 import { SECRET_BYTES } from './secret.ts';
 
 /**
- * Parses members' links. A cluster's secret is in the fragment of the page's URL, `#c=…`, which browsers send to no server.
- * Programs that pass links on may change them. If the secret is intact, it is found. Otherwise the link is damaged, and
- * must not lead to another cluster. The app's router or login may use the same fragment, even for a `c` of its own.
+ * Parses member links. The cluster's secret is in the URL fragment, `#c=…`, which browsers do not send to servers.
+ *
+ * Programs that forward links may alter them, so the parser tolerates changes that leave the secret intact. A damaged
+ * secret is reported as invalid, so that the link does not open a different cluster. The app's router or login flow may
+ * also use the fragment, even with its own `c` parameter.
  */
 
-/** What a fragment contains. `absent`: nothing. `foreign`: something that does not come from a member's link. */
+/**
+ * The result of parsing a URL fragment: empty (`absent`), unrelated to member links (`foreign`), a valid link
+ * (`secret`), or a damaged link (`invalid`).
+ */
 export type Fragment =
   | { readonly kind: 'absent' }
   | { readonly kind: 'foreign' }
@@ -17,14 +22,15 @@ export type Fragment =
 export const DAMAGED_LINK =
   'The link is damaged: after #c= there must be 22 letters, digits, - or _, the cluster’s secret.';
 
-/** Matches the start of any name, but not its middle. */
+/** A pattern for the boundary before a parameter name, so that `c=` does not match within `abc=`. */
 const ANYWHERE = '(?:^|[^\\w-])';
 
 /** Finds the secret in a URL fragment. `name` is the parameter that holds it, which is `c` in a member's link. */
 export function parseFragment(hash: string, name = 'c'): Fragment {
   const text = plain(hash);
   if (text === '') return { kind: 'absent' };
-  // `#c=` always starts an invitation, and a router may turn it into `#/c=`. Links are appended, so the last one wins.
+  // Prefer `#c=`, which always starts an invitation, and which a router may rewrite to `#/c=`. If it occurs several
+  // times, use the last one, because an invitation is appended to the existing URL.
   const appended = valuesOf(text, '(?:^|#)[!/\\s]*', name).at(-1);
   const values = appended === undefined ? valuesOf(text, ANYWHERE, name) : [appended];
   const secret = values.map((value) => /^[\w-]{22}(?=[^A-Za-z0-9]*$)/.exec(value)?.[0] ?? '').find(isSecret);
@@ -35,8 +41,8 @@ export function parseFragment(hash: string, name = 'c'): Fragment {
 }
 
 /**
- * Whether all letters of the secret have the same case. That is so for one random secret in 50,000, and for each link
- * that a program has converted to lower or upper case.
+ * Whether all letters in the secret have the same case, which suggests that a program has changed the link's case. Only
+ * one random secret in 50,000 looks like this by chance.
  */
 export function mayHaveLostItsCase(secret: string): boolean {
   return secret === secret.toLowerCase() || secret === secret.toUpperCase();
@@ -47,7 +53,8 @@ export function fragmentOf(secret: string): string {
 }
 
 /**
- * A link may also carry another device's offer to connect without a server (`pairing.ts`). Earlier releases ignore it.
+ * Builds a fragment that also carries an offer to connect without a server (`lab/real/pairing/pairing.ts`). Releases
+ * without pairing ignore the offer.
  */
 export function fragmentWithOffer(secret: string, offer: string): string {
   return `${fragmentOf(secret)}&pair=${offer}`;
@@ -61,12 +68,12 @@ export function offerIn(hash: string): string | null {
   );
 }
 
-/** The values of a name, wherever it is in the fragment. */
+/** Returns all values of the parameter `name`, wherever it appears in the fragment. */
 export function valuesIn(hash: string, name: string): string[] {
   return valuesOf(plain(hash), ANYWHERE, name);
 }
 
-/** A secret has only one valid encoding: its last letter has four spare bits, which are zero. */
+/** Whether the string is a secret in canonical base64url, in which the last character's four unused bits are zero. */
 function isSecret(text: string): boolean {
   const bytes = fromBase64Url(text);
   return bytes?.length === SECRET_BYTES && toBase64Url(bytes) === text;

@@ -18,10 +18,13 @@ const FEATURES: readonly (readonly [name: string, isThere: () => boolean])[] = [
   ['Array.toSorted', () => 'toSorted' in []],
 ];
 
-/** On a full disk, Chromium may report only an internal error. */
+/** The error names that suggest a full disk. Chromium may report a full disk only as an `UnknownError`. */
 const DISK_ERRORS = ['QuotaExceededError', 'UnknownError'];
 
-/** Called once, before anything is opened. Null: nothing is missing. WebRTC may be missing: see `hasWebRtc`. */
+/**
+ * Returns the first requirement that this browser does not meet, or null. Call it before opening a cluster. WebRTC is
+ * optional, so it is not checked here (see `hasWebRtc`).
+ */
 export async function findMissingNeed(): Promise<MissingNeed | null> {
   const missing = findMissingPage();
   if (missing !== null) return missing;
@@ -53,7 +56,7 @@ export function findMissingPage(): MissingNeed | null {
   return null;
 }
 
-/** jsdom and happy-dom have a document, too. They count as browsers only if a test has supplied all that a node needs. */
+/** Whether this code runs in a browser page. jsdom and happy-dom count only if a test has supplied all `FEATURES`. */
 function isBrowserPage(): boolean {
   if (typeof document === 'undefined' || typeof isSecureContext === 'undefined') return false;
   if (!/jsdom|HappyDOM/.test(navigator.userAgent)) return true;

@@ -1,24 +1,31 @@
 /**
- * `direct`: WebRTC between the two browsers. `turn`: WebRTC through a TURN server. `server`: a circuit through the signaling
- * server. `local`: within one browser.
+ * How two pages are connected.
+ *
+ * - `direct`: by WebRTC between the two browsers.
+ * - `turn`: by WebRTC through a TURN server.
+ * - `server`: by a circuit through the signaling server.
+ * - `local`: within one browser.
  */
 export type PathKind = 'direct' | 'turn' | 'server' | 'local';
 
-/** How frames get to the node's worker. `worker`: it owns the data channel. `relay`: they pass through the page. */
+/**
+ * How frames reach the node's worker: on a data channel that the worker owns (`worker`), through the page (`relay`), or
+ * directly from another worker in this browser (`local`).
+ */
 export type LinkChannel = 'worker' | 'relay' | 'local';
 
 /**
- * A path to another page. It carries that page's control messages, and the link between the two nodes. Each of the two
- * is reliable and ordered until the path closes. The owner sets the handlers in the task that creates the path.
+ * A path to another page. It carries two streams: the pages' control messages and the nodes' frames. Each stream is
+ * reliable and ordered until the path closes. Set the handlers in the same task that creates the path.
  */
 export abstract class Path {
   onOpen: () => void = () => undefined;
   /** Receives control messages, possibly before `onOpen` is called. */
   onControl: ((text: string) => void) | null = null;
-  /** Called once, also after `close()`. */
+  /** Called once when the path closes, whether by a failure or by `close()`. */
   onClose: () => void = () => undefined;
 
-  /** The id of the link. */
+  /** The id of the peer link that this path carries. */
   abstract readonly link: string;
   abstract readonly kind: PathKind;
   /** How frames reach the worker, or null if there is no worker. */
@@ -29,7 +36,7 @@ export abstract class Path {
   /** Bytes that wait to be sent. */
   abstract readonly bufferedBytes: number;
 
-  /** The caller must respect `maxMessageBytes`. False: the message was not sent. */
+  /** Sends a control message, which must not exceed `maxMessageBytes`. Returns false if it was not sent. */
   abstract sendControl(text: string): boolean;
   abstract close(): void;
 }

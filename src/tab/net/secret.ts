@@ -2,9 +2,12 @@ import { fromBase64Url, toBase64Url } from '../../shared/base/base64url.ts';
 import type { WebCrypto } from './web.ts';
 
 /**
- * A cluster's secret has 128 random bits, and is in its member's link (`fragment.ts`). HKDF-SHA-256 (RFC 5869) derives the
- * rest from it: the public cluster id, which also names the signaling room, the AES-256-GCM key that seals signals
- * between tabs, and the keys of circuits.
+ * A cluster's secret consists of 128 random bits, and is shared in member links (`fragment.ts`). These values are
+ * derived from it with HKDF-SHA-256 (RFC 5869):
+ *
+ * - the public cluster id, which also names the signaling room;
+ * - the AES-256-GCM key that seals (encrypts and authenticates) signals between tabs;
+ * - the keys of circuits.
  */
 
 export const SECRET_BYTES = 16;
@@ -12,7 +15,7 @@ const ROOM_BYTES = 16;
 const NONCE_BYTES = 12;
 
 export interface ClusterKeys {
-  /** As in the member's link: 22 characters of base64url. */
+  /** The secret as it appears in a member link: 22 characters of base64url. */
   readonly secret: string;
   readonly clusterId: string;
   readonly roomId: string;
@@ -26,7 +29,8 @@ export function createSecret(): string {
 }
 
 /**
- * `app` separates the apps of one origin: with the same secret, each app has its own cluster. The lab passes null.
+ * Derives a cluster's ids and key from its secret. Different values of `app` give different clusters, even with the
+ * same secret. The lab passes null.
  */
 export async function deriveKeys(
   secret: string,
@@ -41,7 +45,7 @@ export async function deriveKeys(
   return { secret, clusterId: toBase64Url(new Uint8Array(room)), roomId, sealKey, crypto };
 }
 
-/** The id that apps may show. The folders of keepers' backups are named by it, so it must never change. */
+/** Derives the short room id that apps may display. Never change the derivation: keepers name backup folders by it. */
 export async function roomIdOf(secret: string, crypto: WebCrypto = globalThis.crypto): Promise<string> {
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(`tabraft keep ${secret}`));
   return new DataView(digest).getUint32(0).toString(16).padStart(8, '0');
@@ -74,7 +78,7 @@ function hkdf(info: string, salt = new Uint8Array()): HkdfParams {
   return { name: 'HKDF', hash: 'SHA-256', salt, info: new TextEncoder().encode(`tabraft 1 ${info}`) };
 }
 
-/** The sender and the receiver of a message. Both are authenticated with it, so that a server cannot redirect it. */
+/** A message's sender and receiver. Encryption authenticates both ids, so that a server cannot redirect the message. */
 export interface SignalEnvelope {
   readonly from: string;
   readonly to: string;
@@ -84,12 +88,12 @@ function associatedData(keys: ClusterKeys, { from, to }: SignalEnvelope): Uint8A
   return new TextEncoder().encode(JSON.stringify([keys.clusterId, from, to]));
 }
 
-/** Returns the nonce and the ciphertext as base64url. */
+/** Encrypts a JSON value, and returns the nonce followed by the ciphertext, as base64url. */
 export async function seal(keys: ClusterKeys, envelope: SignalEnvelope, plain: unknown): Promise<string> {
   return toBase64Url(await sealBytes(keys, envelope, new TextEncoder().encode(JSON.stringify(plain))));
 }
 
-/** Returns null for a payload that was not sealed with this key for this envelope. */
+/** Decrypts the result of `seal`. Returns null if the payload was not sealed with this key and envelope. */
 export async function unseal(keys: ClusterKeys, envelope: SignalEnvelope, payload: string): Promise<unknown> {
   const whole = fromBase64Url(payload);
   const bytes = whole === null ? null : await unsealBytes(keys, envelope, whole);
@@ -101,7 +105,10 @@ export async function unseal(keys: ClusterKeys, envelope: SignalEnvelope, payloa
   }
 }
 
-/** Returns the nonce and the ciphertext. Random nonces of 96 bits are safe for 2³² messages per key. */
+/**
+ * Encrypts bytes, and returns the nonce followed by the ciphertext. Random 96-bit nonces are safe for 2³² messages per
+ * key.
+ */
 export async function sealBytes(
   keys: ClusterKeys,
   envelope: SignalEnvelope,
@@ -117,7 +124,7 @@ export async function sealBytes(
   return whole;
 }
 
-/** Null: the bytes are forged, corrupt or for another receiver. */
+/** Decrypts the result of `sealBytes`. Returns null if the bytes are forged, corrupt or meant for another receiver. */
 export async function unsealBytes(
   keys: ClusterKeys,
   envelope: SignalEnvelope,

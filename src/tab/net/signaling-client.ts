@@ -16,9 +16,9 @@ export interface SignalingClientOptions {
   readonly peer: string;
   /** The shortest and the longest pause before a reconnect. The pause doubles with each failure. */
   readonly reconnectMs: readonly [number, number];
-  /** This page takes part in circuits. */
+  /** True if this page accepts circuits through the server's relay. */
   readonly relay: boolean;
-  /** Proves that this page may be a host in a room for guests. */
+  /** The key that authorizes this page to join a guests' signaling room as a host, a member that serves them. */
   readonly key?: string | undefined;
   /** A socket to `url` that was opened in advance. The first attempt uses it, unless it has closed. */
   readonly socket?: WebSocket | undefined;
@@ -28,14 +28,14 @@ export type SignalingState =
   /** No server is configured. */
   | { readonly state: 'none' }
   | { readonly state: 'connecting'; readonly detail: string | null }
-  /** `hasRelay`: both this page and the server take part in circuits. */
+  /** The page has joined the room. `hasRelay` is set if both the page and the server have the relay enabled. */
   | { readonly state: 'connected'; readonly hasRelay?: true }
-  /** `refusal`: the server responds, but does not let this page in. */
+  /** The connection has failed. `refusal` says why the server rejected the join, and is null for other failures. */
   | { readonly state: 'lost'; readonly detail: string; readonly refusal: 'full' | 'other' | null };
 
 export interface SignalingHandlers {
   onState(state: SignalingState): void;
-  /** All other pages in the room. Called each time this page joins. */
+  /** Called with all other pages in the room, each time this page joins it. */
   onPeers(peers: readonly string[]): void;
   onPeerJoined(peer: string): void;
   onPeerLeft(peer: string): void;
@@ -43,29 +43,32 @@ export interface SignalingHandlers {
   onCircuit(from: string, payload: Uint8Array<ArrayBuffer>): void;
   /** The server's STUN and TURN servers. Called before `onPeers`, and again before their credentials expire. */
   onIceServers(servers: RTCIceServer[]): void;
-  /** The server sent an invalid message, or rejected a request. */
+  /** Called when the server sends an invalid message or rejects a request. */
   onRejected(code: RefusalCode | 'unparsable', reason: string): void;
 }
 
 /** `WebSocket.OPEN`. The `CLOSING` and `CLOSED` states have higher values. */
 const OPEN = 1;
 
-/** Limits the time until the socket opens, and then until the server confirms the join. */
+/** The timeout for opening the socket. It applies again to the server's confirmation of the join. */
 const JOIN_TIMEOUT_MS = 10_000;
 /** The longer timeout used after a socket has failed to open in time. Opening takes three round trips. */
 const SLOW_OPEN_MS = 25_000;
-/** A socket is dead if no response to a ping comes in time, for example after sleep or a network change. */
+/** How often the page pings the server to detect a dead socket, for example after sleep or a network change. */
 const PING_PERIOD_MS = 10_000;
 const PONG_TIMEOUT_MS = 5000;
-/** The timeout of a ping after a sign that the network has changed. A reconnect costs little. */
+/** The ping timeout after a suspected network change. It is short because an unnecessary reconnect is cheap. */
 const CHECK_TIMEOUT_MS = 1500;
 
 /** The minimum ping timeout, as a multiple of the last round-trip time. */
 const PONG_ROUND_TRIPS = 3;
-/** Proxies may close healthy sockets. One that has lasted this long is reopened at once, without reporting `lost`. */
+/**
+ * A socket that closes after working for this long is reopened immediately, without reporting `lost`, because proxies
+ * may close healthy sockets.
+ */
 const STABLE_MS = 5000;
 
-/** How long another server process may take to replace one that shuts down, before the page reports `lost`. */
+/** How long after a server announces its shutdown the page waits for a replacement server before reporting `lost`. */
 const HAND_OVER_MS = 10_000;
 /** The server keeps the connection open after these refusals, so they are never the reason for a disconnect. */
 const ROUTINE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
@@ -88,7 +91,7 @@ export class SignalingClient {
   #retries = 0;
   #cancelTimer: (() => void) | null = null;
   #lastRejection: string | null = null;
-  /** The server has rejected the join. */
+  /** The reason why the server rejected the join on the latest socket, or null. */
   #rejection: 'full' | 'other' | null = null;
   #handOverUntilMs = -Infinity;
   #openTimeoutMs = JOIN_TIMEOUT_MS;
@@ -130,7 +133,9 @@ export class SignalingClient {
     return this.#socket?.bufferedAmount ?? 0;
   }
 
-  /** Finds out soon whether the socket still works, because the network may have changed. */
+  /**
+   * Pings the server with a short timeout, or reconnects now if there is no socket. Call this after a network change.
+   */
   check(): void {
     if (this.#isJoined) this.#ping(CHECK_TIMEOUT_MS);
     else this.#dialAtOnce();
@@ -158,14 +163,18 @@ export class SignalingClient {
       this.#use(socket);
       return;
     }
-    // Do not retry: mixed-content and CSP blocks last for the life of the page. The message suggests the origin,
-    // because a CSP source cannot have a query, and `https:` does not cover `wss:`.
+    // The browser blocked the URL. Do not retry, because mixed-content and CSP blocks last for the life of the page.
+    // Suggest the socket's origin for `connect-src`: a CSP source cannot have a query, and `https:` does not cover
+    // `wss:`.
     const { origin } = new URL(this.options.url);
     const detail = `the browser blocks it. A page at https: needs wss:, and a Content-Security-Policy needs connect-src ${origin}`;
     this.handlers.onState({ state: 'lost', detail, refusal: null });
   }
 
-  /** Null if the browser blocks the URL. For a CSP block, Chromium returns a closed socket that never fires `close`. */
+  /**
+   * Opens the socket, or returns null if the browser blocks the URL. For a CSP block, Chromium does not throw, but
+   * returns an already closed socket that never fires `close`.
+   */
   #openSocket(): WebSocket | null {
     try {
       const socket = this.web.openSocket(this.options.url);
@@ -237,7 +246,7 @@ export class SignalingClient {
     }
     const parsed = parseServerMessage(typeof data === 'string' ? data : '');
     if (parsed.ok) this.#onMessage(parsed.message);
-    // A newer server may send message types that this page does not know.
+    // Ignore unknown message types, which a newer server may send.
     else if (!parsed.isUnknown) this.handlers.onRejected('unparsable', parsed.reason);
   }
 
@@ -278,8 +287,8 @@ export class SignalingClient {
           return;
         }
         this.handlers.onRejected(message.code, message.reason);
-        // The server rejected the join: the room is full, or there are too many rooms. It leaves the socket open, but
-        // the socket is useless.
+        // The server rejected the join, for example because the room is full. The server leaves the socket open, so
+        // close it here and retry with backoff.
         if (!this.#isJoined) {
           if (message.code === 'room-full') this.#rejection = 'full';
           else if (message.code !== 'shutting-down') this.#rejection = 'other';

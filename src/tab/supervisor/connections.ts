@@ -16,21 +16,22 @@ export interface PageNetworkOptions {
   readonly iceServers: IceServers;
   /** Set to false to disable relaying through the signaling server. */
   readonly relay?: boolean | undefined;
-  /** `relay`: consensus traffic crosses the page even where its channel could be transferred to the worker. */
+  /** With `relay`, Raft messages pass through the page even if the data channel could be transferred to the worker. */
   readonly channel: 'auto' | 'relay';
 }
 
-/** Handles the messages that an extension sends between pages. */
+/** Handles the page-to-page messages that a `NodeHandle` subclass adds, such as the lab's. */
 export interface PageMessages {
-  /** The nodes use a connection only after `use` was called for it. */
+  /** If true, the node may use a connection only after `onMessage` has approved it by calling `use`. */
   readonly gatesLinks: boolean;
   onOpen(mesh: PageMesh, memberId: string): void;
   onPeers(): void;
-  /** A connection to the page has opened: the handler sends what that page should know. */
+  /** Called when a connection to `page` opens, so that the handler can send its initial messages. */
   onConnected(page: string): void;
   onGreeted(page: string, memberId: string): void;
   /**
-   * Returns false for a message of unknown type. `use` lets the nodes communicate over the connection that carried it.
+   * Handles a message, and returns false if its type is unknown. Calling `use` lets the node communicate over the
+   * connection that carried the message.
    */
   onMessage(page: string, message: object, use: () => void): boolean;
   onClose(): void;
@@ -45,7 +46,7 @@ interface ConnectionsDeps {
   apartLinks(): readonly string[];
   hasNode(): boolean;
   messages(): PageMessages | null;
-  /** The set of pages that this one reaches, directly or through others, has changed. */
+  /** Called when the set of pages that this one can reach, directly or through others, may have changed. */
   onReach(): void;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
@@ -59,7 +60,7 @@ export class Connections {
   readonly #counters = new Map<string, number>();
   #signaling: SignalingState = { state: 'connecting', detail: null };
   #lastSignaling: Exclude<SignalingState['state'], 'connecting'> = 'none';
-  /** The socket that the mesh will use. */
+  /** The signaling socket that `openSocket` opened in advance for the mesh. */
   #socket: WebSocket | undefined;
   #mesh: PageMesh | null = null;
   #knownPeers: readonly KnownPeer[] | undefined;
@@ -80,7 +81,7 @@ export class Connections {
     });
   }
 
-  /** Null before `open` and after `close`. */
+  /** The mesh, or null before `open` and after `close`. */
   get mesh(): PageMesh | null {
     return this.#mesh;
   }
@@ -94,7 +95,9 @@ export class Connections {
     return this.#counters;
   }
 
-  /** Whether the page's node and this one exchange no messages, because their copies differ. */
+  /**
+   * Whether this node has stopped exchanging messages with the node of `page`, because their replicas have diverged.
+   */
   isApart(page: string): boolean {
     return this.pagesOf(this.deps.apartLinks()).includes(page);
   }
@@ -104,14 +107,14 @@ export class Connections {
     return links.flatMap((link) => this.#mesh?.pageOf(link) ?? []);
   }
 
-  /** Connects to the signaling server early, while the worker is still claiming a member. */
+  /** Connects to the signaling server early, while the worker is still choosing and locking a member to run. */
   openSocket(): void {
     const { platform, network } = this.deps;
     if (network.signalingUrl === null) return;
     try {
       this.#socket = platform.openSocket(network.signalingUrl);
     } catch {
-      // The mesh tries again, and reports the error.
+      // Ignore the error here. The mesh will try to open the socket again, and will report the failure.
     }
   }
 
@@ -132,7 +135,7 @@ export class Connections {
     this.deps.messages()?.onOpen(this.#mesh, memberId);
   }
 
-  /** Reconnects under another id. Only for a run without a node. */
+  /** Closes all connections, and reconnects with `id` as the member id. Use this only when no node is running. */
   reopen(id: string): void {
     this.close();
     this.#isClosed = false;
@@ -188,7 +191,7 @@ export class Connections {
   #onSignaling(state: SignalingState): void {
     const before = this.#lastSignaling;
     this.#signaling = state;
-    // During a switch between two servers, the state is `connecting`.
+    // Skip `connecting`, so that a notice is still shown if that state comes between `connected` and `lost`.
     if (state.state !== 'connecting') this.#lastSignaling = state.state;
     if (state.state === 'lost' && before === 'connected') {
       this.deps.onNotice({ level: 'warning', text: `The signaling server is lost: ${state.detail}.` });

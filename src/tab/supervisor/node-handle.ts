@@ -27,23 +27,23 @@ export interface RunOptions {
   readonly keys: ClusterKeys;
   /** The member that this tab ran before. */
   readonly preferredMember: string | null;
-  /** The key of `tabStorage` that names that member. Absent: the run is not the tab's own. */
+  /** The `tabStorage` key that stores this tab's member id. Absent for additional runs, such as stand-ins. */
   readonly memoryKey?: TabKey;
-  /** Run only the preferred member. */
+  /** If true, the worker may run only `preferredMember`. */
   readonly isSameMember: boolean;
-  /** Run none of these stored members, which the cluster has removed. */
+  /** The stored members that the worker must not run, because the cluster has removed them. */
   readonly removedMembers?: readonly string[];
-  /** The run stands in for a closed tab. It takes the preferred member only if that is free now. */
+  /** True if this run stands in for a closed tab. It starts only if no other worker is running `preferredMember`. */
   readonly isStandIn?: true;
-  /** Create the cluster: this member is its first voter. */
+  /** True if this run creates the cluster, with its member as the first voter. */
   readonly bootstrap: boolean;
-  /** The initial state of a new cluster. Null: it is empty. */
+  /** The initial state of a new cluster, or null to start empty. */
   readonly initialState: StartOptions['initialState'];
-  /** A leader is known for the first time in this run: the cluster exists. */
+  /** Called when this run first learns of a leader, which confirms that the cluster exists. */
   onJoined(): void;
-  /** The cluster removed the member before this run, or while its tab slept. */
+  /** Called if the cluster removed the member before this run, or while its tab slept. */
   onObsolete(): void;
-  /** The node has stopped. Returns whether it restarts, and the reason to show. */
+  /** Called when the node stops. Returns whether it will restart, and the reason to show to the user. */
   onStopped(stop: NodeStop): StopView;
 }
 
@@ -52,32 +52,35 @@ export interface HandleOptions<C extends NodeConfig> extends RunOptions {
   readonly config: C;
   readonly network: PageNetworkOptions;
   readonly features?: LinkFeatures;
-  /** Despite `isSameMember`, run another member if the preferred one was removed or runs in another tab. */
+  /** If true, the worker ignores `isSameMember` when the preferred member was removed or is running in another tab. */
   readonly isReplaceable?: boolean;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
   /** Receives topic messages. Absent if the run is not the tab's own, as with a stand-in. */
   onTopic?(page: string, message: TopicMessage): void;
-  /** The page has greeted over a new path. */
+  /** Called when another page's greeting arrives on a new path. */
   onGreeted?(page: string): void;
 }
 
 /** Why a node has stopped. */
 export interface NodeStop {
   readonly reason: string;
-  /** The reason is transient: starting the node again loses nothing, and may help. */
+  /** True if the cause may be temporary, so that restarting the node is safe and may help. */
   readonly canRestart: boolean;
-  /** The cause has been resolved, so the restart count is reset. */
+  /** True if the cause has been resolved, so the restart count is reset. */
   readonly isResolved?: true;
-  /** The disk is full. `watched`: the worker reports when there is space. `unwatched`: only a restart can tell. */
+  /**
+   * Set if the disk is full. With `watched`, the worker reports when space becomes available. With `unwatched`, the
+   * page must restart the node to find out.
+   */
   readonly fullDisk?: 'watched' | 'unwatched';
   readonly advice: StopAdvice;
 }
 
-/** What the page shows about a node that has stopped. */
+/** The description of a stopped node that the page shows to the user. */
 export interface StopView {
   readonly reason: string;
-  /** Another run of the member begins by itself. */
+  /** True if the node will restart automatically. */
   readonly isRestarting: boolean;
 }
 
@@ -92,18 +95,18 @@ export const DEFAULT_TIMING: NetworkTiming = {
   electionTimeoutMs: NODE_DEFAULTS.timing.electionTimeoutMs[0],
 };
 
-/** If the worker is busy for longer, the page keeps its last report. */
+/** How long `refresh` waits for the worker. After a timeout, the page keeps the previous status. */
 const REFRESH_TIMEOUT_MS = 1000;
 const END_TIMEOUT_MS = 5000;
-/** A large state takes a while to copy. */
+/** The timeout for copying the member's data from the worker. It is long because the data may be large. */
 export const COPY_TIMEOUT_MS = 30_000;
 /** How long a node may take to release its keys and locks. */
 const LEAVE_TIMEOUT_MS = 500;
 
 /**
- * One run of this tab's member, from the claim of its storage to its end: the worker with the node, and the mesh of
- * connections to other tabs. A restart ends one run and begins another. An extension has its own types for the status
- * (`S`), the configuration (`C`) and the calls of its worker (`A`).
+ * The page's handle for one run of a node. It owns the node's worker and the mesh of connections to other tabs. Each
+ * restart creates a new handle. Subclasses supply their own types for the status (`S`), the configuration (`C`) and the
+ * worker's API (`A`).
  */
 export class NodeHandle<
   S extends NodeStatus = NodeStatus,
@@ -112,7 +115,7 @@ export class NodeHandle<
 > {
   readonly operations: OperationCalls;
   readonly connections: Connections;
-  /** The extension's handler for messages between pages. If null, pages exchange only connection messages. */
+  /** The subclass's handler for messages between pages, or null if it adds no message types. */
   protected readonly messages: PageMessages | null = null;
   readonly #api: Remote<NodeApi<S, C>>;
   readonly #reports: MessagePort;
@@ -133,7 +136,7 @@ export class NodeHandle<
     const { worker, failure } = platform.startWorker();
     this.#worker = worker;
     void failure.then(({ reason, advice }) => {
-      this.terminate(); // otherwise it might keep lock and database
+      this.terminate(); // Release the Web Lock and database that the worker may still hold.
       this.stop({ reason: `The node’s worker has failed: ${reason}`, canRestart: true, advice });
     });
     const links = platform.createChannel();
@@ -156,32 +159,35 @@ export class NodeHandle<
     this.#api.connect(handed(links), handed(operations), handed(reports)).catch(nullIfGone);
   }
 
-  /** Calls reject with `NodeGone` once this run is over. */
+  /** The worker's API. Its calls reject with `NodeGone` once this run has ended. */
   get node(): Remote<A> {
     return this.#api as unknown as Remote<A>;
   }
 
-  /** The node's newest report, with what other pages say of its members. Null: it has not started yet. */
+  /**
+   * The node's latest status, or null before its first report. Members that are reachable only through other nodes are
+   * marked as reachable too.
+   */
   get status(): S | null {
     return this.#status;
   }
 
-  /** The member that the worker has claimed. */
+  /** The id of the member that the worker runs, or null until the worker has acquired one. */
   get memberId(): string | null {
     return this.#memberId;
   }
 
-  /** Where the member is stored. Null: its node has not started. */
+  /** The kind of storage that holds the member's data, or null if the node has not started. */
   get storageKind(): NodeConfig['storage']['kind'] | null {
     return this.#started?.outcome === 'started' ? this.#started.storage : null;
   }
 
-  /** The browser had no stored member of this cluster before this run. */
+  /** True if the browser had no stored member of this cluster before this run. */
   get isFirstStored(): boolean {
     return this.#started?.outcome === 'started' && this.#started.isFirstStored === true;
   }
 
-  /** The node could not start, because the backup for its cluster cannot be restored. */
+  /** True if the node could not start because the backup could not be restored. */
   get hasBadBackup(): boolean {
     return this.#started?.outcome === 'bad-backup';
   }
@@ -190,7 +196,7 @@ export class NodeHandle<
     return this.#stop?.reason ?? null;
   }
 
-  /** Null: the node runs, or its reason to stop has no code. */
+  /** The code for why the node stopped. Null if it has not stopped, or if the reason has no code. */
   get stopCode(): StopCode | null {
     return this.#stopCode;
   }
@@ -200,7 +206,7 @@ export class NodeHandle<
     return this.#stop?.advice;
   }
 
-  /** The node has stopped, and another run begins by itself. */
+  /** True if the node has stopped and will restart automatically. */
   get isRestarting(): boolean {
     return this.#stop?.isRestarting ?? false;
   }
@@ -215,23 +221,23 @@ export class NodeHandle<
     return this.isRunning;
   }
 
-  /** The times that the tab's timeouts are based on. An extension can adapt them to the network. */
+  /** The timing values from which the tab derives its timeouts. A subclass can override them with measured values. */
   get timing(): NetworkTiming {
     return DEFAULT_TIMING;
   }
 
-  /** False: the worker is gone, or has failed. */
+  /** True until the worker has been terminated or has failed. */
   get hasNode(): boolean {
     return !this.operations.hasEnded;
   }
 
-  /** Resolves with the member's id once the node runs. Null: it cannot run, or its run ended before. */
+  /** Starts the node, and resolves with its member id. Resolves with null if the start fails or the run ends first. */
   async start(): Promise<string | null> {
     try {
       return await this.#startNode();
     } catch (error) {
       if (error instanceof NodeGone) return null;
-      // Expected failures come as values. This is a bug, and the user must be told.
+      // The worker returns expected failures as results, so this exception is unexpected. Stop and show it to the user.
       this.stop({
         reason: `The node could not start: ${messageOf(error)}`,
         canRestart: false,
@@ -242,13 +248,13 @@ export class NodeHandle<
   }
 
   /**
-   * Connections are set up while the storage is read. They wait at the worker's port until its node runs. If that takes
-   * longer than a `Remote` waits, they are redialed.
+   * Starts the node, and connects to other pages while the worker reads its storage. New links are queued at the
+   * worker's port until the node runs. If the worker takes too long to accept a link, `Remote` reconnects.
    */
   async #startNode(): Promise<string | null> {
     const { keys, config, preferredMember, isSameMember, removedMembers, bootstrap, initialState } =
       this.options;
-    // A stand-in often finds its member taken, and then needs no socket.
+    // Open the socket early, except for a stand-in, which often ends at once because its member is already running.
     if (!this.options.isStandIn) this.connections.openSocket();
     const claiming = this.#api
       .claim({
@@ -279,17 +285,19 @@ export class NodeHandle<
     return null;
   }
 
-  /** Local reads wait until the node has applied this index. */
+  /**
+   * Returns the log index up to which this tab has already shown data. Local reads wait until the node has applied it.
+   */
   protected shownIndex(): number {
     return 0;
   }
 
-  /** The links that the node's guard has closed to messages. */
+  /** Returns the links that the node has blocked because the peer's replica has diverged from its own. */
   protected apartLinks(): readonly string[] {
     return [];
   }
 
-  /** This member's data, for a new cluster. Null: it has none, or its node does not respond. */
+  /** Copies this member's data to initialize a new cluster. Resolves with null if there is no data or no response. */
   async bootstrapState(): Promise<BootstrapState | null> {
     return this.within(COPY_TIMEOUT_MS, this.#api.bootstrapState().catch(nullIfGone));
   }
@@ -302,12 +310,15 @@ export class NodeHandle<
     return this.mesh?.peers() ?? [];
   }
 
-  /** Null: this run has no connections now. */
+  /** This run's mesh, or null if it is not open. */
   get mesh(): PageMesh | null {
     return this.connections.mesh;
   }
 
-  /** Requests the node's status, without waiting for its next report. False: the node has not responded. */
+  /**
+   * Fetches the node's status without waiting for its next report. Resolves with false if it is stopped or
+   * unresponsive.
+   */
   async refresh(): Promise<boolean> {
     if (this.stoppedReason !== null) return false;
     const report = await this.within(REFRESH_TIMEOUT_MS, this.#api.report().catch(nullIfGone));
@@ -315,7 +326,7 @@ export class NodeHandle<
     return report !== null;
   }
 
-  /** The node's response, or null after a timeout. */
+  /** Resolves with the result of `response`, or with null after `timeoutMs`. */
   async within<T>(timeoutMs: number, response: Promise<T>): Promise<T | null> {
     return new Promise((resolve, reject) => {
       const cancel = this.options.platform.clock.after(timeoutMs, () => resolve(null));
@@ -342,16 +353,18 @@ export class NodeHandle<
     }
   }
 
-  /** The node accepts no more calls, and releases this tab's locks and ephemeral keys. */
+  /** Stops accepting calls, and asks the node to release this tab's locks and ephemeral keys. */
   protected async giveUpLease(): Promise<void> {
     const { isRunning } = this;
     this.abortLocks();
-    // If this fails, the other tabs only wait longer.
+    // Ignore the result. If the call fails, the locks and keys are still released when the lease expires.
     if (isRunning)
       await this.within(2 * LEAVE_TIMEOUT_MS, this.operations.call({ method: 'leave' }, LEAVE_TIMEOUT_MS));
   }
 
-  /** The page aborts the signals of its locks now, before any other tab can get them. */
+  /**
+   * Marks the run as ending, which makes the page abort its locks' signals before another tab can acquire the locks.
+   */
   protected abortLocks(): void {
     this.#isEnding = true;
     this.onChange();
@@ -378,7 +391,10 @@ export class NodeHandle<
     this.#stop = { reason, isRestarting: this.isRestarting };
   }
 
-  /** A deliberately paused node is not restarted, because that would resume it. */
+  /**
+   * Handles a stop that the worker has reported. A deliberately paused node is not restarted, because that would resume
+   * it.
+   */
   #onNodeStopped(reason: string, canRestart: boolean, isPaused = false): void {
     this.stop({
       reason,
@@ -390,7 +406,7 @@ export class NodeHandle<
     });
   }
 
-  /** A node that stopped on a full disk restarts once there is space. */
+  /** Restarts a node that stopped on a full disk, by reporting the stop to the supervisor again as resolved. */
   #startWithSpace(): void {
     this.#stop = null;
     this.stop({ reason: 'The browser has space again.', canRestart: true, isResolved: true, advice: RELOAD });
@@ -400,7 +416,9 @@ export class NodeHandle<
     this.options.onChange();
   }
 
-  /** A member without a link to this one counts as reachable if a reachable member can reach it. */
+  /**
+   * Recomputes `#status` from the last report, marking members as reachable if another reachable node can reach them.
+   */
   #noteReach(): void {
     const status = this.#reported;
     const { mesh } = this;
@@ -423,7 +441,7 @@ export class NodeHandle<
   }
 
   #onStatus(status: S, notices: readonly NodeNotice[]): void {
-    // The page has stopped the node itself, so the user needs no message.
+    // Ignore the report of a stop that this page requested, so that it is not shown to the user as a failure.
     if (this.#isEnding && status.stoppedReason !== null && !status.removed) return;
     const wasOutOfSpace = this.status?.room === 'short';
     this.#reported = status;

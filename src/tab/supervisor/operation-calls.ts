@@ -23,11 +23,11 @@ import {
 } from '../../node/contract/operation-codec.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 
-/** The worker enforces each deadline. If it hangs, the page gives up this much later. */
+/** How long past a call's deadline the page waits. The worker enforces deadlines, so this matters only if it hangs. */
 export const WORKER_GRACE_MS = 2000;
 const SWEEP_PERIOD_MS = 500;
 
-/** A call that times out in the worker is `unknown`. */
+/** The result of a call that the worker does not answer in time. The call may still have taken effect. */
 export const SILENT: Failure = {
   outcome: 'unknown',
   code: 'timed-out',
@@ -50,7 +50,7 @@ export interface OpenCall {
   readonly reject: (error: Error) => void;
 }
 
-/** The worker is gone. It may or may not have carried out the call. */
+/** The error for a call to a worker that has ended. The call may or may not have taken effect. */
 export class NodeGone extends Error {
   constructor() {
     super(ENDED.reason);
@@ -64,26 +64,29 @@ export function nullIfGone(error: unknown): null {
 }
 
 /**
- * The page's calls of one worker. All of them end when the worker does.
+ * Tracks the page's calls to one worker, and settles all pending calls when the worker ends.
  *
- * Operations have a port of their own, and those of one task go as one message. Comlink carries all other calls. It
- * adds a listener for each call in flight, and each response wakes all listeners.
+ * Data operations use a dedicated port, and are batched into one message per task. All other calls use Comlink, which
+ * is too slow for many concurrent calls: it adds a listener per call, and runs every listener for each response.
  */
 export class OperationCalls {
   onEvent: (event: NodeEvent) => void = () => undefined;
   /** Called before `onEvent`, with the id of the session that owns this tab's locks and ephemeral keys. */
   onLease: (session: number) => void = () => undefined;
-  /** Reports the newest applied write, before the promises of the calls that it covers resolve. */
+  /** Called with the newest write that the node has applied, before any call that depends on that write resolves. */
   onSeen: (write: SeenWrite) => void = () => undefined;
-  /** Gets each call that the next node must repeat, in their order. */
+  /** Called by `retire` for each call that the next node must retry, in the original call order. */
   onHandedBack: (open: OpenCall) => void = () => undefined;
-  /** True if a new member replaces this one after a removal. Calls rejected because of the removal then wait for it. */
+  /**
+   * True if the tab rejoins as a new member when this member is removed. Calls rejected with `not-a-member` then stay
+   * pending, so that the new member can retry them.
+   */
   isReplaceable = false;
   hasEnded = false;
   #isRetiring = false;
   /** The id of the last call that may have taken effect. Retrying an earlier call would break the call order. */
   #lastPlaced = 0;
-  /** Each rejects a Comlink call in flight. */
+  /** The `reject` functions of the Comlink calls in flight. */
   readonly #guarded = new Set<(reason: NodeGone) => void>();
   readonly #pending = new IntegerMap<OpenCall>();
   readonly #write = createBatchWriter((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
@@ -105,8 +108,9 @@ export class OperationCalls {
   }
 
   /**
-   * The result is `unknown` if the worker does not respond in time. Rejects for a bug of the worker, and for a call
-   * that cannot be encoded. `onEnd` is called when the call ends, which saves an extra promise.
+   * Sends an operation to the worker. The outcome is `unknown` if the worker does not respond in time. The promise
+   * rejects if the worker hits a bug or the call cannot be encoded. `onEnd` works like `finally`, without allocating
+   * another promise.
    */
   call<M extends OperationName>(
     call: CallOf<M>,
@@ -154,7 +158,7 @@ export class OperationCalls {
     });
   }
 
-  /** Stops the node, and hands back the calls that have certainly had no effect (docs/decisions/membership.md). */
+  /** Stops the node, and passes the calls that are safe to retry to `onHandedBack` (docs/decisions/membership.md). */
   async retire(): Promise<void> {
     if (this.hasEnded || this.#pending.size === 0) return;
     this.#isRetiring = true;
@@ -168,7 +172,7 @@ export class OperationCalls {
     }
   }
 
-  /** The worker has ended. */
+  /** Settles all pending calls and closes the port. Call this when the worker has ended. */
   close(): void {
     this.hasEnded = true;
     for (const reject of this.#guarded) reject(new NodeGone());
@@ -234,7 +238,10 @@ export class OperationCalls {
   }
 }
 
-/** Whether the call may have taken effect or read ordered data, so that earlier calls can no longer be retried. */
+/**
+ * Whether the call is a write that may be in the log, or a successful linearizable read. Retrying an earlier call after
+ * such a call would break the call order.
+ */
 function mayBePlaced(call: OperationCall, response: OperationResponse): boolean {
   // A write whose condition failed also counts, because it has a log index.
   if (call.method === 'transact') return response.outcome === 'unknown' || 'index' in response;

@@ -1,27 +1,29 @@
 /**
- * The limits and long durations that a page gets from its platform. A browser always has these values. The simulator
- * draws smaller ones, so that a short run reaches them (docs/decisions/testing.md).
+ * The page's limits, as used in browsers. The simulator substitutes smaller random values, so that short runs also
+ * reach the limits (docs/decisions/testing.md).
  */
 export const PAGE_LIMITS = {
   /** The maximum number of pending actions per tab. Guests have an additional, lower limit. */
   pendingCalls: 1024,
-  /** Later calls wait while this many characters of arguments are in flight. */
+  /** The limit on the arguments of action calls in flight, in characters. Further calls wait before they are sent. */
   sentCallChars: 128 * 1024,
-  /** How many key scopes outside the live views stay cached because predictions have read them. */
+  /** How many keys or prefixes stay cached for predicting actions, in addition to those in live views. */
   predictedScopes: 256,
-  /** A batch stops accepting actions at either limit. */
+  /** The limits on a batch of actions, by count and in characters. The batch is full when it reaches either one. */
   batchActions: 256,
   batchChars: 64 * 1024,
-  /** A batch prefetches this many keys of a prefix. */
+  /** The maximum number of keys that a batch of actions prefetches from one range. */
   keysReadAhead: 1024,
   /** The limit on instructions per commit. A command can hold 65,536, and the remainder is reserved for receipts. */
   commitInstructions: 65_000,
   commitsInFlight: 32,
   /** The limit, in characters, on action results that a caller has not collected yet. */
   outcomeChars: 64 * 1024,
-  /** The receipts of all guests of one invitation may have about this many characters. */
+  /** The approximate limit on the total size of the receipts of one invitation's guests, in characters. */
   receiptQuotaChars: 2 * 1024 * 1024,
-  /** A receipt is stale after this time. A takeover deletes up to `staleReceipts` of them. */
+  /**
+   * The age at which a receipt becomes stale. A tab that takes over as executor deletes up to `staleReceipts` of them.
+   */
   receiptAgeMs: 2 * 3_600_000,
   staleReceipts: 100,
   /** How many leftover keys of ended invitations are deleted per commit. */
@@ -30,7 +32,10 @@ export const PAGE_LIMITS = {
   guestTabs: 256,
   /** A member stops reading a guest's requests while this many are queued. */
   guestRequests: 64,
-  /** Above this state size, WebRTC gets a head start over the relay, which carries this much while WebRTC connects. */
+  /**
+   * If the cluster's data is larger than this, a page waits briefly for WebRTC before it uses the relay. The relay can
+   * transfer smaller data in the time that WebRTC takes to connect.
+   */
   largeStateBytes: 1_000_000,
 };
 

@@ -2,10 +2,15 @@ import type { DownloadProgress, NodeStatus } from '../../node/contract/contract.
 import { type Electorates, listedVoters, missingVotesIn, reachableOf } from './quorum.ts';
 
 /**
- * The state of a tab's membership, worst first. `removed`: the cluster continues without this member. `stopped`: the
- * node cannot continue. `starting`: its storage is being opened. `joining`: it looks for the cluster, or waits to be
- * added. `no-quorum`: it is a member, but no leader can commit. `alone`: it is a cluster of one. `ready`: a leader is
- * known.
+ * The state of a tab's membership, from worst to best.
+ *
+ * - `removed`: the cluster continues without this member.
+ * - `stopped`: the node cannot continue.
+ * - `starting`: the node is opening its storage or restarting.
+ * - `joining`: the tab is looking for the cluster, or waiting to be added.
+ * - `no-quorum`: the tab is a member, but no leader can commit.
+ * - `alone`: the tab is the only member.
+ * - `ready`: the cluster has a quorum and several members.
  */
 export type MemberPhase = 'removed' | 'stopped' | 'starting' | 'joining' | 'no-quorum' | 'alone' | 'ready';
 
@@ -43,8 +48,8 @@ export function phaseOf(
 }
 
 /**
- * Describes the data that a joining or lagging tab gets from its leader. The transfer may take minutes. Null: there is
- * none.
+ * Describes the progress of the download with which a joining or lagging tab catches up, which may take minutes.
+ * Returns null if no download is in progress.
  */
 export function describeArrival({ arriving }: NodeStatus): string | null {
   if (arriving === undefined) return null;
@@ -58,8 +63,8 @@ function describeProgress(progress: DownloadProgress): string {
 }
 
 /**
- * Why this tab must not start anew from its data (docs/decisions/recovery.md). Null: it may, because it reaches no
- * majority of the voters. `status` null: the node has not reported yet.
+ * Returns the reason to refuse `startAnew()` (docs/decisions/recovery.md), or null if it is allowed because the tab
+ * cannot reach a majority of the voters. `status` is null until the node's first report.
  */
 export function whyNotStartAnew(
   status: Pick<NodeStatus, 'members' | 'hasQuorum' | 'removed'> | null,

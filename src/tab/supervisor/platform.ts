@@ -13,25 +13,25 @@ export interface Platform {
   readonly clock: DeviceClock;
   readonly limits: PageLimits;
   createChannel(): MessageChannel;
-  /** Throws if the worker cannot be created. */
+  /** Starts a node's worker. Throws if the worker cannot be created. */
   startWorker(): NodeWorker;
-  /** Throws if the browser rejects the URL. */
+  /** Opens a WebSocket. Throws if the browser rejects the URL. */
   openSocket(url: string): WebSocket;
   openMesh(options: MeshOptions, host: LinkHost, handlers: MeshHandlers): PageMesh;
   readonly withLock: Web['withLock'];
   createSecret(): string;
   deriveKeys(secret: string, app: string | null): Promise<ClusterKeys>;
   openCatalog(app: string | null): Catalog;
-  /** Survives a reload of this tab. */
+  /** Storage that is private to this tab and survives a reload (`sessionStorage` in a browser). */
   readonly tabStorage: HintStorage<TabKey>;
-  /** Shared by all tabs of this browser. */
+  /** Storage that all tabs of this browser share (`localStorage` in a browser). */
   readonly browserStorage: HintStorage<BrowserKey>;
   readonly usedKeys: UsedKeys;
-  /** Returns a function that removes the listener. */
+  /** Adds a listener for page events. Returns a function that removes the listener. */
   onPageEvent(listener: (event: PageEvent) => void): () => void;
 }
 
-/** The keys of `tabStorage` that the open clusters of this tab use, in whichever frame. */
+/** The set of `tabStorage` keys that open clusters have reserved, across all same-origin frames of this tab. */
 export interface UsedKeys {
   has(key: string): boolean;
   add(key: string): void;
@@ -39,13 +39,17 @@ export interface UsedKeys {
 }
 
 /**
- * `departing`: the page is about to be unloaded or frozen, and this is its last task. `resumed`: it is no longer
- * frozen. `restored`: it has returned from the back/forward cache. `suspending`: it is hidden, and its browser will
- * stop it without another event.
+ * A page lifecycle event.
+ *
+ * - `visible`: the page has become visible.
+ * - `departing`: the page is about to be unloaded or frozen, and this is its last task.
+ * - `resumed`: the page is no longer frozen.
+ * - `restored`: the page has returned from the back/forward cache.
+ * - `suspending`: the page is hidden, and the browser will suspend it without another event.
  */
 export type PageEvent = 'visible' | 'departing' | 'resumed' | 'restored' | 'suspending';
 
-/** Storage for hints. It never throws, and may lose data. */
+/** Best-effort storage for small values, called hints. It never throws, but may lose data. */
 export interface HintStorage<K extends string = StorageKey> {
   getItem(key: K): string | null;
   setItem(key: K, value: string): void;
@@ -81,7 +85,7 @@ export interface NodeWorker {
   readonly failure: Promise<WorkerFailure>;
 }
 
-/** What happened to a worker, and what the user can do about it. */
+/** The reason for a worker's failure, with advice for the user. */
 export interface WorkerFailure {
   readonly reason: string;
   readonly advice: StopAdvice;
@@ -90,11 +94,17 @@ export interface WorkerFailure {
 export interface CatalogEntry {
   readonly secret: string;
   readonly openedAt: number;
-  /** The secret of the cluster that was started anew from this one. */
+  /** The secret of the cluster that replaced this one through `startAnew()`. */
   readonly successor?: string;
-  /** This browser had the successor's data before it redirected. Release 0.2.0 did not wait for that. */
+  /**
+   * True if this browser already had the successor's data when it set `successor`. Absent in entries from release
+   * 0.2.0, which did not wait for the data.
+   */
   readonly isWhole?: boolean;
-  /** The replicas that the redirect hides. Releases up to 0.7.0 neither store nor check them. */
+  /**
+   * This browser's replicas that are no longer opened now that `successor` is set. Releases up to 0.7.0 neither store
+   * nor check this list.
+   */
   readonly examined?: readonly ExaminedReplica[];
 }
 
@@ -105,7 +115,9 @@ export interface ExaminedReplica {
   readonly seenIndex: number;
 }
 
-/** The secret of the cluster's last successor, or else its own. */
+/**
+ * Follows the chain of successors from `secret`, and returns the last secret. Returns `secret` if it has no successor.
+ */
 export function lastSuccessor(entries: readonly CatalogEntry[], secret: string): string {
   const next = entries.find((entry) => entry.secret === secret)?.successor;
   return next === undefined
@@ -124,9 +136,12 @@ export interface Catalog {
   remember(secret: string): Promise<void>;
   /** Makes the cluster the most recent one, if the browser knows it already. */
   rememberKnown(secret: string): Promise<void>;
-  /** Makes `successor` the most recent cluster, and the one to which `secret` leads, in one durable transaction. */
+  /**
+   * Records that opening `secret` opens `successor` instead, and marks `successor` as the most recently used cluster.
+   * Both changes are made in one durable transaction.
+   */
   redirect(secret: string, successor: string, examined?: readonly ExaminedReplica[]): Promise<void>;
-  /** Makes `secret` lead to its own cluster again. */
+  /** Removes the successor that `redirect` recorded, so that `secret` opens the original cluster again. */
   undoRedirect(secret: string): Promise<void>;
   forget(secret: string): Promise<void>;
   /**

@@ -1,6 +1,6 @@
 import type { Clock } from '../../shared/base/clock.ts';
 
-/** The pauses before the attempts to start a stopped node again. After the last attempt it counts as stopped. */
+/** The delay before each attempt to restart a stopped node. The list's length limits the number of attempts. */
 const PAUSES_MS = [0, 1000, 3000, 10_000, 30_000];
 export const ATTEMPTS = PAUSES_MS.length;
 /** A node that ran for this long was healthy, so the attempts are counted from zero again. */
@@ -29,7 +29,10 @@ export class Recovery {
     this.#cancel = this.clock.after(FULL_DISK_PAUSE_MS, restart);
   }
 
-  /** Call this when another caller restarts or ends the node. */
+  /**
+   * Cancels the scheduled restart and resets the attempt count. Call this when the node is restarted or ended
+   * otherwise.
+   */
   cancel(): void {
     this.#cancel?.();
     this.#attempts = 0;

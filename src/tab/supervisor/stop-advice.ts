@@ -1,10 +1,10 @@
 import type { StopCode } from '../../node/driver/stop-code.ts';
 
-/** What the user can do if a stopped node does not restart by itself. */
+/** Advice for the user when a stopped node does not restart automatically. */
 export interface StopAdvice {
   /** The value of `status.advice`. */
   readonly code: 'reload' | 'follow-message';
-  /** Appended to the stop reason. Empty: the reason already includes the advice. */
+  /** The sentence to append to the stop reason. It is empty if the reason already includes the advice. */
   readonly text: string;
 }
 
@@ -12,7 +12,7 @@ export const RELOAD: StopAdvice = { code: 'reload', text: 'Reload the page.' };
 
 const ADVICE_CODES = {
   'newer-version': 'reload',
-  // The server may need an update first.
+  // A reload alone may not help, because the site may have to deploy a newer release first.
   'newer-storage': 'follow-message',
   'storage-failed': 'reload',
   'no-space': 'follow-message',
@@ -20,12 +20,15 @@ const ADVICE_CODES = {
 
 /** The advice for a stop that the node has reported. */
 export function adviceOfStop(code: StopCode | null, canRestart: boolean): StopAdvice {
-  // A reload frees no space.
+  // Don't advise a reload for a full disk, because reloading frees no space.
   if (canRestart && code !== 'no-space') return RELOAD;
   return { code: code === null ? 'follow-message' : ADVICE_CODES[code], text: '' };
 }
 
-/** The advice for an error that the worker has thrown. It reaches the page with its name, but not its class. */
+/**
+ * Returns the advice for an error thrown by the worker. It checks the error's name, because errors lose their class
+ * when they are sent to the page.
+ */
 export function adviceOfError(error: unknown): StopAdvice {
   const isNewer = error instanceof Error && error.name === 'NewerVersionError';
   return adviceOfStop(isNewer ? 'newer-version' : null, false);

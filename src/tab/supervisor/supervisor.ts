@@ -17,16 +17,19 @@ export interface SupervisorDeps<R extends Supervised> {
   readonly app: string | null;
   readonly platform: Pick<Platform, 'clock' | 'tabStorage' | 'createSecret' | 'deriveKeys'>;
   readonly catalog: Pick<Catalog, 'remember'>;
-  /** The key of `tabStorage` that names the member of this tab. */
+  /** The `tabStorage` key that stores this tab's member id. */
   readonly memoryKey: TabKey;
   /**
-   * A removed member stays stored, until a node that has downloaded the data deletes it. Otherwise it is wiped at once.
+   * If true, a removed member stays stored until another node has downloaded the data. Otherwise it is wiped at once.
    */
   readonly keepsRemoved?: boolean;
-  /** Wraps the catalog write of a joining tab, which no call waits for and a navigation may abort. */
+  /**
+   * Wraps the write that adds a joined cluster to the catalog. Nothing awaits that write and a navigation can abort it,
+   * so this hook lets the caller track whether it finished.
+   */
   readonly trackJoin?: ((secret: string, write: Promise<void>) => Promise<void>) | undefined;
   createRun(options: RunOptions): R;
-  /** The cluster exists: others may be told its secret. */
+  /** Called once the cluster exists, so that its secret may be shared. */
   onNamed(secret: string): void;
   onChange(): void;
   onNotice(notice: NodeNotice): void;
@@ -48,7 +51,10 @@ export class Supervisor<R extends Supervised> {
   run: R | null = null;
   /** When the newest run began (`clock.now`). */
   startedAt = 0;
-  /** This tab is creating a cluster that is not in the catalog yet, so another tab would create a second one. */
+  /**
+   * True while this tab is creating a cluster that is not in the catalog yet. A tab opened during this time would not
+   * find the cluster.
+   */
   isCreating = false;
   #remembering: Promise<void> | null = null;
   #obsolete: R | null = null;
@@ -58,18 +64,24 @@ export class Supervisor<R extends Supervised> {
    * True once the tab's member has started. Earlier failures go to the caller of `start` instead of causing a restart.
    */
   #hasRun = false;
-  /** The tab falls back to its former member if the new one fails to start, so that failure counts as a restart. */
+  /**
+   * True while `startAnew` starts the new member. A failure to start is then shown as a restart, because the tab
+   * returns to its former member.
+   */
   #canReturn = false;
   /** The stopped run whose restart attempts have all failed. */
   #givenUp: R | null = null;
-  /** A node has found the disk full since the last healthy run. Browsers do not name that cause every time. */
+  /**
+   * True if a node has reported a full disk since the last healthy run. This is remembered because browsers may report
+   * later failures without naming the cause.
+   */
   #wasDiskFull = false;
   #changing: Promise<void> = Promise.resolve();
-  /** How many changes are in flight or queued. */
+  /** How many operations passed to `#change`, such as restarts and moves, are running or queued. */
   #changes = 0;
   isClosed = false;
 
-  /** `bootstrap`: the cluster does not exist yet, and this tab's node creates it. */
+  /** If `bootstrap` is true, the cluster does not exist yet, and this tab's node creates it. */
   constructor(
     private readonly deps: SupervisorDeps<R>,
     public keys: ClusterKeys,
@@ -81,8 +93,8 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Resolves once the node runs, or cannot run. A cluster is shared and added to the catalog only after it has been
-   * created: a tab that comes back to it earlier would find no other member.
+   * Starts the node, and resolves once it is running or has failed. A new cluster's secret is shared and added to the
+   * catalog only after the node has started, because a tab that opened it earlier would find no member to join.
    */
   async start(): Promise<void> {
     await this.#start(false);
@@ -132,8 +144,8 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Ends the run and begins another one: as the same member, or with `wipe` as a new one. A wipe is meant for the
-   * member that runs at the call. If an earlier change has replaced that member, it does nothing.
+   * Restarts the node. With `wipe`, deletes the member's storage first and rejoins as a new member. A wipe does nothing
+   * if a previously queued operation replaces the member first, so that the wrong member is never deleted.
    */
   async restart(wipe: boolean): Promise<void> {
     this.#recovery.cancel();
@@ -170,9 +182,9 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Leaves this cluster, and creates another one with `state`, or else with the data of this tab's member. The member
-   * stays stored. If the new one cannot run, the tab returns to it. A second call for the same cluster waits for the
-   * first one.
+   * Leaves this cluster, and creates a new one from `state` or, by default, from this tab's replica. The old member
+   * stays stored, and the tab returns to it if the new member cannot start. A concurrent second call waits for the
+   * first, and does nothing if the first succeeded.
    */
   async startAnew(
     state: BootstrapState | null = null,
@@ -207,8 +219,8 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Leaves this cluster, and runs `member` of another one. The former member stays stored. `leave` ends its run. If
-   * that throws, the tab stays in this cluster.
+   * Leaves this cluster, and runs `member` in the cluster identified by `keys`. The old member stays stored. `leave` is
+   * called first to end the current run. If it throws, the tab restarts in the old cluster.
    */
   async moveTo(keys: ClusterKeys, member: string | null, leave: (run: R) => Promise<void>): Promise<void> {
     this.#recovery.cancel();
@@ -242,7 +254,8 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Closes permanently. Unless `end` does otherwise, the member stays stored for the next tab that opens the cluster.
+   * Closes the supervisor permanently, and calls `end` to end the run. By default, the member stays stored for the next
+   * tab that opens the cluster.
    */
   async close(end = (run: R): Promise<unknown> => run.end(false)): Promise<void> {
     this.#recovery.cancel();
@@ -266,8 +279,8 @@ export class Supervisor<R extends Supervised> {
   }
 
   /**
-   * Only a worker can wipe, and only the member that it has claimed. If the member's node is gone, it is started once
-   * more for that; another tab may run the member by then.
+   * Restarts the worker if it has ended, because only the worker that runs a member can wipe its storage. Throws if the
+   * new worker does not get the same member, which another tab may have taken.
    */
   async #bringBackToWipe(): Promise<void> {
     const former = this.run;
@@ -285,7 +298,7 @@ export class Supervisor<R extends Supervised> {
 
   // ── Nodes that have stopped ───────────────────────────────────────────────────────────────────
 
-  /** The user has come back to this tab. A node whose restarts had all failed gets new attempts. */
+  /** Retries a node whose restart attempts have all failed. Call this when the tab becomes visible. */
   onSeen(): void {
     if (this.#givenUp === null) return;
     this.#recovery.cancel();
@@ -314,7 +327,7 @@ export class Supervisor<R extends Supervised> {
     return { reason: text, isRestarting };
   }
 
-  /** Starts the same member again, and no other: it holds this tab's data. */
+  /** Restarts a stopped node with the same member, because that member holds this tab's data. */
   #recover(run: R): void {
     this.#change(async () => {
       if (run !== this.run) return; // another caller has restarted it
@@ -324,7 +337,7 @@ export class Supervisor<R extends Supervised> {
     }).catch((error: unknown) => this.deps.onNotice({ level: 'error', text: messageOf(error) }));
   }
 
-  /** The cluster has removed the stored member: this tab joins as a new one. */
+  /** Rejoins as a new member after the cluster has removed the stored one. */
   #replaceObsolete(run: R): void {
     if (run !== this.run || run === this.#obsolete) return;
     this.#obsolete = run;

@@ -4,11 +4,13 @@ import type { TopicMessage } from '../mesh/messages/messages.ts';
 import type { PageMesh } from '../supervisor/platform.ts';
 
 /**
- * Messages between the pages of a cluster, by topic. They pass neither the worker nor the log, and any of them may be lost.
- * The listeners outlive the restarts of the node.
+ * Sends messages between a cluster's pages, by topic. Messages bypass the worker and the log, and may be lost.
+ * Listeners stay registered when the node restarts.
  */
 export class Topics {
-  /** Called when a page has greeted over a new path. What was sent to it just before may be lost. */
+  /**
+   * Listeners to call when a page's greeting arrives on a new path. Recent messages to that page may have been lost.
+   */
   readonly greetingListeners = new Set<(page: string) => void>();
   /** Called for each message to another page. */
   onSend: (topic: string) => void = () => undefined;
@@ -19,7 +21,7 @@ export class Topics {
     private readonly onRejected: (reason: string) => void,
   ) {}
 
-  /** This page's id. It changes when the node restarts. Null: the page has no connections now. */
+  /** This page's id in the mesh, or null if the mesh is not open. The id changes when the node restarts. */
   get page(): string | null {
     return this.meshOf()?.self ?? null;
   }
@@ -34,7 +36,7 @@ export class Topics {
     this.#listeners.set(topic, listener);
   }
 
-  /** `body` is JSON. `lossy`: the message may wait for a slow path, or be dropped. */
+  /** Sends a JSON value to a page. If `lossy` is true, the message may be delayed or dropped when the path is slow. */
   send(page: string, topic: string, body: unknown, lossy = false): void {
     this.onSend(topic);
     this.transmit(page, { type: 'topic', topic, body, lossy });
@@ -51,7 +53,7 @@ export class Topics {
     this.transmit(page, message);
   }
 
-  /** A lossy message is also queued for pages that are still connecting. */
+  /** Sends a message to all reachable pages. A lossy message is also queued for pages that are still connecting. */
   broadcast(topic: string, body: unknown, lossy = false): void {
     const connecting = lossy
       ? this.meshOf()
@@ -61,7 +63,7 @@ export class Topics {
     for (const { page } of [...this.peers, ...(connecting ?? [])]) this.send(page, topic, body, lossy);
   }
 
-  /** The test kits replace this method to apply their faults. */
+  /** Passes a message to the mesh. The test kits replace this method to inject faults. */
   transmit(page: string, message: TopicMessage): void {
     this.meshOf()?.send(page, message);
   }
@@ -80,7 +82,7 @@ export class Topics {
   }
 }
 
-/** The topics of a member, or those of a guest, whose only peer is the member that serves it. */
+/** The part of `Topics` that both members and guests provide. A guest's only peer is the member that serves it. */
 export type PeerTopics = Pick<Topics, 'page' | 'on' | 'send' | 'deliver' | 'broadcast'> & {
   readonly peers: { readonly length: number };
 };

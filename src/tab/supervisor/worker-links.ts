@@ -2,14 +2,14 @@ import type { LinkCommand } from '../../node/contract/contract.ts';
 import { relay } from '../../node/transport/port.ts';
 import { WITHOUT_NODE, type LinkHost } from '../mesh/remote/remote-context.ts';
 
-/** The capabilities that an extension adds to the node. The page announces them to other tabs. */
+/** The node's optional capabilities, which the page announces to other tabs. */
 export type LinkFeatures = Pick<LinkHost, 'comparesCopies' | 'canQuiesce'>;
 
 interface WorkerLinksDeps {
   readonly features: LinkFeatures | undefined;
-  /** False: frames pass through the page even if the browser can transfer a data channel. */
+  /** If false, frames pass through the page even if the browser can transfer a data channel to the worker. */
   readonly mayTransfer: boolean;
-  /** The node may use a link only after `use`. */
+  /** Whether each new link must be approved with `WorkerLinks.use` before the node may use it. */
   isGated(): boolean;
   hasNode(): boolean;
   createChannel(): MessageChannel;
@@ -34,7 +34,7 @@ export class WorkerLinks {
     };
   }
 
-  /** The worker owns the channel where the browser can transfer it. Elsewhere the page relays its frames. */
+  /** Transfers the data channel to the worker if possible. Otherwise the page relays the channel's frames. */
   #addChannel(link: string, channel: RTCDataChannel): 'worker' | 'relay' | null {
     if (!this.deps.hasNode()) return WITHOUT_NODE.addChannel(link, channel);
     if (this.deps.mayTransfer) {
@@ -68,7 +68,7 @@ export class WorkerLinks {
     this.port.postMessage(command, transferred);
   }
 
-  /** Sends a message to the node's extension, in order with the commands. */
+  /** Sends a notification, such as a peer's goodbye, to the worker. It stays in order with the link commands. */
   hint(hint: { readonly type: string }): void {
     this.port.postMessage(hint, []);
   }

@@ -9,29 +9,34 @@ import { Path } from '../net/path.ts';
  * transfer it to the worker. Both sides create it with this id.
  */
 const RAFT_CHANNEL_ID = 100;
-/** Limits the time until the connection opens. ICE detects a path that dies later. */
+/** The timeout for opening a connection. Once it is open, ICE is responsible for detecting failures. */
 export const CONNECT_TIMEOUT_MS = 15_000;
 /**
  * How long to wait for the first ICE candidate, which normally takes milliseconds. Without a network interface,
  * Chromium would keep gathering forever.
  */
 const CANDIDATE_TIMEOUT_MS = 2500;
-/** ICE starts as soon as it gets a candidate. A longer delay suggests that a browser permission is blocking it. */
+/**
+ * If ICE has not started this long after receiving a candidate, the page checks whether the local network permission is
+ * blocking it. ICE normally starts immediately.
+ */
 const HELD_BACK_MS = 1000;
 /** How long to wait for an answer to the permission prompt. The user may miss it, and a new attempt shows it again. */
 const ANSWER_TIMEOUT_MS = 120_000;
 /** The connection timeout after the user has answered the permission prompt. */
 const ANSWERED_MS = 5000;
 /**
- * When all candidates go in one signal, how long to keep gathering after the first, in case a server never responds.
+ * How long to keep gathering ICE candidates after the first one, when all are sent in a single signal. The limit
+ * prevents an unresponsive STUN or TURN server from blocking that signal.
  */
 const GATHER_TIMEOUT_MS = 2000;
 /** The message size that every browser accepts. It applies if a browser announces no limit. */
 const MESSAGE_BYTES = 64 * 1024;
 
 /**
- * Takes the channel for consensus traffic. It must transfer the channel or attach handlers before it returns, because
- * a browser allows a transfer only in the task that created the channel. Null: there is no worker.
+ * Connects the Raft data channel to the worker, or returns null if there is no worker. The function must transfer the
+ * channel or attach handlers synchronously, because browsers allow a transfer only in the task that created the
+ * channel.
  */
 export type AddChannel = (link: string, channel: RTCDataChannel) => 'worker' | 'relay' | null;
 
@@ -43,8 +48,8 @@ export interface ConnectionOptions {
   readonly iceServers: RTCIceServer[];
   readonly addChannel: AddChannel;
   /**
-   * Set for pairing, where the user copies a code between the devices. Each side then has one signal with all its
-   * candidates. The connection must open within this time.
+   * The connection timeout for pairing, in which the user copies codes between devices. If it is set, each side puts
+   * all of its ICE candidates into a single signal.
    */
   readonly carriedWithinMs?: number;
 }
@@ -62,7 +67,7 @@ export class Connection extends Path {
   onDisturbed: (isDisturbed: boolean) => void = () => undefined;
   /** Reports whether the browser lets the page connect in the local network. Called only if ICE does not start. */
   onPermission: (state: PermissionState) => void = () => undefined;
-  /** The browser refuses to create a connection, or a TURN server rejects the credentials. */
+  /** Called if the browser refuses to create a connection, or a TURN server rejects the credentials. */
   onRejected: (what: 'connection' | 'turn', reason: string) => void = () => undefined;
   /** Called when `kind` has changed. */
   onKind: () => void = () => undefined;
@@ -71,7 +76,7 @@ export class Connection extends Path {
   readonly startedAt: number;
   kind: 'direct' | 'turn' = 'direct';
   readonly channel: 'worker' | 'relay' | null = null;
-  /** The worker has received its channel. */
+  /** True once the worker has confirmed that it received the Raft data channel. */
   isTaken = false;
   readonly ice = { own: [] as string[], other: [] as string[], errors: [] as IceReport['errors'][number][] };
   readonly #peer: Instance;
@@ -79,12 +84,14 @@ export class Connection extends Path {
   #cancelTimeout: () => void;
   #cancelCandidateCheck: (() => void) | undefined;
   #cancelPermissionCheck: (() => void) | undefined;
-  /** Messages that arrived before `onControl` was set. The other side may be open earlier, and greets at once. */
+  /**
+   * Messages that arrived before `onControl` was set. The other end may open first and send its greeting immediately.
+   */
   #early: string[] = [];
   #isOpen = false;
   #isDisturbed = false;
   #isClosed = false;
-  /** The other side has sent a candidate that needs no name resolution. */
+  /** True if the other side has sent an ICE candidate with an IP address, rather than an mDNS name. */
   #knowsIpAddress = false;
 
   constructor({ web, link, initiator, iceServers, addChannel, carriedWithinMs }: ConnectionOptions) {
@@ -121,7 +128,7 @@ export class Connection extends Path {
       this.#cancelTimeout();
       // Bypasses simple-peer's stream, which sets two timers for each message.
       withFields(this.#peer)._channel.onmessage = ({ data }) => this.#onData(data);
-      // ICE may switch to a better pair of candidates. Not every browser reports that.
+      // Check again for TURN if ICE switches to another candidate pair. Not every browser fires this event.
       const ice = connection?.sctp?.transport.iceTransport;
       if (ice) ice.onselectedcandidatepairchange = () => void this.#findKind();
       void this.#findKind();
@@ -219,7 +226,10 @@ export class Connection extends Path {
     this.onDisturbed(isDisturbed);
   }
 
-  /** The timeout is suspended while the browser may be prompting its user. */
+  /**
+   * If ICE has not started, checks and reports the local network permission. The connection timeout is suspended while
+   * the browser may be prompting the user.
+   */
   async #checkPermission(): Promise<void> {
     if (!this.#isHeldBack()) return;
     const permission = await this.#web.queryNetworkPermission();
@@ -234,8 +244,8 @@ export class Connection extends Path {
   }
 
   /**
-   * Reports the permission, but reports `prompt` only if ICE has an IP address that it is not trying. Otherwise there
-   * may be no prompt: sites that never asked have that state too, and ICE also stalls on unresolved mDNS names.
+   * Reports the permission state. `prompt` is also the default state, so it does not prove that a prompt is blocking
+   * ICE: an unresolved mDNS name stalls ICE too. It is therefore reported only if the peer has sent an IP address.
    */
   #reportPermission(state: PermissionState): void {
     if (state !== 'prompt' || this.#knowsIpAddress) this.onPermission(state);

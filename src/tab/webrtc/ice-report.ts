@@ -1,10 +1,10 @@
-/** What ICE found in an attempt to connect. It holds no addresses of devices. */
+/** The ICE diagnostics of one connection attempt. They contain no device addresses. */
 export interface IceReport {
   /** The types of this tab's candidates: `host`, `srflx` from a STUN server, `relay` from a TURN server. */
   readonly own: readonly string[];
   /** The types of the other tab's candidates. */
   readonly other: readonly string[];
-  /** What went wrong with each STUN and TURN server. Not every browser reports that. */
+  /** The errors from STUN and TURN servers. Not every browser reports them. */
   readonly errors: readonly { readonly url: string; readonly code: number; readonly text: string }[];
 }
 
@@ -33,9 +33,7 @@ export function iceProblemOf(
   return servers.some(({ urls }) => /(^|,)turns?:/.test(String(urls))) ? 'turn-unreachable' : 'no-path';
 }
 
-/**
- * The fields of all kinds of statistics that identify the selected pair of candidates. Firefox marks it as `selected`.
- */
+/** The `getStats()` fields needed to inspect the selected candidate pair. Firefox marks that pair with `selected`. */
 type Statistic = Partial<RTCTransportStats & RTCIceCandidatePairStats> & {
   readonly selected?: boolean;
   readonly candidateType?: string;
@@ -52,7 +50,7 @@ export function usesTurn(report: RTCStatsReport): boolean {
   });
 }
 
-/** Adds the type of the candidate in a signal. */
+/** Adds the type of the signal's ICE candidate, such as `host`, to `types` unless it is already listed. */
 export function noteCandidate(types: string[], signal: object): void {
   const [, type] = / typ (\w+)/.exec(JSON.stringify(signal)) ?? [];
   if (type !== undefined && !types.includes(type)) types.push(type);

@@ -33,7 +33,10 @@ export class IceServers {
     this.#askedAt = this.list.length === 0 ? -Infinity : Date.now();
   }
 
-  /** Uses the servers of the signaling server, unless the page has its own. Throws a `TypeError` for invalid ones. */
+  /**
+   * Adopts the list that the signaling server offers, unless the page has its own. Throws a `TypeError` if it is
+   * invalid.
+   */
   offer(servers: RTCIceServer[]): void {
     if (this.own === null) this.#replace(servers);
   }
@@ -45,7 +48,7 @@ export class IceServers {
 
   /** Whether the servers never change, or are new enough. */
   get isFresh(): boolean {
-    // The clock may have been set back.
+    // Use the absolute difference, because the clock may have been set back.
     return this.ask === null || Math.abs(Date.now() - this.#askedAt) < FRESH_MS;
   }
 

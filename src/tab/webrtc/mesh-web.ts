@@ -4,6 +4,6 @@ import type { Web } from '../net/web.ts';
 /** The browser APIs that only the mesh needs. They are separate to keep simple-peer out of the guest bundle. */
 export interface MeshWeb extends Web {
   createPeer(options: Options): Instance;
-  /** Null: this browser lets every page connect in the local network. */
+  /** Queries the permission to connect within the local network. Resolves with null if this page needs none. */
   queryNetworkPermission(): Promise<PermissionStatus | null>;
 }

@@ -1,11 +1,11 @@
 import type { Clock } from '../../shared/base/clock.ts';
 
-/** Chromium's names of one permission. A browser rejects a query for names that it does not know. */
+/** The names that Chromium uses for the local network permission. Each is tried, because unknown names are rejected. */
 const NAMES = ['local-network', 'local-network-access'];
 
 /**
- * Whether the browser lets this page connect to devices of the local network. Chromium asks its user before a page from
- * the internet may do so, and holds back WebRTC until then. Null: this browser does not ask, or not for this page.
+ * Queries the permission to connect to devices in the local network. For pages from the internet, Chromium blocks such
+ * WebRTC connections until the user agrees. Resolves with null if this page needs no permission.
  */
 export async function queryNetworkPermission(): Promise<PermissionStatus | null> {
   if (isLocalHost(location.hostname)) return null;
@@ -16,7 +16,9 @@ export async function queryNetworkPermission(): Promise<PermissionStatus | null>
   return null;
 }
 
-/** Whether the permission keeps this page from reaching a tab to which it has no other path. */
+/**
+ * Returns the local network permission's state if it is blocking the connection to an unconnected peer, or else null.
+ */
 export function missingPermission(
   peers: readonly { readonly state: string; readonly permission: PermissionState | null }[],
 ): 'prompt' | 'denied' | null {
@@ -36,7 +38,7 @@ export async function untilAnswered(
   });
 }
 
-/** Whether a host name exists in local networks only. Bare addresses count as local. */
+/** Whether a host name is valid only in a local network. All IP addresses count as local. */
 export function isLocalHost(name: string): boolean {
   return /^\[|^[\d.]+$|^[^.]*$|\.(local|localhost|lan|internal|test|home\.arpa)$/.test(name);
 }

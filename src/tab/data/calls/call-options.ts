@@ -22,7 +22,7 @@ export function timeoutOf(
 /** The options of a read. The library's own reads pass their running `timeout` in place of `timeoutMs`. */
 export interface OwnReadOptions extends ReadOptions {
   readonly timeout?: Timeout;
-  /** Keeps the `owner` of ephemeral keys, which apps and guests do not get. */
+  /** If true, the results include the `owner` of each ephemeral key. That field is hidden from apps and guests. */
   readonly withOwners?: boolean;
 }
 

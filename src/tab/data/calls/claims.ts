@@ -6,25 +6,34 @@ import type { Topics } from '../../supervisor/topics.ts';
 
 /** A claim ends this long after its last renewal, because its tab may be gone, or its callback may hang. */
 const CLAIM_MS = 5000;
-/** The renewal interval. A claim is renewed while it waits for its turn, and then for `ATTEMPT_ROUND_TRIPS`. */
+/**
+ * How often a claim is renewed. Renewal continues while the transaction waits for earlier claims, and then for
+ * `ATTEMPT_ROUND_TRIPS` round trips while it makes its attempt.
+ */
 const RENEW_MS = 1000;
-/** A follower's read takes two round trips, and so does its commit. Two more allow for packet loss. */
+/**
+ * The round trips allowed for one transaction attempt on a follower: two to read, two to commit, and two to recover
+ * from packet loss.
+ */
 const ATTEMPT_ROUND_TRIPS = 6;
 
-/** A claim's wire format. An empty key list releases the claim. Tabs of 0.5.0 omit the round trip. */
+/** The message that announces a claim. An empty `keys` list releases the claim. Release 0.5.0 omits `roundTripMs`. */
 type Message = readonly [id: string, ticket: number, keys: readonly Bounds[], roundTripMs?: number];
 
 interface Known {
   readonly ticket: number;
   readonly keys: readonly Bounds[];
-  /** The round trip of the claim's tab. */
+  /** The round-trip time reported by the tab that made the claim. */
   readonly roundTripMs: number;
   readonly cancel: () => void;
 }
 
 /** Gives a transaction priority over later writes after a conflict. */
 export interface Claim {
-  /** Claims the keys that the conditions cover. Resolves once no earlier claim covers a key that the changes write. */
+  /**
+   * Claims the keys that the transaction's conditions check. Resolves once none of the keys that the transaction writes
+   * is covered by an earlier claim.
+   */
   turn(instructions: readonly Instruction[]): Promise<void>;
   release(): void;
 }
@@ -34,10 +43,13 @@ export interface Claim {
  * read, and all tabs hold back their later writes of these keys. Safety never depends on a claim.
  */
 export class Claims {
-  /** Each is called when a claim has ended or changed. */
+  /** Listeners to call whenever a claim is added, renewed or removed. */
   readonly listeners = new Set<() => void>();
   readonly #known = new Map<string, Known>();
-  /** The highest ticket so far. Claims take turns by their tickets, as in Lamport's bakery algorithm. */
+  /**
+   * The highest ticket seen so far. A new claim takes the next number, and lower numbers have priority, as in Lamport's
+   * bakery algorithm.
+   */
   #lastTicket = 0;
 
   constructor(
@@ -48,7 +60,10 @@ export class Claims {
     topics?.on('claim', (message: Message) => this.#note(message));
   }
 
-  /** The longest round trip among the tabs with claims. A write may have to wait for a tab with a slower link. */
+  /**
+   * The longest round-trip time among the tabs that hold claims. Default timeouts take it into account, because a write
+   * may have to wait for those tabs.
+   */
   get slowestRoundTripMs(): number {
     let slowestMs = 0;
     for (const { roundTripMs } of this.#known.values()) if (roundTripMs > slowestMs) slowestMs = roundTripMs;
@@ -56,8 +71,8 @@ export class Claims {
   }
 
   /**
-   * Returns a function that tells whether the write is still blocked by a claim made before this call, or null if no
-   * claim blocks it.
+   * Checks whether an existing claim blocks the write, and returns null if none does. Otherwise returns a function that
+   * repeats the check, ignoring claims made later.
    */
   holding(instructions: readonly Instruction[]): (() => boolean) | null {
     if (this.#known.size === 0) return null;
@@ -66,7 +81,7 @@ export class Claims {
     return isHeld() ? isHeld : null;
   }
 
-  /** Resolves once a write need not wait for the claims from before this call, or after `maxMs`. */
+  /** Resolves once the currently known claims no longer block the write, or after `maxMs`. */
   untilFree(instructions: readonly Instruction[], maxMs: number): Promise<void> {
     const isHeld = this.holding(instructions);
     if (isHeld === null) return Promise.resolve();

@@ -37,26 +37,34 @@ const HELD: Failure = {
 };
 
 /**
- * A call's position in the queue. `last` waits for all earlier calls to start. `first` skips calls that a claim is
- * delaying. `apart` is for reads that are not ordered at all, such as a guest's.
+ * How a call is ordered relative to this page's other calls.
+ *
+ * - `last`: the call waits until all earlier calls have started.
+ * - `first`: the call overtakes calls that a claim is delaying.
+ * - `apart`: the call is a read that needs no ordering, such as one made for a guest.
  */
 export type QueuePlace = 'last' | 'first' | 'apart';
 
 /**
- * The one path from a page to its node. Calls wait here in their order while the node restarts, and behind a write that
- * waits for a claim.
+ * Sends the page's data calls to its node, in order. Calls are queued while the node restarts, and while an earlier
+ * write is delayed by a claim.
  */
 export class DataCalls {
   /** The failure with which calls are rejected immediately. Null if a node is running or will start. */
   stop: Failure | null = null;
   readonly claims: Claims;
-  /** How often this tab has moved to another history, where the same revision may name another write. */
+  /**
+   * How many times this tab has switched to a different log. Revisions from before a switch are meaningless after it,
+   * so queued writes that compare revisions then fail.
+   */
   historyChanges = 0;
   #node: OperationCalls | null = null;
-  /** How many writes have timed out waiting for a claim. */
+  /** How many writes have reached their maximum wait for a claim. Each increment releases all delayed writes. */
   #overdueWrites = 0;
   readonly #queue: CallQueue;
-  /** The unsent calls that a replaced member returned for retry. They precede all calls in `#queue`. */
+  /**
+   * Calls that had no effect before this tab's member was replaced. The next node runs them before those in `#queue`.
+   */
   readonly #handedBack: CallQueue;
 
   constructor(
@@ -105,7 +113,8 @@ export class DataCalls {
     place: QueuePlace = 'last',
     maxHoldMs = Infinity,
   ): Promise<WriteResult> {
-    // Owner 0 is a placeholder for this tab's lease. An update of an ephemeral key already names its current owner.
+    // Owner 0 is a placeholder, which the node replaces with this tab's session. An update of an existing ephemeral key
+    // needs no replacement, because it already names the key's owner.
     const needsOwner = instructions.some((each) => isEphemeral(each) && each.owner === 0);
     const call = {
       method: 'transact',
@@ -116,8 +125,9 @@ export class DataCalls {
     } as const;
     const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
     if (isHeld === null) return this.call(call, timeout, place);
-    // Wait for at most half of the timeout, then release all delayed writes together, so that later writes wait again.
-    // Releasing each at its own deadline would produce a steady stream, with no gap for the claiming transaction.
+    // A claim blocks this write. Wait for at most half of the timeout, then release all delayed writes together. If
+    // each write were released at its own deadline, they would form a steady stream, leaving the claiming transaction
+    // no gap in which to commit.
     const overdueBefore = this.#overdueWrites;
     const cancel = this.clock.after(Math.min(leftMsOf(timeout, this.clock.now()) / 2, maxHoldMs), () => {
       if (mayStart()) return;
@@ -162,7 +172,9 @@ export class DataCalls {
     });
   }
 
-  /** Sends a request once a node runs. Returns a function that withdraws it, and says whether it was still unsent. */
+  /**
+   * Sends a request once a node is running. Returns a cancel function, which returns true if the request was unsent.
+   */
   post(request: PageRequest): () => boolean {
     const start = (): boolean => {
       this.#node?.post(request);

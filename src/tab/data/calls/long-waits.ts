@@ -1,10 +1,10 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 
-/** A call counts as slow after this long. The status reports it within one period (docs/guarantees.md). */
+/** A call counts as slow after waiting this long. The status reports it within `PERIOD_MS` (docs/guarantees.md). */
 const LONG_MS = 1500;
 const PERIOD_MS = 250;
 
-/** What a call waits for: the other tabs, the executor of actions, or the hand-over of this tab's vote. */
+/** The cause of a wait: the other tabs, the action executor, or the handover of this tab's vote. */
 export type WaitCause = 'cluster' | 'executor' | 'hand-over';
 
 export const WAIT_MESSAGES = {
@@ -23,10 +23,10 @@ interface Group {
 
 /** Detects slow calls, so that the status can give the reason. Its timer runs only while a call is waiting. */
 export class LongWaits {
-  /** What the oldest slow call is waiting for. Null: no call is slow. */
+  /** The cause of the oldest slow call's wait, or null if no call is slow. */
   awaited: WaitCause | null = null;
   onChange: () => void = () => undefined;
-  /** The oldest is first. */
+  /** The groups of waiting calls, oldest first. */
   #groups: Group[] = [];
   #cancelTick: (() => void) | null = null;
 

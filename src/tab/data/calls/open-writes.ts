@@ -18,8 +18,8 @@ export class OpenWrites {
   }
 
   /**
-   * Records the start of a write, or throws `closed` during a drain. Call the returned function exactly once, when the
-   * write ends.
+   * Records the start of a write. Throws `closed` if `drain` was called and no series is open. Call the returned
+   * function exactly once, when the write ends.
    */
   begin(): () => void {
     if (this.#isDraining && this.#seriesCount === 0) throw closed();

@@ -1,18 +1,24 @@
 import { dateLeadOf, PARTED_MS, type DeviceClock } from '../../../shared/base/clock.ts';
 import type { LeaseTerm } from '../../../node/session/lease.ts';
 
-/** The page gives up this much earlier than its node, because timers of a hidden page fire up to a second late. */
+/**
+ * The page treats the lease as expired this much earlier than its node does, because a hidden page's timers can fire up
+ * to a second late.
+ */
 const MARGIN_MS = 1000;
-/** Timers may stop while the device sleeps, so only polling notices the sleep soon. */
+/** How often the lease is checked. A single expiry timer could fire too late, because timers may pause during sleep. */
 const POLL_MS = 200;
-/** A lease term that seems older than this was delivered late, or the page's date is ahead of the worker's. */
+/**
+ * If a lease renewal appears older than this on arrival, the page asks for the worker's date. The response shows
+ * whether the renewal was really delayed or the page's date is ahead of the worker's.
+ */
 const LATE_MS = 1000;
 /** A lock's callback starts only if at least this much of the lease term remains. */
 const FRESH_MS = 2500;
 
 /**
- * The page's own view of the lease. It runs out without help from the worker, which may hang or be gone
- * (docs/decisions/leases.md).
+ * Tracks the lease's expiry in the page, so that locks expire even if the worker hangs or has ended
+ * (docs/decisions/leases.md). The worker reports each renewal as a *lease term*: how long the lease is sure to last.
  */
 export class LeaseGuard {
   #endsAt = -Infinity;
@@ -23,8 +29,9 @@ export class LeaseGuard {
   /** The offset between the wall clock and the monotonic clock at the last check. */
   #leadMs: number;
   /**
-   * The date at which the wall clock and the monotonic clock diverged. Lease terms may predate that, so they are
-   * ignored until the worker answers the date request, which resets this to null.
+   * The date at which the page noticed a jump between its wall clock and its monotonic clock, or null. While it is set,
+   * lease renewals are ignored, because they may have been sent before the jump. `compareDates` clears it when the
+   * worker responds.
    */
   #partedOn: number | null = null;
 
@@ -50,8 +57,8 @@ export class LeaseGuard {
   }
 
   /**
-   * Ends the lease term if the wall clock and the monotonic clock have diverged. A date that was set back may hide a
-   * sleep of any length (docs/decisions/leases.md).
+   * Treats the lease as expired if the wall clock has jumped relative to the monotonic clock. Backward jumps count too,
+   * because setting the date back can hide a device sleep of any length (docs/decisions/leases.md).
    */
   compareClocks(): void {
     const { clock } = this;
@@ -63,11 +70,11 @@ export class LeaseGuard {
     this.askForDate(this.#partedOn);
   }
 
-  /** Accepts a new lease term. Its end date reveals how long the message was in flight. */
+  /** Applies a lease renewal from the worker. If the renewal appears delayed, also asks for the worker's date. */
   extend({ leftMs, endsAt }: LeaseTerm): void {
     this.compareClocks();
     if (this.#partedOn !== null) {
-      // Ask again, because the node that received the request may have stopped.
+      // Ignore the renewal and repeat the date request, because the node that received the last one may have stopped.
       this.askForDate(this.#partedOn);
       return;
     }
@@ -80,8 +87,9 @@ export class LeaseGuard {
   }
 
   /**
-   * Computes a lower bound on how far the page's date is ahead of the worker's. The worker read its date between
-   * `askedOn` and now. Using the earlier of those ensures that a sleep or a slow message is not mistaken for an offset.
+   * Handles the worker's response to `askForDate`, and computes a lower bound on how far the page's date is ahead. The
+   * worker read `workerDate` between `askedOn` and now. Comparing it with the earlier of these two page dates ensures
+   * that a sleep or a slow message is not mistaken for a clock offset.
    */
   compareDates(askedOn: number, workerDate: number): void {
     if (askedOn === this.#partedOn) this.#partedOn = null;
@@ -89,8 +97,8 @@ export class LeaseGuard {
   }
 
   /**
-   * Calls `lose` when the lease runs out, and at the latest when the holder reads `signal`. The first read also
-   * calls `onPolled`. Returns a function that stops the guard.
+   * Calls `lose` when the lease expires. Expiry is checked periodically, and whenever the lock's holder reads `signal`.
+   * The first read also calls `onPolled`. Returns a function that stops the checks.
    */
   guard(signal: AbortSignal, lose: () => void, onPolled?: () => void): () => void {
     let isGuarding = true;
@@ -109,7 +117,8 @@ export class LeaseGuard {
       aborted: { get: isAborted },
       throwIfAborted: { value: throwIfAborted },
     });
-    // A page that was blocked may have renewals in its message queue. So the lease must be invalid twice in a row.
+    // Give up the lock only after two failed checks in a row, because a page that was blocked may still have renewals
+    // waiting in its message queue.
     const poll = (wasValid: boolean): (() => void) =>
       this.clock.after(POLL_MS, () => {
         const { isValid } = this;

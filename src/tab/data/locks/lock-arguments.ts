@@ -5,8 +5,8 @@ import type { Lock, LockOptions } from '../../api/types.ts';
 
 const MAX_NAME_LENGTH = 65_536;
 /**
- * The prefix of a stored name that is encoded as JSON. It is a Unicode noncharacter, so normal text does not contain
- * it.
+ * The prefix that marks a stored lock name as JSON-encoded. It starts with a Unicode noncharacter, which ordinary names
+ * do not contain.
  */
 const ESCAPE = '\uffff"';
 
@@ -17,7 +17,7 @@ export interface LockArguments {
   readonly callback: (lock: Lock | null) => unknown;
 }
 
-/** Converts the arguments as `navigator.locks.request` does. Throws for what it rejects. */
+/** Converts and validates the arguments as `navigator.locks.request` does. Throws if they are invalid. */
 export function parseLockArguments(name: unknown, second: unknown, third: unknown): LockArguments {
   const [options, callback] = typeof second === 'function' ? [{}, second] : [second ?? {}, third];
   if (typeof callback !== 'function') throw invalid('locks: expected a function that runs with the lock');
@@ -59,6 +59,6 @@ export function originalName(stored: string): string {
   try {
     return stored.startsWith(ESCAPE) ? String(JSON.parse(stored.slice(1))) : stored;
   } catch {
-    return stored; // an app has chosen this name itself
+    return stored; // The name is not escaped, but happens to start with `ESCAPE`.
   }
 }

@@ -8,9 +8,9 @@ import type { LockArguments } from './lock-arguments.ts';
 export interface LockRequestDeps {
   readonly clock: DeviceClock;
   readonly lease: LeaseGuard;
-  /** The holder has read its signal for the first time. */
+  /** Called the first time that the lock's holder checks whether its signal has aborted. */
   onPolled(request: PageLockRequest): void;
-  /** Removes the request from the cluster. Resolves once that is confirmed, or cannot be. */
+  /** Removes the request from the cluster. Resolves on confirmation, after a timeout, or when the node ends. */
   release(request: PageLockRequest): Promise<void>;
 }
 
@@ -38,7 +38,7 @@ export class PageLockRequest {
     this.#cleanUp = () => signal?.removeEventListener('abort', onAbort);
   }
 
-  /** Limits the wait of a request that has no signal. */
+  /** Fails the request if it is still waiting after `timeout`. Use this only for requests without an abort signal. */
   failAfter(timeout: Timeout, error: () => Error): void {
     this.#cleanUp = afterTimeout(this.deps.clock, timeout, () => this.fail(error()));
   }
@@ -53,7 +53,7 @@ export class PageLockRequest {
       () => this.lose(OUT_OF_TOUCH.reason),
       () => this.deps.onPolled(this),
     );
-    // The caller may tell another tab that the lock is free, so the result waits for the release.
+    // Settle the result only after the release, because the caller may then tell another tab that the lock is free.
     this.#run({ name, mode: wish.mode, token, signal })
       .finally(() => this.#end())
       .then(this.#resolve, this.#reject);
@@ -73,7 +73,7 @@ export class PageLockRequest {
     if (this.stage === 'over') return;
     this.#cleanUp();
     this.#reject(error);
-    // The holder's listeners run before the lock is released.
+    // Abort first, so that the holder's abort listeners run before the lock is released.
     this.#lost.abort(error);
     void this.#end();
   }

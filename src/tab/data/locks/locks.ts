@@ -15,7 +15,7 @@ export interface LockDeps {
   readonly calls: DataCalls;
   readonly waits: LongWaits;
   readonly progress: TransferProgress;
-  /** Limits `query`, a request with `ifAvailable`, and the wait for a release. */
+  /** Returns the timeout for `query`, for requests with `ifAvailable`, and for confirming a release. */
   readonly timeoutMs: () => number;
   errorOf(failure: Failure): Error;
 }
@@ -25,16 +25,22 @@ interface Attempt {
   readonly id: number;
   readonly request: PageLockRequest;
   readonly withdraw: () => boolean;
-  /** The node has granted the lock with this token. The callback starts once the page knows that the lease is valid. */
+  /**
+   * The fencing token, or null until the node grants the lock. The callback also waits until the page knows that enough
+   * of the lease remains.
+   */
   token: number | null;
   /**
-   * Ends the wait that the status reports. Null while the request holds the lock or is queued behind a holder, because
-   * neither is a problem.
+   * Ends this attempt's entry in `LongWaits`, which reports slow calls. Null while the request holds the lock or is
+   * queued behind another holder, because those states may normally last a long time.
    */
   endWait: (() => void) | null;
 }
 
-/** Keeps a page's lock requests in the cluster's queues, in their order, even when the node or the lease changes. */
+/**
+ * Implements `cluster.locks`. If the node restarts or the lease expires, waiting requests are sent again in their
+ * original order.
+ */
 export class ClusterLocks implements LockManager {
   /** Stops Vue from wrapping this object in a proxy, which could not access the private fields. */
   readonly [Symbol.toStringTag] = 'ClusterLocks';
@@ -106,15 +112,15 @@ export class ClusterLocks implements LockManager {
     } else if (event.type === 'queued') endWaitOf(attempt);
     else if (event.type === 'unavailable') request.deny();
     else if (request.stage === 'holding') request.lose(event.failure.reason);
-    // The node is about to learn that it was removed. Resend, so that the request stays pending until the next node
-    // starts.
+    // The cluster has removed this member, so its node is about to stop. Resend instead of failing, so that the request
+    // stays pending until the next node starts.
     else if (event.failure.code === 'not-a-member') this.#send(request);
     else if (event.type === 'failed' || request.given.wish.ifAvailable)
       request.fail(this.#errorOf(event.failure));
     else this.#requeue(attempt);
   }
 
-  /** The node is gone, and so are its locks. Waiting requests go to the next node. */
+  /** Handles the end of the node: aborts the held locks, and queues the waiting requests for the next node. */
   onNodeEnd(): void {
     const requests = [...this.#attempts.keys()];
     for (const request of requests) if (request.stage === 'waiting') this.#send(request);
@@ -165,7 +171,9 @@ export class ClusterLocks implements LockManager {
     this.#byId.set(id, attempt);
   }
 
-  /** Ends the request's attempt. Returns its id if a node will confirm that. */
+  /**
+   * Withdraws the request's current attempt. Returns the attempt's id if a node will confirm the release, or else null.
+   */
   #withdraw(request: PageLockRequest): number | null {
     const attempt = this.#attempts.get(request);
     const { node } = this.deps.calls;
@@ -177,8 +185,8 @@ export class ClusterLocks implements LockManager {
       attempt.withdraw();
       return null;
     }
-    // Queue a release instead of cancelling. The request may still be waiting behind a delayed write, and later calls
-    // must see it.
+    // Queue a release even if the request is still unsent, behind a delayed write. Cancelling the request would hide it
+    // from the calls that were queued after it.
     this.deps.calls.post({ type: 'release', id: attempt.id });
     return attempt.id;
   }

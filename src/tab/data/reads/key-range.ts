@@ -5,7 +5,7 @@ import type { Range } from '../../api/types.ts';
 
 const NAMES = ['prefix', 'from', 'to', 'limit', 'reverse'];
 
-/** Throws a `ClusterError` for an invalid range. */
+/** Converts an app's range to key bounds. Throws a `ClusterError` if the range is invalid. */
 export function keyRangeOf(range: Range): KeyRange {
   const problem = checkNames(range, NAMES);
   if (problem !== null) throw invalid(problem);

@@ -32,12 +32,12 @@ import { prefixOf, readValue, type Schemas } from '../../api/schemas.ts';
 import { asBatches, asChanges, reportingGaps } from './watch-formats.ts';
 import { Watch, type Unpack } from './watch.ts';
 
-/** A write without a deadline waits this long for the views. */
+/** The longest time that a committed write without a deadline waits for live views to show it. */
 const SHOWN_WITHIN_MS = 5000;
 
 /**
- * The minimum default timeout, in round trips. A write may spend half of them waiting for a claim, and the claiming
- * transaction's attempt must fit into that pause (docs/decisions/views.md).
+ * The minimum default timeout, in round trips. A claim can delay a write for half of its timeout, and that delay must
+ * be long enough for the claiming transaction to finish an attempt (docs/decisions/views.md).
  */
 const TIMEOUT_ROUND_TRIPS = 20;
 /** Caps the round trip from which timeouts are derived. */
@@ -68,13 +68,13 @@ export interface ReadDeps<V> {
   readonly platform: Pick<Platform, 'clock'>;
 }
 
-/** The reads and watches of a cluster's keys. A member's node serves them, in this tab or for a guest. */
+/** The read and watch methods that members and guests share. Subclasses connect them to a member's node. */
 export abstract class ReadableData<V> {
   readonly views = new ScopeIndex<UntilShown>();
   readonly waits: LongWaits;
   readonly progress: TransferProgress;
   readonly openWrites: OpenWrites;
-  /** Each is called after the schemas have been replaced. */
+  /** Listeners to call after the schemas have been replaced. */
   readonly schemaListeners = new Set<() => void>();
   #schemas: Schemas | undefined;
   readonly #warned = new Set<string>();
@@ -103,7 +103,7 @@ export abstract class ReadableData<V> {
     });
   }
 
-  /** Warns once for each problem and schema. The `details` quote the app's data, so a logger does not get them. */
+  /** Warns once per problem and schema. `details` may quote the app's data, so it is not passed to the app's logger. */
   warnOnce(key: string, problem: string, details: string): void {
     const id = JSON.stringify([problem, prefixOf(this.#schemas, key)]);
     if (this.#warned.has(id)) return;
@@ -125,13 +125,16 @@ export abstract class ReadableData<V> {
     return Math.max(LONG_TIMEOUT_MS, 2 * this.defaultTimeoutMs);
   }
 
-  /** Starts the timeout of a call. An explicit one is fixed, and the default counts from the last progress of a transfer. */
+  /**
+   * Starts a call's timeout. An explicit `timeoutMs` is fixed. The default timeout restarts whenever a bulk transfer
+   * makes progress.
+   */
   startTimeout(options: CallOptions | undefined, defaultMs = this.defaultTimeoutMs): Timeout {
     const timeoutMs = timeoutOf(options, defaultMs);
     return timeoutMs === options?.timeoutMs ? timeoutMs : this.progress.timeout(timeoutMs);
   }
 
-  /** The longest round trip that a call may have to wait for. 0: it is not known. */
+  /** The longest round-trip time that can affect a call, or 0 if it is unknown. */
   protected abstract get callRoundTripMs(): number;
 
   /** The error with which all calls now fail. Null while calls are served or queued. */
@@ -166,7 +169,9 @@ export abstract class ReadableData<V> {
     }));
   }
 
-  /** Resolves once the views of the written scopes have reached the revision, and at the latest soon after their call's deadline. */
+  /**
+   * Waits until all live views that overlap `written` have reached `revision`. Stops waiting shortly after `deadline`.
+   */
   async untilShown(written: readonly KeyScope[], revision: number, deadline?: Deadline): Promise<void> {
     const now = this.deps.platform.clock.now();
     const withinMs =
@@ -228,7 +233,7 @@ export abstract class ReadableData<V> {
     }
   }
 
-  /** Ends all watches. Null: without an error. */
+  /** Ends all watches. Their iterators throw `error`, or finish normally if it is null. */
   end(error: ClusterError | null): void {
     for (const watch of this.#watches) watch.end(error);
   }

@@ -3,15 +3,15 @@ import type { WatchMessage, WatchScope } from '../../../node/contract/contract.t
 import type { KeyChange, WatchBatch, WatchOptions } from '../../api/types.ts';
 import type { Unpack } from './watch.ts';
 
-/** The two forms in which a reader gets the messages of a watch. */
+/** Converts a watch's messages into the values that the app iterates over: single changes or batches. */
 
 type Decode<V> = (change: StoredChange) => KeyChange<V>;
 type State = WatchMessage & { type: 'state' };
 
-/** Yields single changes. A state is turned into its differences from what the reader has already received. */
+/** Yields single changes. For a full state, yields only the differences from the values already yielded. */
 export function asChanges<V>(scope: WatchScope, decode: Decode<V>): Unpack<KeyChange<V>> {
   const known = new Map<string, string>();
-  // The reader of a single key is also told if that key does not exist.
+  // A single-key watch must report its key once at the start, with a null value if the key does not exist.
   let unreported = 'key' in scope ? [scope.key] : [];
   function differences({ revision, items }: State): StoredChange[] {
     const existing = new Set(items.map(({ key }) => key));
@@ -32,7 +32,7 @@ export function asChanges<V>(scope: WatchScope, decode: Decode<V>): Unpack<KeyCh
   };
 }
 
-/** A whole state, or all changes of one revision. */
+/** Yields batches. Each batch is either a full state or all changes of one revision. */
 export function asBatches<V>(decode: Decode<V>): Unpack<WatchBatch<V>> {
   return function* (message) {
     if (message.type === 'state') {
@@ -49,7 +49,7 @@ export function asBatches<V>(decode: Decode<V>): Unpack<WatchBatch<V>> {
   };
 }
 
-/** Calls `onMissed` just before the reader gets a state in place of changes. */
+/** Wraps `unpack` to call `onMissed` when changes were skipped, which shows as an unexpected full state. */
 export function reportingGaps<T>(
   scope: WatchScope,
   onMissed: WatchOptions['onMissed'],

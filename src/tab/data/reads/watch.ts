@@ -3,22 +3,25 @@ import type { WatchResponse, WatchMessage, WatchScope } from '../../../node/cont
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { scopeAfter } from '../../../node/contract/resumed-scope.ts';
 
-/** Asks a node to feed `port`. */
+/** Asks a node to send the watch messages for `scope` to `port`. */
 export type WatchSource<P = MessagePort> = (scope: WatchScope, port: P, isResumed: boolean) => void;
 
-/** The reader's end of the port to its source. */
+/** The page's end of the channel on which a watch receives messages. */
 export interface ReaderPort extends Pick<MessagePort, 'onmessage' | 'close'> {
   postMessage(response: WatchResponse): void;
 }
 
-/** Turns a message into the reader's values. It runs as the reader advances. An error ends the watch. */
+/** Lazily converts a watch message into the values that the iterator yields. If it throws, the watch ends. */
 export type Unpack<T> = (message: WatchMessage) => Generator<T, void>;
 
 type Result<T> = IteratorResult<T, undefined>;
 
 const DONE = { done: true, value: undefined } as const;
 
-/** The reader's end of a watch. It requests a message when the reader has taken the last one, and outlives its node. */
+/**
+ * The async iterator of a watch. It requests the next message from the node only once the reader has consumed the
+ * previous one. It survives node restarts.
+ */
 export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   /** Stops Vue from wrapping this object in a proxy, which could not access the private fields. */
   readonly [Symbol.toStringTag] = 'Watch';
@@ -28,7 +31,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   #isResumed = false;
   /** True while the node is waiting for this watch to request the next message. */
   #hasPaused = false;
-  /** Null: the watch runs. Otherwise these are the errors that are still to be thrown. */
+  /** Null while the watch is active. After it ends, holds the error that the iterator has yet to throw, if any. */
   #errors: unknown[] | null = null;
 
   constructor(
@@ -54,17 +57,23 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     this.scope = scope;
   }
 
-  /** Asks for a message with the node's revision, now or after a delay. A delay replaces the previous one. */
+  /**
+   * Asks the node to report its revision even if no watched key has changed, either now or after `afterMs`. A delayed
+   * request replaces any earlier delayed request.
+   */
   ask(afterMs?: number): void {
     this.#port?.postMessage(afterMs ?? 'now');
   }
 
-  /** Asks for a message, unless one with this revision is on its way. A needless message would delay the next change. */
+  /**
+   * Asks the node to report its revision, unless it has already sent `revision` or a later one. A redundant message
+   * would delay the delivery of the next change.
+   */
   reach(revision: number): void {
     this.#port?.postMessage({ reach: revision });
   }
 
-  /** Replaces the additional scopes. */
+  /** Sets the scopes to watch in addition to the main scope, replacing any set earlier. */
   watchAlso(also: readonly KeyScope[]): void {
     this.scope = { ...this.scope, also };
     this.#port?.postMessage(also);
@@ -97,7 +106,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   }
 
   #onMessage(message: WatchMessage): void {
-    // Revision 0: the cluster has no history to resume from.
+    // Record where to resume after a node restart. At revision 0, there is no history to resume from.
     if (message.revision > 0) this.scope = scopeAfter(this.scope, message);
     this.#isResumed = message.standing !== 'early';
     this.#hasPaused = true;

@@ -45,7 +45,7 @@ export function instructionsOf<V>(
   return withinLimits(instructions, limits);
 }
 
-/** Like `instructionsOf`, for a single change. It creates none of a transaction's lists. */
+/** Like `instructionsOf`, for a single change. It avoids allocating a transaction's intermediate arrays. */
 export function instructionsOfChange<V>(
   change: Change<V>,
   codec: Codec<V>,
@@ -79,7 +79,7 @@ function conditionOf<V>(condition: Condition<V>, codec: Codec<V>): Instruction {
       'transact: expected each condition to be { key, value }, { key, revision }, { key, version } or { lock, token }',
     );
   if (isLock && typeof given.lock !== 'string') throw invalid('lock: expected the name of a lock');
-  // `checkWrite` rejects a key that is not a string.
+  // The cast is safe because `checkWrite` later rejects keys that are not strings.
   const key = isLock ? storedName(parseLockName(given.lock)) : (given.key as string);
   if (name === 'value') {
     const val = textOf(key, given.value as V | null, codec);
@@ -132,7 +132,7 @@ function instructionOf<V>(
 /** These codecs can decode everything that they encode, so writes skip the round-trip check. */
 const BUILT_IN_CODECS: ReadonlySet<unknown> = new Set([TEXT, JSON_CODEC, BYTES]);
 
-/** The string that a write stores. A reader with the same codec and schemas can decode it. */
+/** Validates and encodes a value for storage. Throws unless the same codec and schemas can decode the result. */
 function storedText<V>(
   key: unknown,
   value: V | undefined,
@@ -141,7 +141,7 @@ function storedText<V>(
   onGarbled: OnGarbled | undefined,
 ): string {
   if (typeof key !== 'string') throw invalid('key: expected a non-empty string');
-  // The library parses the values of its own keys, and a backup omits some of them.
+  // Reject reserved keys: the library must be able to parse their values, and backups omit some of them.
   if (key.startsWith(RESERVED)) throw invalid('key: expected a key that is not reserved');
   const text = textOf(key, value === undefined ? value : checked(schemas, key, value), codec, onGarbled);
   if (text === null)

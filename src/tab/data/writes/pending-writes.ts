@@ -5,37 +5,37 @@ import { ScopeIndex } from '../../../node/contract/scope-index.ts';
 export type PredictedText = string | null | undefined;
 
 /**
- * Computes a key's encoded value after a call. `stored` is the view's committed value, unless an earlier pending write
- * hides it.
+ * Predicts a key's encoded value after a write, given its value `text` before the write. `stored` is the view's
+ * committed value, or undefined if an earlier pending write has already replaced it.
  */
 type TextAfter = (text: string | null, stored: PredictedText) => PredictedText;
 
-/** A call of `put`, `delete` or `update`, until it has ended. */
+/** A `put`, `delete` or `update` call that has not settled yet. */
 export interface PendingWrite {
   /** The keys that the call writes. Only a deletion can have a prefix scope. */
   readonly scope: KeyScope;
   readonly textAfter: TextAfter;
-  /** Its position among this tab's writes and actions. */
+  /** The call's sequence number among this tab's writes and actions. */
   readonly order: number;
-  /** The revision of its commit. Infinity: the call has no result yet. */
+  /** The revision at which the write was committed, or Infinity until then. */
   revision: number;
-  /** A later write of this tab was committed first, so the commit of this `update` will conflict. */
+  /** True if a later write from this tab to the same key committed first. An `update` in flight will then conflict. */
   isOvertaken: boolean;
 }
 
-/** The predicted write of an action. It already includes the writes that were called before that action. */
+/** The value that a pending action is predicted to write. It already accounts for this tab's earlier pending writes. */
 export interface ActionWrite {
   readonly order: number;
   readonly val: string | null;
 }
 
-/** Receives a scope whose prediction may have changed. `isNew` is true during the app's call of the write. */
+/** Called with a scope whose prediction may have changed. `isNew` is true if the app is just starting the write. */
 type Listener = (scope: KeyScope, change: { readonly order: number; readonly isNew: boolean }) => void;
 
 /** This tab's pending writes, for the views that predict them. */
 export class PendingWrites {
   readonly #all = new Set<PendingWrite>();
-  /** The index stays empty while no view uses predictions, so that apps without them do not pay for it. */
+  /** The pending writes by scope. To avoid overhead, the index is filled only while a view uses predictions. */
   #index = new ScopeIndex<PendingWrite>();
   readonly #listeners = new ScopeIndex<Listener>();
   #lastOrder = 0;
@@ -89,7 +89,7 @@ export class PendingWrites {
     };
   }
 
-  /** The keys of the pending writes that overlap the scope. `keysUnder` lists those of a deleted prefix. */
+  /** Lists the keys affected by pending writes that overlap `scope`. `keysUnder` expands a deleted prefix into keys. */
   keysIn(scope: KeyScope, keysUnder: (deleted: KeyScope) => string[]): string[] {
     const written = [...this.#index.overlapping(scope)].map((write) => write.scope);
     return [...new Set(written.flatMap((each) => ('key' in each ? each.key : keysUnder(each))))];

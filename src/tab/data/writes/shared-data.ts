@@ -36,21 +36,21 @@ export interface DataDeps<V> extends ReadDeps<V> {
   readonly errorOf: (failure: Failure) => ClusterError;
   /** The minimum election timeout, which adapts to the round-trip time. */
   readonly electionTimeoutMs?: () => number;
-  /** A write of this tab takes at most two of these round trips. */
+  /** Returns the current round-trip time. A write from this tab needs at most two round trips. */
   readonly roundTripMs?: () => number;
 }
 
 interface CommitOptions {
   /** The pending writes that represent this commit in predicting views. */
   readonly predictedAs?: readonly PendingWrite[];
-  /** The longest wait for a claim. It is never more than half of the timeout. */
+  /** The longest time that a claim may delay the write. The delay is also capped at half of the timeout. */
   readonly maxHoldMs?: number;
 }
 
 /** The minimum timeout of the library's internal calls, in election timeouts. */
 const OWN_TIMEOUTS = 5;
 
-/** The keys and locks of a cluster, as this tab's node serves them. They outlive its restarts. */
+/** Provides the cluster's keys and locks through this tab's node. This object survives node restarts. */
 export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   readonly calls: DataCalls;
   readonly locks: ClusterLocks;
@@ -216,7 +216,8 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   }
 
   /**
-   * Sets the node that serves calls. If `node` is null, calls fail with `stop` or, without one, wait for the next node.
+   * Sets the node that serves calls. If `node` is null, calls fail with `stop`. If both are null, calls wait for the
+   * next node.
    */
   setNode(node: OperationCalls | null, stop: Failure | null): void {
     const former = this.calls.node;
@@ -224,7 +225,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       this.calls.setNode(null, stop);
       this.feedAll();
       this.locks.onNodeEnd();
-      // A listener of a lock's signal may have closed the cluster.
+      // Don't set `stop` again: a lock's abort listener may have just closed the cluster, which sets a newer failure.
       if (node === null) return;
     }
     if (node !== null)
@@ -233,7 +234,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     this.calls.setNode(node, stop);
   }
 
-  /** Ends all watches and lock requests. Null: the tab leaves the cluster, so watches end without an error. */
+  /** Ends all watches and lock requests. Pass null when the cluster is closed, so that watches end without an error. */
   override end(error: ClusterError | null): void {
     super.end(error);
     this.locks.end(error ?? new DOMException('This cluster was closed.', 'AbortError'));
@@ -251,12 +252,14 @@ function withoutOwner(item: ItemView): ItemView {
   return owner === undefined ? item : { key, value, revision, createdRevision, version };
 }
 
-/** The keys that an instruction affects. One without a key maps to the empty key, which is never stored. */
+/**
+ * Returns the keys that an instruction affects. Instructions without a key map to the empty key, which is never stored.
+ */
 function scopeOf({ op, key }: Instruction): KeyScope {
   return OPS[op].target === 'prefix' ? { prefix: key } : { key };
 }
 
-/** The value that live views show while the write is pending. Null: the keys appear deleted. */
+/** Returns the value that predicting views show while the write is pending, or null for a deletion. */
 function predictedText(instruction: Instruction): string | null {
   if (!changesKeys(instruction)) return null;
   switch (instruction.op) {

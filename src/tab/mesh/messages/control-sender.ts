@@ -14,18 +14,18 @@ const TOO_LONG = 'it exceeds the message size limit';
 const TOO_SLOW = 'the connection is too slow for it';
 
 /**
- * Sends control messages to one page, in a form that the page reads. A message that the page cannot accept is rejected
- * and the user is told, because a browser closes the channel of a message that is too large.
+ * Sends control messages to one page, splitting large ones if that page supports it. A message that is too large is
+ * reported through `onRejected` instead of being sent, because sending it would make the browser close the channel.
  */
 export class ControlSender {
-  /** The message types that the page has announced. Null: it has not greeted yet. */
+  /** The message types that the other page supports, or null until its greeting arrives. */
   #reads: readonly string[] | null = null;
-  /** Large messages that wait until it is known whether the page reads messages in parts. */
+  /** Large messages that are held until the other page's greeting shows whether it supports split messages. */
   #waiting: string[] = [];
 
   constructor(private readonly onRejected: (reason: string) => void) {}
 
-  /** Whether the page understands a message type that old releases do not know. */
+  /** Whether the other page has announced support for this message type. Older releases lack some types. */
   reads(type: Readable): boolean {
     return this.#reads?.includes(type) ?? false;
   }
@@ -41,7 +41,7 @@ export class ControlSender {
     for (const text of waiting) this.send(path, text);
   }
 
-  /** False: the message was not sent. */
+  /** Sends a message, or holds a large one until the greeting arrives. Returns false if the message was dropped. */
   send(path: ControlPath, text: string): boolean {
     if (text.length <= PART_CHARS) return path.sendControl(text);
     const bytes = new TextEncoder().encode(text).length;
@@ -58,7 +58,7 @@ export class ControlSender {
     return true;
   }
 
-  /** Like `send`, with flow control. The page must read `ack`. */
+  /** Like `send`, but with flow control through `queue`. The other page must support `ack` messages. */
   enqueue(path: ControlPath, queue: PacedQueue, message: OutgoingMessage): boolean {
     const { length } = message.text;
     if (length > MAX_MESSAGE_CHARS) return this.#reject(length, TOO_LONG);

@@ -1,12 +1,12 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 import { MAX_WAITING_CHARS } from './lossy-queue.ts';
 
-/** Older messages are dropped as stale. A page that takes this long to send its greeting has no open path yet. */
+/** How long a buffered message may wait for the other page's greeting before it is dropped as stale. */
 const MAX_AGE_MS = 15_000;
 
 /**
- * The lossy messages for a page that has not greeted yet. Two tabs are ready once each reaches the leader, which may be before
- * they reach each other. If too many messages wait, the oldest are dropped.
+ * Buffers lossy (best-effort) messages for a page whose greeting has not arrived. An app can send as soon as its tab
+ * reaches the leader, which may be before it connects to the other tabs. When full, the buffer drops the oldest.
  */
 export class EarlyMessages {
   readonly #waiting: { readonly text: string; readonly at: number }[] = [];

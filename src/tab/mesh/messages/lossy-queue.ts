@@ -14,7 +14,7 @@ export class LossyQueue {
   readonly #waiting: string[] = [];
   #waitingChars = 0;
 
-  /** `send` gets several messages, one on each line, because each send costs the browser far more than its bytes do. */
+  /** `send` receives a batch of newline-separated messages, because the browser has a high fixed cost per send. */
   constructor(
     private readonly web: Pick<Web, 'clock' | 'inNextTask'>,
     private readonly send: (lines: string) => void,

@@ -18,10 +18,13 @@ const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 export const PART_CHARS = 16 * 1024;
 /** The maximum number of tabs that a page tracks. It matches the signaling server's room limit. */
 export const MAX_KNOWN_PAGES = 500;
-/** The maximum number of tabs that a page announces: all members, plus as many observing, joining or departed tabs. */
+/**
+ * The most pages that a `pages` message may list. This fits all members, plus an equal number of observing, joining or
+ * departed tabs.
+ */
 export const MAX_PAGES = 256;
 
-/** A message for another part of the page (`tab/supervisor/topics.ts`). `lossy`: it goes through a `LossyQueue`. */
+/** A message for a topic listener (`tab/supervisor/topics.ts`). If `lossy` is true, a slow path may drop it. */
 const TopicSchema = v.object({
   type: v.literal('topic'),
   topic: v.string(),
@@ -43,8 +46,8 @@ export function isLossy(message: object): boolean {
 }
 
 /**
- * The message's lane in the `PacedQueue`, or null if it is unordered. Each topic has its own lane, and other messages
- * share one. A forwarded message uses the lane of its content.
+ * Returns the message's lane, or null if it is unordered. `PacedQueue` preserves the order within each lane. Each topic
+ * has its own lane, and other messages share one. A forwarded message uses the lane of its content.
  */
 export function laneOf(message: object): string | null {
   const { type, message: forwarded = {} } = message as { type?: unknown; message?: object };
@@ -58,9 +61,9 @@ export function laneOf(message: object): string | null {
  */
 const ControlSchema = v.variant('type', [
   /**
-   * The first message on every connection. It names the member that this page runs. `reads` lists the types of later
-   * releases that the page understands. No page may send it other types, because it would report them as invalid.
-   * `node` has its node's `Capabilities`.
+   * The greeting, which is the first message on every connection. `memberId` is the member that the sender runs, and
+   * `node` holds its node's `Capabilities`. `reads` lists the message types added since 0.0.1 that the sender supports.
+   * Peers must not send it unlisted new types, which it would report as invalid.
    */
   v.object({
     type: v.literal('hello'),
@@ -77,9 +80,12 @@ const ControlSchema = v.variant('type', [
       }),
     ),
   }),
-  /** A signal that a third tab relays while the server is unreachable. `payload` is sealed. */
+  /** A signal that a third tab relays while the server is unreachable. `payload` is encrypted. */
   v.object({ type: v.literal('relay'), from: Id, to: Id, payload: Payload }),
-  /** The next part of a message that is too large for one. Only whole messages come between its parts. */
+  /**
+   * One part of a split message. Unsplit messages may arrive between the parts, but two split messages never
+   * interleave.
+   */
   v.object({
     type: v.literal('part'),
     text: v.pipe(v.string(), v.maxLength(PART_CHARS)),
@@ -99,15 +105,20 @@ const ControlSchema = v.variant('type', [
   }),
   /** A message between two pages that are connected only through a third one. */
   v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.record(v.string(), v.unknown()) }),
-  /** The last message over a path that another one has replaced. */
+  /** Tells the receiver that the sender has switched to a new path. This is the last message on the old path. */
   v.object({ type: v.literal('moved') }),
   /** Whether the sender no longer needs this connection. It is closed once neither page needs it. */
   v.object({ type: v.literal('spare'), isSpare: v.boolean() }),
   TopicSchema,
-  /** A page that reads topics responds to a `probe` with an `echo` (`lossy-queue.ts`). */
+  /**
+   * Flow control for lossy messages (`lossy-queue.ts`). Pages that support topics answer each `probe` with an `echo`.
+   */
   v.object({ type: v.literal('probe') }),
   v.object({ type: v.literal('echo') }),
-  /** A page that reads `ack` responds to each request over the same path, with its own time (`paced-queue.ts`). */
+  /**
+   * Flow control for large messages (`paced-queue.ts`). The receiver answers each `ack-request` on the same path, with
+   * an `ack` that carries its current time.
+   */
   v.object({ type: v.literal('ack-request') }),
   v.object({ type: v.literal('ack'), at: v.pipe(v.number(), v.safeInteger()) }),
 ]);
@@ -119,10 +130,13 @@ export type MeshMessage = Exclude<
 >;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
-/** A message or signal type. `departures` covers the 0.2.0 messages of `library/common/departure-messages.ts`. */
+/**
+ * A message or signal type for which a page can announce support. `departures` stands for the messages that release
+ * 0.2.0 added in `library/common/departure-messages.ts`.
+ */
 export type Readable =
   ControlMessage['type'] | 'departures' | 'fork' | 'lineage' | 'last-words' | 'fingerprint';
-/** The message types that this release reads and release 0.0.1 does not. */
+/** The message types added since release 0.0.1. A page lists them in its greeting to announce that it supports them. */
 export const CAPABILITIES: readonly Readable[] = [
   'part',
   'pages',
@@ -166,7 +180,7 @@ const SignalSchema = v.variant('type', [
       'expected a session description or a candidate',
     ),
   }),
-  /** The side that does not dial asks the other one to dial. */
+  /** Asks the receiver to start a WebRTC handshake. Of two pages, only the one with the larger id may start one. */
   v.object({ type: v.literal('dial-me') }),
   /** The last message of a page that leaves (`last-words.ts`). */
   v.object({ type: v.literal('last-words'), message: v.record(v.string(), v.unknown()) }),
@@ -176,7 +190,7 @@ export type SignalMessage = v.InferOutput<typeof SignalSchema>;
 const LocalSchema = v.variant('type', [
   /** Announces the page `from`. If `to` is null, every page responds. */
   v.object({ type: v.literal('here'), from: Id, to: v.nullable(Id) }),
-  /** Opens a link within this browser, because WebRTC finds no path. */
+  /** Asks another page in this browser to open a link that does not use WebRTC. */
   v.object({ type: v.literal('open'), from: Id, to: Id, link: Id }),
   v.object({ type: v.literal('accept'), from: Id, to: Id, link: Id }),
   v.object({ type: v.literal('close'), from: Id, to: Id, link: Id }),
@@ -185,8 +199,8 @@ const LocalSchema = v.variant('type', [
 export type LocalMessage = v.InferOutput<typeof LocalSchema>;
 
 /**
- * `own`: one of the messages above. `other`: a message for another part of the page, such as the lab. Null: not a
- * message, or one of the above with invalid fields.
+ * The result of parsing a control message. The kind is `own` for a type in `ControlSchema`, and `other` for a type that
+ * is handled outside the mesh, such as by the lab. The result is null if the message is malformed.
  */
 export type ParsedControl =
   | { readonly kind: 'own'; readonly message: ControlMessage }

@@ -11,7 +11,7 @@ const ACK_REQUEST = '\n{"type":"ack-request"}';
 
 export interface OutgoingMessage {
   readonly text: string;
-  /** The messages of one lane keep their order. Null: this one may overtake any other. */
+  /** Messages with the same lane are sent in order. If the lane is null, the message may overtake any other. */
   readonly lane: string | null;
 }
 
@@ -38,7 +38,9 @@ export class PacedQueue {
     return { pacedChars: this.waitingChars, pacedWindowBytes: this.#window.unacknowledgedBytes };
   }
 
-  /** Call this once the other end of the path is open, because it cannot acknowledge anything before that. */
+  /**
+   * Starts sending. Call this once the other end of the path is open, because it cannot acknowledge data before that.
+   */
   start(): void {
     this.#isStarted = true;
     this.#drain();
@@ -54,7 +56,7 @@ export class PacedQueue {
     this.#drain();
   }
 
-  /** Removes the unfinished messages, so that another path can carry them from their start. */
+  /** Removes and returns all messages that are not completely sent, so that another path can resend them in full. */
   takeWaiting(): OutgoingMessage[] {
     this.waitingChars = 0;
     this.#sentChars = 0;
@@ -76,7 +78,9 @@ export class PacedQueue {
     }
   }
 
-  /** The next part of the first message, or the message itself if it fits into one. */
+  /**
+   * Takes the next part of `text`, the first queued message. If the message fits in one part, it is returned unwrapped.
+   */
   #takeLine(text: string): string {
     const part = partOf(text, this.#sentChars, Math.min(PART_CHARS, this.#window.partBytes));
     this.#sentChars += part.text.length;

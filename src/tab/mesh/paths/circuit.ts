@@ -10,15 +10,21 @@ import { Path } from '../../net/path.ts';
 import { deriveCircuitKey, type ClusterKeys, type SignalEnvelope } from '../../net/secret.ts';
 
 /**
- * The first byte of a payload. `open` and `answer` carry the nonces of the two ends. `sealed` and `last` carry a
- * record, encrypted with AES-GCM. A record's number is its IV and is not sent. So only the next record can be
- * decrypted.
+ * The payload types, stored in a payload's first byte. `open` and `answer` form the handshake, and each carries its
+ * sender's nonce. `sealed` and `last` carry a record, which is a message encrypted with AES-GCM.
+ *
+ * Both ends count the `sealed` records and use the count as the IV, so a replayed or reordered record fails to decrypt.
  */
 const Payload = { open: 0, answer: 1, sealed: 2, last: 3 } as const;
-/** The first byte of a record. `WANTS_ACK` may be added to it. */
+/**
+ * The record types, stored in a decrypted record's first byte. The sender adds the `WANTS_ACK` bit to request an ack.
+ */
 const Record = { empty: 0, ack: 1, frame: 2, control: 3, preview: 4 } as const;
 const WANTS_ACK = 0x80;
-/** The number of the `last` record. A circuit may encrypt several records with it, but sends at most one. */
+/**
+ * The fixed record number, and therefore the IV, of the goodbye. Several goodbyes may be encrypted with this IV, which
+ * is safe because at most one of them is sent.
+ */
 const LAST_NUMBER = -1;
 const NONCE_BYTES = 16;
 /** The size of the timestamp in an ack. */
@@ -34,17 +40,17 @@ type Bytes = Uint8Array<ArrayBuffer>;
 export interface CircuitOptions {
   readonly web: Web;
   readonly keys: ClusterKeys;
-  /** From this page to the other one. */
+  /** The ids of this page (`from`) and of the other page (`to`). */
   readonly envelope: SignalEnvelope;
-  /** The payload with which the other page has opened the circuit. Null: this page opens it. */
+  /** The `open` payload received from the other page, or null if this page initiates the circuit. */
   readonly opening: Bytes | null;
-  /** Hands a payload to the signaling server. An empty one closes the other end. */
+  /** Sends a payload through the signaling server. An empty payload tells the other page to close the circuit. */
   send(payload: Bytes): void;
-  /** Gives the link to the worker. Null: there is no worker. */
+  /** Adds the link to the worker, and returns the port for its frames. Returns null if there is no worker. */
   addPort(link: string): MessagePort | null;
   /**
-   * This page's greeting. The answering side sends it before the circuit opens, because the peer's node is waiting for
-   * the capabilities in it.
+   * An early copy of this page's greeting. The page that accepts a circuit sends it during the handshake, so that the
+   * peer's node learns this node's capabilities sooner.
    */
   readonly preview?: string;
   onPreview?(link: string, text: string): void;
@@ -69,7 +75,7 @@ export class Circuit extends Path {
   bufferedBytes = 0;
 
   readonly #nonce: Bytes;
-  /** The keys for sending and for receiving. Null: the other page has not responded yet. */
+  /** The keys for sending and for receiving, or null until the other page's nonce arrives. */
   #keys: Promise<[CryptoKey, CryptoKey]> | null = null;
   #sent = 0;
   #received = 0;
@@ -77,12 +83,12 @@ export class Circuit extends Path {
   #sending = Promise.resolve();
   #receiving = Promise.resolve();
   readonly #window: CreditWindow;
-  /** Records that wait for credit. */
+  /** Records that are queued until the flow control window has room for them. */
   readonly #waiting: Bytes[] = [];
   #port: MessagePort | null = null;
   /**
-   * The encrypted goodbye, or null while the newest one is being encrypted. An older goodbye must not be sent instead,
-   * because it may name a lease from another history.
+   * The encrypted goodbye. `payload` is null while the newest goodbye is being encrypted. The previous goodbye is not
+   * kept as a fallback, because its lease id may refer to a log that this tab no longer uses.
    */
   #lastWords: { payload: Bytes | null } = { payload: null };
   #silentPeriods = 0;
@@ -194,14 +200,14 @@ export class Circuit extends Path {
     const body = plain.slice(1);
     switch (header % WANTS_ACK) {
       case Record.ack:
-        // Releases before 0.7.0 send no time.
+        // Acks from releases before 0.7.0 have no timestamp.
         this.#window.onAck(body.byteLength === TIME_BYTES ? new DataView(body).getFloat64(0) : undefined);
         this.#drain();
         return;
       case Record.frame:
         this.#port?.postMessage(body, [body]);
         return;
-      // Earlier releases ignore this kind.
+      // Releases that do not know `preview` records ignore them.
       case Record.preview:
         if (this.isOpen) this.options.onPreview?.(this.link, new TextDecoder().decode(body));
         return;

@@ -2,9 +2,9 @@ import type { Web } from '../../net/web.ts';
 import { parseLocal, type LocalMessage } from '../messages/messages.ts';
 
 export interface LocalHandlers {
-  /** Another page of this cluster in this browser has announced itself. */
+  /** Called when another page of this cluster in this browser has announced itself. */
   onHere(page: string): void;
-  /** The other page has opened this link, or has accepted it. */
+  /** Called when the other page has opened this link, or has accepted it. */
   onOpen(page: string, link: string): void;
   onControl(page: string, link: string, text: string): void;
   onClose(page: string, link: string): void;
@@ -58,7 +58,8 @@ export class LocalNetwork {
   async #holdLock(): Promise<void> {
     await this.web.withLock(lockName(this.self), undefined, () => {
       if (this.#release.signal.aborted) return undefined;
-      // The page announces itself only once it holds its lock, because others wait for the release of that lock.
+      // Announce this page only once it holds its lock. Otherwise another page could acquire the lock first, and
+      // conclude that this page is gone.
       this.#post({ type: 'here', from: this.self, to: null });
       return new Promise<void>((resolve) => {
         this.#release.signal.addEventListener('abort', () => resolve());
@@ -103,7 +104,10 @@ export class LocalNetwork {
   }
 }
 
-/** Cancelled lock requests reject. WebKit also rejects all requests when the page enters the back/forward cache. */
+/**
+ * Ignores the `AbortError` of a cancelled lock request. WebKit also aborts all requests when the page enters the
+ * back/forward cache.
+ */
 function ignoreAbort(error: unknown): void {
   if (!(error instanceof DOMException && error.name === 'AbortError')) throw error;
 }

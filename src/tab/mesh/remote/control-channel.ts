@@ -20,8 +20,8 @@ import type { RemoteContext } from './remote-context.ts';
 const MAX_HELD = 1000;
 
 /**
- * The control messages between this page and another one. They keep their order when a path replaces another: those of
- * the new path are held until the old one has carried its last message, or has closed.
+ * Sends and receives the control messages for one other page. To preserve their order when the path changes, messages
+ * that arrive on the new path are held until the old path has delivered its last message or closed.
  */
 export class ControlChannel {
   /** The member that the other page runs, or null until its greeting arrives. */
@@ -40,8 +40,8 @@ export class ControlChannel {
   #lossy: LossyQueue | null = null;
   readonly #queues = new WeakMap<Path, PacedQueue>();
   /**
-   * A replaced path on which `moved` has yet to be sent. That waits for the peer's greeting, which says whether it
-   * understands `moved`.
+   * The previous path, until the final `moved` message has been sent on it. Sending waits until the peer's greeting
+   * confirms that it supports `moved`.
    */
   #former: Path | null = null;
 
@@ -74,7 +74,7 @@ export class ControlChannel {
     return isPaced ? this.#sender.enqueue(path, queue, outgoing) : this.#sender.send(path, text);
   }
 
-  /** Sends the last message over `former`, and the first one over `path`. */
+  /** Switches to `path`: sends `moved` on `former`, sends the greeting on `path`, and transfers unsent messages. */
   greet(path: Path, former: Path | null): void {
     const unsent = former === null ? [] : this.#queueOf(former).takeWaiting();
     this.#current = path;
@@ -120,7 +120,7 @@ export class ControlChannel {
     else if (this.#held.length < MAX_HELD) this.#held.push([path, text]);
   }
 
-  /** The path carries no more messages. */
+  /** Handles the end of a path's incoming messages, and delivers the messages that were held from other paths. */
   onEnd(path: Path): void {
     if (path === this.#heard) {
       this.#heard = null;

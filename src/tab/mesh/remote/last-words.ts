@@ -5,17 +5,18 @@ import type { Remote } from './remote.ts';
 interface LastWordsDeps {
   readonly keys: ClusterKeys;
   readonly self: string;
-  /** Hands a sealed signal to the signaling server within the current task. */
+  /** Synchronously sends an encrypted signal to the signaling server. */
   relay(page: string, payload: string): void;
 }
 
 /**
- * The message that a page sends through the signaling server in its last task (docs/decisions/connections.md). Chromium sometimes
- * drops what that task sends over a data channel. The task cannot wait for WebCrypto, so the message is encrypted in advance.
+ * Sends a closing page's goodbye through the signaling server (docs/decisions/connections.md), because Chromium
+ * sometimes drops data channel messages sent during unload. An unloading page cannot wait for WebCrypto, so the goodbye
+ * is encrypted in advance.
  */
 export class LastWords {
   #message: Record<string, unknown> | null = null;
-  /** The current message as a sealed signal. A page has none until WebCrypto has finished. */
+  /** The goodbye, encrypted for each remote page. An entry is missing until its encryption finishes. */
   #signals = new WeakMap<Remote, string>();
 
   constructor(private readonly deps: LastWordsDeps) {}
@@ -26,7 +27,7 @@ export class LastWords {
     for (const remote of remotes) this.prepare(remote);
   }
 
-  /** Call this for each path that opens. */
+  /** Encrypts the goodbye for `remote`. Call this whenever a path to that page opens. */
   prepare(remote: Remote): void {
     if (this.#message === null) return;
     remote.circuit?.setLastWords(JSON.stringify(this.#message));

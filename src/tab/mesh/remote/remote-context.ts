@@ -5,17 +5,17 @@ import type { MeshWeb } from '../../webrtc/mesh-web.ts';
 import type { MeshMessage, SignalMessage } from '../messages/messages.ts';
 import type { ClusterKeys } from '../../net/secret.ts';
 
-/** Runs the consensus links: this page's worker. */
+/** The interface through which the mesh manages the peer links in this page's worker. */
 export interface LinkHost {
-  /** The node compares its replica with those of other nodes. */
+  /** True if the node compares its replica with those of other nodes. */
   readonly comparesCopies?: boolean;
   readonly canQuiesce?: boolean;
   readonly addChannel: AddChannel;
-  /** Adds a link whose frames pass through the page. Returns the page's end. Null: there is no worker. */
+  /** Adds a link whose frames pass through the page. Returns the page's port, or null if there is no worker. */
   addPort(link: string): MessagePort | null;
   addLocal(link: string, self: string, page: string): void;
   removeLink(link: string): void;
-  /** The page at the other end has announced its node's capabilities. */
+  /** Tells the worker the capabilities of the node at the other end of the link. */
   setCapabilities(link: string, reads: Capabilities): void;
   /** Pings the member at the other end. If no message arrives soon, the worker reports the link as silent. */
   probeLink(link: string): void;
@@ -23,7 +23,7 @@ export interface LinkHost {
 
 const NOTHING = (): void => undefined;
 
-/** For a page that only exchanges control messages. */
+/** A `LinkHost` that does nothing, for a page that has no node and only exchanges control messages. */
 export const WITHOUT_NODE: LinkHost = {
   addChannel: (_link, channel) => {
     channel.onclose = NOTHING; // Browsers may collect a channel without listeners, which closes its connection.
@@ -36,7 +36,10 @@ export const WITHOUT_NODE: LinkHost = {
   probeLink: NOTHING,
 };
 
-/** What the worker reports about a link. */
+/**
+ * The worker's report about a link: it has received the link (`taken`), has closed it (`closed`), or got no response to
+ * a probe (`silent`).
+ */
 export type LinkState = 'taken' | 'closed' | 'silent';
 
 /** The functions of the mesh that a `Remote` uses. */
@@ -50,29 +53,33 @@ export interface RemoteContext {
   readonly host: LinkHost;
   readonly local: LocalNetwork;
   /**
-   * How a signal can reach `page`. `tabs`: through another tab, which may turn out to have no connection to `page`.
-   * `pending`: the signaling server has not responded yet, the STUN and TURN servers are being renewed, or this page is
-   * busy with other connections.
+   * Returns the route by which a signal can reach `page`.
+   *
+   * - `server`: through the signaling server.
+   * - `tabs`: through another tab, which may turn out to have no connection to `page`.
+   * - `pending`: try again shortly. The signaling server has not responded yet, the STUN and TURN servers are being
+   *   renewed, or too many other connections are being set up.
+   * - `none`: there is no route.
    */
   signalPath(page: string): 'server' | 'tabs' | 'pending' | 'none';
   mayUseWebRtc(page: string): boolean;
   /** Whether the signaling server lists the page, and relays circuits. */
   hasRelay(page: string): boolean;
   hasLargeState(): boolean;
-  /** Whether this page must be connected to that one. */
+  /** Whether this page needs a direct connection to `page`. */
   needs(page: string): boolean;
   sendSignal(page: string, message: SignalMessage): void;
   sendCircuit(page: string, payload: Uint8Array): void;
   onControl(page: string, message: MeshMessage): void;
-  /** A message that is not about connections. `link` belongs to the path that carried it. */
+  /** Called for a message whose type the mesh does not handle. `link` identifies the path that carried it. */
   onOther(page: string, message: { readonly type: unknown }, link: string): void;
-  /** `what` is the name of a counter. */
+  /** Reports a rejected message or another connection problem. `what` is the category under which it is counted. */
   onRejected(what: string, reason: string): void;
-  /** A path has opened. It may replace another one. */
+  /** Called when a path to `page` opens, including one that replaces another path. */
   onConnected(page: string): void;
-  /** The network may have changed: a path gets no responses. */
+  /** Called on a sign that the network has changed, such as a path that no longer gets responses. */
   onDisturbed(): void;
-  /** No path to the page is open. */
+  /** Called when no path to `page` remains open. */
   onLost(page: string): void;
   onChange(): void;
 }

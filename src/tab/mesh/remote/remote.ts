@@ -11,21 +11,26 @@ import type { LinkState, RemoteContext } from './remote-context.ts';
 
 /** The pause before the next attempt. It doubles with each failure. */
 const REDIAL_MS = { first: 500, most: 10_000 };
-/** How long the side that does not dial waits before it asks to be dialled. */
+/** How long the page with the smaller id waits for the other page to connect before it sends a `dial-me` request. */
 const DIAL_REQUEST_MS = 2000;
-/** How long a page with a large state lets WebRTC try before a fallback opens. */
+/** How long to wait for WebRTC before using the relay, if the cluster's data is large. */
 const HEAD_START_MS = 1200;
-/** The pause between attempts at WebRTC while a fallback is open. */
+/** The delay between WebRTC attempts while a fallback (a circuit or a local path) is in use. */
 const UPGRADE_MS = 15_000;
 /** How long a fallback stays open after WebRTC has replaced it. The nodes move to the new link meanwhile. */
 const OVERLAP_MS = 2000;
-/** A `dial-me` that arrives this soon after an attempt started is assumed to predate that attempt. */
+/**
+ * A `dial-me` request is ignored for this long after a connection attempt starts, because it was probably sent before
+ * the attempt reached the peer. Repeated requests for a local path are suppressed for the same time.
+ */
 const CROSSING_MS = 1000;
-/** For this long after a network change, a browser may still offer its old address, so retry afterwards. */
+/**
+ * The delay before a second attempt after a network change. Until then, the browser may still offer its old address.
+ */
 const STALE_NETWORK_MS = 2000;
 /**
- * If the worker has not received a channel after this time, the channel was lost in the transfer. For a connection that
- * replaces a fallback, the limit is `OVERLAP_MS`.
+ * How long the worker may take to confirm that it has received a data channel. After that, the channel is presumed lost
+ * and the connection is closed. If the connection replaces a fallback, `OVERLAP_MS` applies instead.
  */
 const TAKEN_TIMEOUT_MS = 10_000;
 /**
@@ -33,18 +38,18 @@ const TAKEN_TIMEOUT_MS = 10_000;
  * candidates by then.
  */
 const BUSY_MS = 3000;
-/** How often to check whether a path is still pending. */
+/** The retry interval while `signalPath` returns `pending`. */
 const PENDING_MS = 200;
 
 type Timer = 'dial' | 'fallback' | 'answer' | 'overlap' | 'taken';
 
 /**
- * Another tab's page, and the choice of a path to it (docs/decisions/connections.md). A fallback opens at once, and WebRTC
- * replaces it when it can. The fallback is a local path within one browser, and a circuit otherwise. It never replaces a
- * connection that works.
+ * Manages the connection to one other page (docs/decisions/connections.md). It first opens a *fallback*: a local path
+ * within one browser, or else a circuit. WebRTC replaces the fallback once it connects. A fallback never replaces a
+ * working WebRTC connection.
  */
 export class Remote {
-  /** The page has announced itself within this browser. */
+  /** True if the other page is known to be in the same browser as this one. */
   isLocal = false;
   /** The browser's local network permission. Null if it has not affected this connection. */
   permission: PermissionState | null = null;
@@ -54,7 +59,7 @@ export class Remote {
   #replaced: Path | null = null;
   /** The WebRTC connection that is being set up. It replaces `#path` when it opens. */
   #attempt: Connection | null = null;
-  /** The newest circuit. It may be opening, or be one of the paths above. */
+  /** The newest circuit. It is either still opening, or the same object as `#path` or `#replaced`. */
   #circuit: Circuit | null = null;
   /** Identifies the newest circuit. Only that circuit may send, because payloads carry no circuit id. */
   #circuitNumber = 0;
@@ -62,19 +67,19 @@ export class Remote {
   #movedLink: string | null = null;
   /** The last link that the worker reported as silent. */
   #silentLink: string | null = null;
-  /** What ICE found in the last attempt that failed. */
+  /** The ICE diagnostics of the last failed attempt. */
   #failedIce: IceReport | null = null;
   readonly #control: ControlChannel;
   #failures = 0;
-  /** How many fallbacks this page has tried to open since a path last opened. */
+  /** How many circuits this page has tried to open since a path last opened. It determines the retry backoff. */
   #fallbacks = 0;
-  /** The last path was a fallback. */
+  /** True if the most recently opened path was a circuit or a local path, rather than WebRTC. */
   #hasFallenBack = false;
   /** When this page last asked the other one to dial. */
   #askedAt = Number.NEGATIVE_INFINITY;
   /** When this page last asked the other one to open a local path. */
   #askedLocallyAt = Number.NEGATIVE_INFINITY;
-  /** When the other page began the newest attempt that this one has answered, by the other page's clock. */
+  /** The `startedAt` time of the last WebRTC offer that this page answered, on the other page's clock. */
   #offeredAt = Number.NEGATIVE_INFINITY;
   /** When this page learned of the other one. */
   readonly #metAt: number;
@@ -123,7 +128,10 @@ export class Remote {
     return path?.channel ? { id: path.link, channel: path.channel, path: path.kind } : null;
   }
 
-  /** What ICE has found, and why WebRTC does not open. Null: no attempt has got that far. */
+  /**
+   * The ICE diagnostics, with the likely cause if WebRTC is not connected. Null until an attempt has opened, has failed
+   * or has run for `BUSY_MS`.
+   */
   get ice(): (IceReport & { readonly problem: IceProblem | null }) | null {
     if (this.#connection !== null) return { ...this.#connection.ice, problem: null };
     const attempt = this.#attempt;
@@ -132,12 +140,12 @@ export class Remote {
     return report && { ...report, problem: iceProblemOf(report, this.permission, this.context.iceServers) };
   }
 
-  /** A connection is being set up. */
+  /** True if a WebRTC attempt was started or requested within the last `BUSY_MS`, and has not connected yet. */
   get isTrying(): boolean {
     return this.#connection === null && this.#isYounger(this.#attempt?.startedAt ?? this.#askedAt, BUSY_MS);
   }
 
-  /** There is no path, and this page does nothing to get one. */
+  /** True if no path is open, and no WebRTC attempt is in progress or scheduled. */
   get isIdle(): boolean {
     return !this.isConnected && this.#attempt === null && !this.#timers.has('dial');
   }
@@ -169,17 +177,17 @@ export class Remote {
     for (const path of [this.#attempt, this.#replaced, this.#circuit, this.#path]) path?.close();
   }
 
-  /** The message is plain data with a `type`. False: it was not sent. */
+  /** Sends a message, which must be plain data with a `type`. Returns false if it was not sent. */
   send(message: object): boolean {
     return this.#path !== null && this.#control.send(this.#path, message);
   }
 
-  /** Sends a lossy message once the page has greeted. */
+  /** Buffers a lossy message, and sends it once the other page's greeting arrives. */
   sendWhenGreeted(message: TopicMessage): void {
     this.#control.early.add(JSON.stringify(message));
   }
 
-  /** Whether the page understands a message type that old releases do not know. */
+  /** Whether the other page has announced support for this message type. Older releases lack some types. */
   reads(type: Readable): boolean {
     return this.#control.reads(type);
   }
@@ -217,7 +225,7 @@ export class Remote {
     this.#onDisturbed(this.#connection.link, true);
   }
 
-  /** Call this when the result of `mayUseWebRtc` may have changed. */
+  /** Closes or starts WebRTC connections to match `mayUseWebRtc`. Call this when its result may have changed. */
   review(): void {
     if (!this.context.mayUseWebRtc(this.page))
       for (const each of [this.#attempt, this.#connection]) each?.close();
@@ -230,7 +238,10 @@ export class Remote {
     this.#onOpen(connection);
   }
 
-  /** The page has announced itself within this browser. The server may have been faster, so a circuit may exist already. */
+  /**
+   * Records that the other page is in this browser, and opens a local path if needed. That path replaces any circuit
+   * that was opened because the signaling server announced the page first.
+   */
   onHere(): void {
     this.isLocal = true;
     if (this.#dials && this.#connection === null && this.context.needs(this.page)) this.#openLocalPath();
@@ -249,7 +260,7 @@ export class Remote {
     this.#pathOf(link)?.onControl?.(text);
   }
 
-  /** Handles the worker's report about any link. A path is useless once the worker has closed its link. */
+  /** Handles the worker's report about a link, and ignores links to other pages. A closed link also closes its path. */
   onLink(link: string, state: LinkState): void {
     switch (state) {
       case 'taken':
@@ -282,7 +293,7 @@ export class Remote {
     return [this.#path, this.#replaced].find((path) => path?.link === link) ?? undefined;
   }
 
-  /** The latest connection or attempt is so recent that a failure report probably concerns the previous one. */
+  /** True if the latest connection or attempt is so recent that a failure report probably concerns the previous one. */
   get #hasJustStarted(): boolean {
     const newest = this.#attempt ?? this.#connection;
     return newest !== null && this.#isYounger(newest.startedAt, CROSSING_MS);
@@ -321,7 +332,8 @@ export class Remote {
   #try(): void {
     if (!this.context.needs(this.page)) return;
     if (this.#connection !== null && !this.isDoubted) return;
-    // The other side is already dialling. Ask again only after a path failure, which that attempt may predate.
+    // If the other page is already dialling, don't ask it to dial again. The exception is after a path has failed,
+    // because the attempt in progress may have started before that failure.
     const hasLostPath = this.#lacksPath && (this.isConnected || this.#hasFallenBack);
     if (this.#attempt !== null && !this.#dials && !hasLostPath) return;
     const signalPath = this.context.signalPath(this.page);
@@ -346,7 +358,7 @@ export class Remote {
   }
 
   #dial(): void {
-    // The browser takes a while to create a connection, and the fallback should not wait for that.
+    // Start the fallback first, because the browser takes a while to create a WebRTC connection.
     this.#fallBack();
     if (this.context.mayUseWebRtc(this.page)) this.#connect(true, createId(this.context.web.crypto));
     else this.#fail();
@@ -420,8 +432,8 @@ export class Remote {
   }
 
   /**
-   * Closes the fallback. If the worker has not received the new link yet, closes that too, so that a tab that is
-   * already in use gets another fallback.
+   * Closes a fallback that WebRTC has replaced. If the worker still has not received the WebRTC channel, the nodes are
+   * left without a link, so this also closes the connection and opens a new fallback.
    */
   #endOverlap(fallback: Path, connection: Connection): void {
     fallback.close();
@@ -439,7 +451,10 @@ export class Remote {
     return Math.max(0, this.#metAt + HEAD_START_MS - web.clock.now());
   }
 
-  /** Only the dialling side opens a fallback. One that is still opening is not replaced. */
+  /**
+   * Opens a local path or a circuit if there is no working path. Only the dialling page does this, and it does not
+   * replace a circuit that is still opening.
+   */
   #fallBack(): void {
     if (!this.#dials || !this.#lacksPath || this.#isClosed) return;
     if (this.isLocal) this.#openLocalPath();
@@ -457,7 +472,8 @@ export class Remote {
 
   #answer(opening: Uint8Array<ArrayBuffer>): void {
     if (!this.#dials && (this.#lacksPath || this.#path === this.#circuit)) this.#openCircuit(opening);
-    // Refuse the circuit. The other page will retry, and by then this page may also have detected the failure.
+    // Refuse the circuit, because the current path still seems to work. If that path has failed, the other page will
+    // retry, and by then this page may have noticed too.
     else this.context.sendCircuit(this.page, new Uint8Array());
   }
 
@@ -470,7 +486,7 @@ export class Remote {
     const former = this.#circuit;
     this.#circuit = null;
     former?.close();
-    if (this.#isClosed) return; // the page was known only through that circuit
+    if (this.#isClosed) return; // Closing the old circuit may have made the mesh drop this page.
     const number = ++this.#circuitNumber;
     this.#fallbacks += 1;
     this.#circuit = new Circuit({

@@ -4,7 +4,7 @@ import { MAX_PAGES, type ControlMessage } from '../messages/messages.ts';
 import type { Remote } from '../remote/remote.ts';
 import { FEW_TABS } from './topology.ts';
 
-/** In a large cluster, announcements about several tabs are sent together. */
+/** How long a page in a large cluster collects connection changes before it announces them in one message. */
 const GATHERING_MS = 1000;
 
 export type PagesMessage = Extract<ControlMessage, { type: 'pages' }>;
@@ -26,7 +26,8 @@ export class Announcer {
   constructor(private readonly deps: AnnouncerDeps) {}
 
   /**
-   * Call this when the connections or the reachable members may have changed. A new page learns of the others at once.
+   * Sends each connected page the list of the others, if it has changed. In a large cluster, updates are delayed and
+   * batched, except the one for `newPage`.
    */
   announce(newPage?: string): void {
     const connected = this.deps.connected();
@@ -41,7 +42,9 @@ export class Announcer {
     });
   }
 
-  /** Call this when the connection to the page has closed or was replaced. */
+  /**
+   * Makes the next announcement resend the list to `page`. Call this when its connection has closed or was replaced.
+   */
   forget(page: string): void {
     this.#told.delete(page);
   }

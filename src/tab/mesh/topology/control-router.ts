@@ -8,7 +8,7 @@ import type { Remote } from '../remote/remote.ts';
 export interface KnownPeer {
   readonly page: string;
   readonly memberId: string | null;
-  /** The page has announced itself within this browser. */
+  /** True if the other page is known to be in the same browser as this one. */
   readonly isLocal: boolean;
 }
 
@@ -19,17 +19,17 @@ export interface ControlRouterDeps {
   remote(page: string): Remote | undefined;
   /** The pages with an open connection. */
   connected(): readonly Remote[];
-  /** Whether this page has to be connected to that one. */
+  /** Whether this page needs a direct connection to `page`. */
   needs(page: string): boolean;
   /** Whether this tab's node can reach the member. */
   hears(memberId: string | null): boolean;
-  /** A message from a page that is connected only through a third one. */
+  /** Called for a message that a third page has forwarded to this one. */
   onMessage(from: string, message: object): void;
 }
 
 /**
- * Reaches pages that are connected only through a third one: the pages tell each other which pages they are connected
- * to.
+ * Routes messages through a third page when there is no direct connection. To find routes, pages exchange lists of the
+ * pages that they are connected to.
  */
 export class ControlRouter {
   readonly introductions = new Introductions();
@@ -58,31 +58,31 @@ export class ControlRouter {
     this.#announcer.announce(newPage);
   }
 
-  /** A connection has opened or closed. */
+  /** Invalidates the cached peer list. Call this when a connection opens or closes. */
   onConnections(): void {
     this.#knownPeers = null;
   }
 
-  /** The connection to the page is closed. */
+  /** Removes the routes through a page whose connection has closed, and informs the other pages. */
   onLost(page: string): void {
     this.introductions.forget(page);
     this.#announcer.forget(page);
     this.update();
   }
 
-  /** The page has greeted over a new connection. */
+  /** Sends the list of connected pages to a page whose greeting has arrived on a new connection. */
   onGreeted(page: string): void {
-    this.#announcer.forget(page); // the page has forgotten what came over an earlier connection
+    this.#announcer.forget(page); // The page has discarded the list from the previous connection.
     this.update(page);
   }
 
-  /** Returns the pages that `by` had not announced before. */
+  /** Records the connections that the page `by` has announced. Returns the pages that are new in its list. */
   onPages(by: string, message: PagesMessage): string[] {
     this.#knownPeers = null;
     return this.introductions.hear(by, introducedBy(message));
   }
 
-  /** The member that a page runs. Null: not known yet. */
+  /** Returns the id of the member that a page runs, or null if it is not known yet. */
   memberOf(page: string): string | null {
     return this.deps.remote(page)?.memberId ?? this.introductions.memberOf(page);
   }
@@ -91,7 +91,9 @@ export class ControlRouter {
     return (this.#knownPeers ??= this.#findKnownPeers());
   }
 
-  /** Whether another node can reach a member to which this node needs no link. */
+  /**
+   * Whether the member is reachable through another node. Always false if this page needs a direct connection to it.
+   */
   isHeardByOthers(memberId: string): boolean {
     const { page } = this.knownPeers().find((other) => other.memberId === memberId) ?? {};
     if (page === undefined || this.deps.needs(page)) return false;
@@ -105,7 +107,10 @@ export class ControlRouter {
     return by?.send({ type: 'forward', from: this.self, to: page, message }) === true;
   }
 
-  /** Forwards over one hop only. The message is for this page, or comes from its original sender. */
+  /**
+   * Delivers a message addressed to this page, or passes it on. Only messages that come directly from their original
+   * sender are passed on, so that each crosses at most one intermediate page.
+   */
   onForward(by: string, { from, to, message }: ForwardMessage): void {
     if (to === this.self) {
       if (this.introductions.introducersOf(from).includes(by)) this.deps.onMessage(from, message);

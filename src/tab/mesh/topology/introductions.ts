@@ -1,9 +1,9 @@
-/** A page to which another one is connected. */
+/** One entry in the list of connections that another page has announced. */
 export interface Introduced {
   readonly page: string;
   /** The member that the page runs, or null if unknown. */
   readonly memberId: string | null;
-  /** The announcing page's node can reach this member. */
+  /** True if the announcing page's node can reach this member. */
   readonly isHeard: boolean;
 }
 
@@ -12,8 +12,8 @@ export class Introductions {
   readonly #told = new Map<string, ReadonlyMap<string, Introduced>>();
 
   /**
-   * Records that `by` is connected to exactly these pages. Returns those that it had not announced before. A repeated
-   * list does not bring back a page that this one has forgotten since.
+   * Replaces the list of pages that `by` is connected to. Returns only the newly listed pages, so that a repeated list
+   * does not make the caller reconnect to a page that it has since dropped.
    */
   hear(by: string, introduced: readonly Introduced[]): string[] {
     const before = this.#told.get(by);
@@ -21,7 +21,7 @@ export class Introductions {
     return introduced.map(({ page }) => page).filter((page) => before?.has(page) !== true);
   }
 
-  /** The connection to `by` is closed. */
+  /** Discards the list announced by the page `by`. Call this when the connection to that page closes. */
   forget(by: string): void {
     this.#told.delete(by);
   }
@@ -31,7 +31,7 @@ export class Introductions {
     return [...this.#told].filter(([, pages]) => pages.has(page)).map(([by]) => by);
   }
 
-  /** The member that a page runs, as other pages report. Null: they do not know it. */
+  /** Returns the member that a page runs according to other pages, or null if none of them knows it. */
   memberOf(page: string): string | null {
     for (const pages of this.#told.values()) {
       const memberId = pages.get(page)?.memberId ?? null;

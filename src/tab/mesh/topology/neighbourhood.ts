@@ -3,7 +3,7 @@ import type { Remote } from '../remote/remote.ts';
 import { SpareLinks } from './spare-links.ts';
 import { Topology, type KnownMember, type ObserverPlace } from './topology.ts';
 
-/** The minimum interval between scheduled reviews. Browsers throttle a hidden page's timers to one per second. */
+/** The minimum delay of a scheduled `review`. It matches the one-second timer throttling of hidden pages. */
 const MIN_REVIEW_MS = 1000;
 
 /** The part of `Remote` that the neighbourhood uses. */
@@ -16,7 +16,7 @@ export interface NeighbourhoodDeps {
   readonly clock: Clock;
   /** All other pages that are known. */
   remotes(): Iterable<Neighbour>;
-  /** The member that a page runs. Null: not known yet. */
+  /** Returns the id of the member that a page runs, or null if it is not known yet. */
   memberOf(page: string): string | null;
   /** Whether the signaling server announces this page to others. */
   isAnnounced(): boolean;
@@ -29,7 +29,7 @@ export class Neighbourhood {
   #cancelTimer: (() => void) | undefined;
   #isClosed = false;
 
-  /** `isSmall`: the page connects to all others, however many they are. */
+  /** If `isSmall` is true, this page connects to all other pages, regardless of their number. */
   constructor(
     private readonly self: string,
     options: { readonly memberId: string; readonly isSmall: boolean },
@@ -43,7 +43,7 @@ export class Neighbourhood {
     this.#cancelTimer?.();
   }
 
-  /** Returns whether the voters, the unreachable members or the node's `ObserverPlace` have changed. */
+  /** Updates the member list. Returns true if the voters, the unreachable members or `place` have changed. */
   setMembers(members: readonly KnownMember[], place?: ObserverPlace): boolean {
     const isNews = this.#topology.setMembers(members, place);
     if (isNews) this.review();
@@ -71,7 +71,10 @@ export class Neighbourhood {
     else this.#plan(this.deps.clock.now());
   }
 
-  /** Call this when the members or the known pages may have changed. */
+  /**
+   * Opens the connections that are needed, and closes those that neither side has needed for a while. Call this when
+   * the members or the known pages may have changed.
+   */
   review(): void {
     if (this.#isClosed) return;
     this.#observe();
@@ -89,14 +92,14 @@ export class Neighbourhood {
     this.#plan(now);
   }
 
-  /** The other page has announced whether it needs the connection. */
+  /** Records whether the other page considers its connection to this one spare (no longer needed). */
   onSpare(page: string, isSpare: boolean): void {
     const now = this.deps.clock.now();
     this.#spare.onSpare(page, isSpare, now);
     this.#plan(now);
   }
 
-  /** Call this when the connection to the page has closed or was replaced. */
+  /** Forgets whether the connection to `page` was needed. Call this when it has closed or was replaced. */
   forget(page: string): void {
     this.#spare.forget(page);
   }

@@ -1,12 +1,12 @@
-/** How long a connection must be spare for both tabs before it is closed. The voters may change again soon. */
+/** How long a connection that neither tab needs stays open, in case a change of voters makes it necessary again. */
 const SPARE_MS = 20_000;
 
 /**
- * Tracks which connections can be closed. Both pages must announce that they do not need it. Pages of earlier releases
- * never do, so they keep their connections.
+ * Tracks *spare* connections, which a page no longer needs. A connection can be closed once both pages have announced
+ * it as spare. Old releases never announce that, so their connections stay open.
  */
 export class SpareLinks {
-  /** The connections that this page has announced as spare. It needs all others. */
+  /** The pages whose connections this page has announced as spare. */
   readonly #own = new Set<string>();
   /** The pages that have announced their connection to this one as spare. */
   readonly #others = new Set<string>();
@@ -29,21 +29,21 @@ export class SpareLinks {
     this.#judge(page, now);
   }
 
-  /** Call this when the connection to the page has closed or was replaced. */
+  /** Forgets whether the connection to `page` was needed. Call this when it has closed or was replaced. */
   forget(page: string): void {
     this.#own.delete(page);
     this.#others.delete(page);
     this.#spareSince.delete(page);
   }
 
-  /** Returns the pages whose connections have been spare for long enough, each once. */
+  /** Returns the pages whose connections have been spare for `SPARE_MS`. Later calls do not return them again. */
   takeDue(now: number): string[] {
     const due = [...this.#spareSince].filter(([, since]) => now - since >= SPARE_MS).map(([page]) => page);
     for (const page of due) this.#spareSince.delete(page);
     return due;
   }
 
-  /** How long until the next connection is due. Null: none is spare. */
+  /** Returns the time until the next spare connection can be closed, or null if there is none. */
   nextMs(now: number): number | null {
     if (this.#spareSince.size === 0) return null;
     return Math.max(0, Math.min(...this.#spareSince.values()) + SPARE_MS - now);

@@ -1,8 +1,8 @@
 import { mixSeed } from '../../../core/common/random.ts';
 
 /**
- * With at most this many other tabs, each tab is linked to all of them. A tab that finds no voter looks for this many
- * others.
+ * A tab connects to all other tabs if there are at most this many. In a larger cluster, this is also how many
+ * connections a tab seeks when it cannot reach a voter.
  */
 export const FEW_TABS = 8;
 /** How long a tab waits for the voters to dial it, if a signaling server announces it to them. */
@@ -15,13 +15,13 @@ export interface KnownMember {
   readonly reachable: boolean;
 }
 
-/** The node's observer status, as it reports it. */
+/** The fields of the node's status that concern observers. */
 export interface ObserverPlace {
-  /** The cluster has as many members as it can have. Tabs that join now become observers. */
+  /** True if the cluster has reached its member limit, so that new tabs become observers. */
   readonly isFull: boolean;
-  /** The member or observer from which this observer gets the log. Null: it is not an observer. */
+  /** The member or observer from which this tab receives the log, or null if this tab is not an observer. */
   readonly parent: string | null;
-  /** None of the connected pages can act as this tab's parent. */
+  /** True if none of the connected pages can act as this tab's parent. */
   readonly isRefused: boolean;
 }
 
@@ -30,7 +30,7 @@ const NOT_FULL: ObserverPlace = { isFull: false, parent: null, isRefused: false 
 /** How many spare links an observer keeps, in case its parent leaves. */
 const SPARE_PARENTS = 2;
 
-/** What a page knows of another one. */
+/** The information about another page that determines whether to connect to it. */
 export interface KnownPage {
   readonly page: string;
   /** The member that the page runs, or null if unknown. */
@@ -41,9 +41,9 @@ export interface KnownPage {
 }
 
 /**
- * Decides which tabs a tab needs to be linked to (docs/decisions/large-clusters.md). In a large cluster only voters are linked to
- * all members. The voters dial the other members, which wait for that. An observer is linked to its parent and a few
- * others (docs/decisions/large-clusters.md).
+ * Decides which tabs this tab needs connections to (docs/decisions/large-clusters.md). In a large cluster, the voters
+ * connect to all members, and the other members wait for those connections. An observer connects to its parent and a
+ * few other tabs.
  */
 export class Topology {
   #voters: ReadonlySet<string> = new Set();
@@ -55,18 +55,18 @@ export class Topology {
   /** How many other tabs there are, and how many of them are connected. */
   #others = 0;
   #connected = 0;
-  /** No connected voter announces this tab to the others. */
+  /** True if voters are connected, but none of them supports introducing this tab to the other tabs. */
   #isUnannounced = false;
   /** When the tab was first left without a connected voter. Null while one is connected. */
   #aloneSince: number | null = null;
 
-  /** `isSmall`: every tab is linked to all others, however many they are. */
+  /** If `isSmall` is true, this page connects to all other pages, regardless of their number. */
   constructor(
     private readonly memberId: string,
     private readonly isSmall: boolean,
   ) {}
 
-  /** Returns whether the voters, the unreachable members or the node's `ObserverPlace` have changed. */
+  /** Updates the member list. Returns true if the voters, the unreachable members or `place` have changed. */
   setMembers(members: readonly KnownMember[], place = NOT_FULL): boolean {
     const { isFull, parent, isRefused } = this.#place;
     const hasMoved = isFull !== place.isFull || parent !== place.parent || isRefused !== place.isRefused;
@@ -99,7 +99,7 @@ export class Topology {
     this.#candidates = this.#isOutside ? this.#findCandidates(pages) : new Set();
   }
 
-  /** Whether the cluster has no place for this tab as a member, so that it needs a parent. */
+  /** Whether this tab is an observer or was refused when it tried to join. In both cases it needs a parent. */
   get #isOutside(): boolean {
     return this.#place.parent !== null || this.#place.isRefused;
   }
@@ -119,7 +119,7 @@ export class Topology {
     return new Set(ranked.slice(0, count).map(({ page }) => page));
   }
 
-  /** Whether this tab is linked to all others. */
+  /** Whether this tab needs connections to all other tabs (a full mesh). */
   get isFull(): boolean {
     return this.isSmall || this.#others <= FEW_TABS || this.#isUnannounced;
   }
@@ -138,7 +138,7 @@ export class Topology {
     isAnnounced: boolean,
     now: number,
   ): boolean {
-    // Two tabs that run the same member must connect, so that one of them gives it up.
+    // Two tabs that run the same member must connect, so that one of them detects the duplicate and stops running it.
     if (this.isFull || memberId === this.memberId) return true;
     if (this.#isOutside)
       return this.#candidates.has(page) || (memberId !== null && memberId === this.#place.parent);
@@ -146,7 +146,7 @@ export class Topology {
     if (this.#isVoter(this.memberId))
       return memberId === null || !this.#place.isFull || this.#members.has(memberId);
     if (this.#isVoter(memberId)) return true;
-    if (isConnected && this.#voters.size === 0) return true; // it may be a voter
+    if (isConnected && this.#voters.size === 0) return true; // The page may turn out to be a voter.
     if (this.#aloneSince === null || (isAnnounced && this.dialDelayMs(now) !== null)) return false;
     return isConnected || this.#connected < FEW_TABS;
   }

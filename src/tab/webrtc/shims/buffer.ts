@@ -1,2 +1,4 @@
-/** simple-peer wraps binary messages in a `Buffer`. `Connection` drops them, so they need no conversion. */
+/**
+ * A no-op replacement for the `Buffer` in which simple-peer wraps binary messages. `Connection` ignores those messages.
+ */
 export const Buffer = { from: (data: ArrayBuffer): ArrayBuffer => data };

@@ -1,4 +1,4 @@
-/** Discards the debug log. The real package reads `localStorage` on import, and Node warns about that. */
+/** Replaces the `debug` package with a no-op. That package reads `localStorage` on import, which makes Node warn. */
 function createLogger(): () => void {
   return () => undefined;
 }

@@ -1,4 +1,4 @@
-/** No supported browser needs vendor prefixes. */
+/** Replaces `get-browser-rtc`, omitting the vendor prefixes that no supported browser needs. */
 function getBrowserRtc(): object | null {
   return typeof RTCPeerConnection === 'undefined' ? null : globalThis;
 }

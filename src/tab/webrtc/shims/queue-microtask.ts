@@ -1,4 +1,6 @@
-/** The real package throws on import where neither `window` nor `global` exists, such as in a worker. */
+/**
+ * Replaces `queue-microtask`, which throws on import where neither `window` nor `global` exists, such as in a worker.
+ */
 function enqueue(task: () => void): void {
   queueMicrotask(task);
 }

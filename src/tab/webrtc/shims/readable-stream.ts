@@ -1,6 +1,6 @@
 type Listener = (...values: unknown[]) => void;
 
-/** The base class of a peer. It emits events, and has no buffers, no `write` and no `pipe`. */
+/** A minimal replacement for the stream class that simple-peer extends. It only emits events. */
 export class Duplex {
   /** Marks both sides of the stream as ended, so that simple-peer does not try to end them in `destroy`. */
   readonly _readableState = { ended: true };
