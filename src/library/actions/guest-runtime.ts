@@ -18,10 +18,13 @@ import {
   type AnyActionsOptions,
 } from './common/context.ts';
 
-/** Besides its own receipt, a guest may read only these keys of actions. */
+/** The only reserved keys that a guest may read, apart from its own receipt. */
 const FIXED_SCOPES = [{ key: EXECUTOR_KEY }, { key: VERSION_KEY }];
 
-/** The actions of a guest. It calls and predicts as a member does, and its member passes the requests on. */
+/**
+ * The action runtime of a guest. It sends and predicts calls as a member does, but its requests reach the executor
+ * through the member that serves it.
+ */
 export class GuestRuntime implements ActionContext {
   readonly mirror: Mirror;
   readonly caller: ActionCaller;
@@ -56,7 +59,7 @@ export class GuestRuntime implements ActionContext {
     this.caller.resend();
   }
 
-  /** Resolves once the views show the change. */
+  /** Handles a mirror message. If anything changed, returns a promise that resolves once the views show the change. */
   #onMirror(hasChanged: boolean): Promise<void> | undefined {
     this.views.confirmation.review();
     if (!hasChanged) return undefined;
@@ -70,7 +73,7 @@ export class GuestRuntime implements ActionContext {
     this.#cancelTick = this.seam.clock.after(TICK_MS, () => this.#tick());
     this.views.confirmation.retry();
     this.caller.recentRevision.renew();
-    // A later `withActions` may have changed this tab's version.
+    // Recheck the version, because another call of `withActions` may have changed it.
     reviewVersion(this);
     this.caller.announceNewerVersion();
     if (this.seam.lacksExecutor()) this.caller.fail('older-tabs', describeOlderMembers(this));

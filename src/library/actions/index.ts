@@ -1,4 +1,4 @@
-/** `tabraft/actions`: docs/actions.md. */
+/** The entry point of `tabraft/actions`. See docs/actions.md. */
 
 import { SEAM, SEAM_ADDITIONS, type Seam } from '../addon.ts';
 import type { Guest } from '../guest.ts';
@@ -9,7 +9,10 @@ import { GuestRuntime } from './guest-runtime.ts';
 import { MemberRuntime } from './member-runtime.ts';
 import { problemOf } from './options.ts';
 
-/** Hot reload may evaluate this module again, so the cluster itself keeps its actions, under this property. */
+/**
+ * The property under which a cluster stores its action runtime. A module variable would be lost when hot reloading
+ * evaluates this module again.
+ */
 const INSTALLED: unique symbol = Symbol.for('tabraft/actions');
 
 interface Installed {
@@ -21,14 +24,14 @@ interface Installed {
 type Opening = MemberContext['cluster'] & { readonly [SEAM]: Seam; [INSTALLED]?: Installed };
 
 /**
- * Gives a cluster or a guest its actions. Call it in every tab, as soon as the cluster is open. A later call replaces the options, and
- * returns the same object. Throws a `TypeError` for invalid options.
+ * Adds actions to a cluster or a guest. Call it in every tab, as soon as the cluster is open. A later call replaces the
+ * options, and returns the same object. Throws a `TypeError` for invalid options.
  */
 export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G>(
   cluster: Cluster<V, S> | Guest<V, S>,
   options: ActionsOptions<A> & { readonly args: G & NoInfer<Record<Exclude<keyof G, keyof A>, never>> },
 ): Actions<WithArguments<A, G>, V, S>;
-/** Gives a cluster or a guest its actions. Without `args`, their parameters alone type the calls. */
+/** Adds actions to a cluster or a guest. Without `args`, argument types are inferred from the action functions. */
 export function withActions<V, S extends Schemas, A extends ActionMap<V, S>>(
   cluster: Cluster<V, S> | Guest<V, S>,
   options: ActionsOptions<A>,

@@ -36,7 +36,7 @@ import { ExecutorVacancy } from './executor/vacancy.ts';
 
 /** How long a `guests-wait` message stays valid. A member repeats it each second while its guests wait. */
 const GUESTS_WAIT_MS = 2500;
-/** A member mirrors all keys of actions, because it may become the executor at any time. */
+/** A member watches all of the add-on's reserved keys, because it may become the executor at any time. */
 const FIXED_SCOPES = [{ prefix: BACKED_UP_PREFIX }];
 
 /** The action runtime of one member's opening. It connects the components to the mirror, other pages and the clock. */
@@ -50,7 +50,7 @@ export class MemberRuntime implements MemberContext {
   readonly #failures = new TimerFailureReporter(this);
   readonly #vacancy = new ExecutorVacancy(this);
   readonly #stopListening: () => void;
-  /** Null: this tab knows of no executor. */
+  /** The executor's page id, or null if this tab knows of no executor. */
   #executorPage: string | null = null;
   #guestsWaitUntil = -Infinity;
   #cancelTick: () => void;
@@ -98,8 +98,8 @@ export class MemberRuntime implements MemberContext {
   }
 
   /**
-   * Rejects a guest's request if no member can execute it. Guests that run 0.4.0, or whose member has no actions, have
-   * no other way to find out.
+   * Passes a request to this tab's `Executor`, but rejects a guest's request if all open members are outdated. This
+   * rejection is the only way to tell a guest that runs 0.4.0, or whose member has not called `withActions`.
    */
   #onRequest(request: CallRequest, page: string): void {
     if (this.#vacancy.health !== 'no-executor' || request.grant === undefined) {
@@ -112,9 +112,13 @@ export class MemberRuntime implements MemberContext {
     } satisfies ExecutorResponse);
   }
 
-  /** Resolves once the views show the change. A message without a change is the executor's alarm. */
+  /**
+   * Handles a mirror message. The returned promise resolves once the views show the change. Messages without a change
+   * matter too, because the executor requests them to wake up for due timers.
+   */
   #onMirror(hasChanged: boolean): Promise<void> | undefined {
-    // An `early` replica may contain a long-outdated executor and timer failures, so only the views use it.
+    // While the node is still waiting for a quorum (`early`), update only the views. The replica's executor record and
+    // timer failures may be long outdated.
     if (this.mirror.standing === 'early') return this.views.refresh('mirror-changed');
     this.views.confirmation.review();
     const shown = hasChanged ? this.#onMirrorChange() : undefined;
@@ -140,7 +144,9 @@ export class MemberRuntime implements MemberContext {
     this.#executor.onNewExecutor(executor);
   }
 
-  /** Only a tab that waits for the executor asks it, so an idle cluster has no traffic. */
+  /**
+   * Runs the periodic checks. The executor is polled only while this tab waits for it, so idle rooms have no traffic.
+   */
   #tick(): void {
     const { caller } = this;
     const election = this.#election;
@@ -173,7 +179,7 @@ export class MemberRuntime implements MemberContext {
   }
 }
 
-/** The part of `diagnose()` about actions. The ids and the arguments of timers are the app's data, so it has neither. */
+/** Builds the `actions` part of `diagnose()`. It omits timer ids and arguments, because they are the app's data. */
 function diagnoseActions(context: MemberContext): ActionsDiagnosis {
   const { seam, mirror, options } = context;
   const version = mirror.items.get(VERSION_KEY);

@@ -10,11 +10,11 @@ export const BACKED_UP_PREFIX = `${RESERVED}actions/`;
 /** The prefix of the action keys that are meaningful only in their own cluster. */
 export const TRANSIENT_PREFIX = `${TRANSIENT}actions/`;
 
-/** The highest version of the app that has executed. Every guest may read it. */
+/** The key that stores the highest app version that any executor has had. Every guest may read it. */
 export const VERSION_KEY = ACTIONS_VERSION_KEY;
-/** Names the executor. Every guest may read it. */
+/** The key that stores which page is the executor. Every guest may read it. */
 export const EXECUTOR_KEY = `${TRANSIENT_PREFIX}executor`;
-/** An opening's receipt is under this prefix and the opening's id. A guest may read only its own. */
+/** The key of a caller's receipt is this prefix followed by its opening id. A guest may read only its own receipt. */
 export const RECEIPTS_PREFIX = `${TRANSIENT_PREFIX}receipts/`;
 
 /** Extracts the invitation id from a guest's opening id (see `tabOf`). Returns null for a member's opening. */
@@ -28,7 +28,10 @@ export const REQUEST_TOPIC = 'actions';
 export const RESPONSE_TOPIC = 'executor';
 /** The topic of an `ExecutorResponse` for a guest, on its way to the member that serves the guest. */
 export const GUEST_RESPONSE_TOPIC = 'guest-response';
-/** The topic on which a member reports that its guests are waiting for the executor, which they cannot replace. */
+/**
+ * The topic on which a member reports that its guests are waiting for the executor. Guests cannot replace an
+ * unresponsive executor, so the members that receive this message monitor it for them.
+ */
 export const GUESTS_WAIT_TOPIC = 'guests-wait';
 
 /** The most calls that a guest may have pending. */
@@ -42,7 +45,7 @@ export interface Invocation {
 }
 
 export interface NumberedCall extends Invocation {
-  /** An opening numbers its calls from 1, without gaps. */
+  /** The call's sequence number. Each opening numbers its calls from 1, without gaps. */
   readonly number: number;
 }
 
@@ -52,13 +55,19 @@ export interface RequestHeader {
   readonly opening: string;
   /** The caller's `self.id`. For a guest, its member sets this. */
   readonly caller: string;
-  /** A guest's grant, set by its member. It is opaque except to the seam's `readGrant`. Absent for a member's calls. */
+  /**
+   * The grant of a calling guest, set by the member that serves it. The add-on only passes it to
+   * `MemberSeam.readGrant`. Absent if the caller is a member.
+   */
   readonly grant?: unknown;
   /** The version of the caller's app. */
   readonly version: number;
   /** The number of the oldest pending call. The executor must not start a call with a lower number. */
   readonly first: number;
-  /** The caller's revision when it first sent call `first`. 0 if the call is unsent or there is no revision. */
+  /**
+   * The latest revision that the caller knew when it first sent call number `first`, or 0 if there is none. The
+   * executor uses it to tell whether that call's receipt may have been deleted.
+   */
   readonly since: number;
   readonly wantsResponse: boolean;
 }
@@ -68,12 +77,12 @@ export interface CallRequest extends RequestHeader {
   readonly calls: readonly EncodedCall[];
 }
 
-/** Any response also shows that the executor's page is alive. */
+/** A message from the executor to a caller. Even without optional fields, it shows that the executor is responsive. */
 export interface ExecutorResponse {
   readonly opening: string;
-  /** Present: the cluster has rejected the commit of the calls up to `last`, and would do so again. */
+  /** If present, the caller must reject its pending calls up to number `last` with this error instead of retrying. */
   readonly error?: StoredError;
-  /** Absent: the error is for all pending calls. */
+  /** The number of the last call to which `error` applies. If absent, the error applies to all pending calls. */
   readonly last?: number;
   /** The number of the caller's oldest pending call, if the executor has that call. Releases before 0.7.0 omit it. */
   readonly received?: number;
@@ -86,7 +95,7 @@ export interface StoredError {
   readonly code?: unknown;
 }
 
-// Messages and stored timers have these tuples. Only the functions below read or write their positions.
+// The tuple format used in messages and stored timers. Only the functions below depend on the element order.
 
 export type EncodedInvocation = readonly [action: string, args: string];
 export type EncodedCall = readonly [number: number, invocation: EncodedInvocation];

@@ -5,14 +5,14 @@ import type { ActionsHealth } from './seam.ts';
 /** The state that `tabraft/actions` reports to its member, for use in the status, by guests and in `diagnose()`. */
 export class ActionsReport {
   health: ActionsHealth = 'current';
-  /** Returns null if this tab has not called `withActions`. */
+  /** Returns the `actions` part of the diagnosis, or null if this tab has not called `withActions`. */
   diagnose: () => ActionsDiagnosis | null = () => null;
   /** Called after a change of `health` or `remedy`. */
   onChange: () => void = () => undefined;
-  /** Always null with the 0.5.0 add-on, which does not report a remedy. */
+  /** The advice last passed to `setRemedy`. Always null with the 0.5.0 add-on, which does not report any. */
   #remedy: Remedy | null = null;
 
-  /** Null: the actions are not outdated. */
+  /** Advice on how the user can update this tab's outdated actions, or null if they are not outdated. */
   get remedy(): Remedy | null {
     return this.health === 'current' ? null : (this.#remedy ?? TRY_RELOAD);
   }

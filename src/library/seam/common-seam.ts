@@ -17,7 +17,10 @@ import type { SharedClock } from '../topics/shared-clock.ts';
 import type { PeerTopics } from '../../tab/supervisor/topics.ts';
 import { SEAM_ADDITIONS, type CommonSeam } from './seam.ts';
 
-/** The objects behind a seam. Only the test kits and the simulator reach them, under the property `TAB_PARTS`. */
+/**
+ * The internal objects that implement a `Seam`. They are exposed under the property `TAB_PARTS` for the test kits and
+ * the simulator only.
+ */
 export interface TabParts<Data, Topics = PeerTopics> {
   readonly data: Data;
   readonly topics: Topics;

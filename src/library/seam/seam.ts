@@ -33,11 +33,14 @@ import type { ActionsDiagnosis } from '../status/diagnosis.ts';
 import type { PageLimits } from '../../tab/supervisor/page-limits.ts';
 
 /**
- * The property of a cluster or a guest that holds its seam. Raise the number when an interface below loses or changes a
- * part, so that an earlier add-on finds no seam.
+ * The property of a cluster or a guest that holds its seam. Increment the number in the symbol's name after an
+ * incompatible change to the interfaces below, so that an older add-on finds no seam instead of misusing it.
  */
 export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
-/** Raise this when an interface gains a part. An add-on rejects a seam with fewer additions than it knows. */
+/**
+ * Increment this when you add a property or method to the interfaces below. An add-on rejects a library whose value is
+ * lower than its own, because that library may lack something that it needs.
+ */
 export const SEAM_ADDITIONS = 7;
 
 export type Seam = MemberSeam | GuestSeam;
@@ -48,45 +51,51 @@ export interface CommonSeam {
   readonly additions?: number;
   readonly clock: DeviceClock;
   readonly limits: PageLimits;
-  /** The best guess of the cluster's time. 0: it is not known yet. */
+  /** Returns an estimate of the cluster time, or 0 if the time is not known yet. */
   clusterTime(): number;
   /** The error with which all calls now fail. Null while calls are served or queued. */
   failure(): ClusterError | null;
   /** The current default action timeout, which adapts to the round-trip time. */
   defaultTimeoutMs(): number;
-  /** When a transfer that calls may be waiting for last advanced, by the monotonic clock. */
+  /** Returns the monotonic time at which this tab's data transfers last made progress. Progress extends timeouts. */
   transferAdvancedAt(): number;
   /** The writes that `close` waits for. */
   readonly openWrites: Pick<OpenWrites, 'begin' | 'beginSeries' | 'untilIdle'>;
   /** Registers a wait for the executor, so that the status can report a long one. Call the result to end the wait. */
   beginWait(): () => void;
   /**
-   * Reports the highest version that has executed, and whether this page's version is lower. Returns advice for the
-   * user, or null if the page is not outdated.
+   * Reports the highest app version that any executor has had, and whether this page's version is lower. Returns advice
+   * for the user, or null if the page is not outdated.
    */
   noteVersion(highest: number, isOutdated: boolean): string | null;
   /** Advice for a guest's user when the members run an older version. */
   remedyForMembers(): string;
 
-  /** The id of this page. Null: it has no connections now. */
+  /** Returns this page's id, or null while it has no connections. */
   page(): string | null;
-  /** The message may be lost or reordered. `page` may be this one. A guest's messages all go to its member. */
+  /**
+   * Sends a message to `page`, which may be this page. Messages may be lost or reordered. A guest ignores `page`, and
+   * sends every message to the member that serves it.
+   */
   send(page: string, topic: string, body: unknown): void;
   /** Sets the listener for a topic. Each topic can have only one. */
   listen(topic: string, listener: (body: never, page: string) => void): void;
 
-  /** Reads keys at one revision, including reserved ones. It does not decode them. A guest's list must have one key. */
+  /**
+   * Reads a list or range of keys at one revision, without decoding their values. Reserved keys can be read too. In a
+   * guest, a list must contain exactly one key.
+   */
   read(of: readonly string[] | KeyRange, options: ReadOptions): Promise<readonly ItemView[]>;
-  /** Starts to keep a copy of some keys in the page. */
+  /** Creates a mirror: an in-page copy of the keys in `scope`, which a watch keeps up to date. */
   mirror(scope: WatchScope, listener: MirrorListener): Mirror;
   /**
    * Resolves once this tab's views of `keys` (by default, all views) show the revision. It stops waiting shortly after
    * `deadline`, which is a monotonic time.
    */
   untilShown(revision: number, deadline?: number, keys?: readonly string[]): Promise<void>;
-  /** The parts of a live view. Throws for an invalid scope. */
+  /** Creates the components from which the add-on builds a live view. Throws if the scope is invalid. */
   createView(options: LiveOptions): ViewParts;
-  /** An empty index, which finds the views of a key. */
+  /** Creates an empty index for looking up the views whose scope contains a given key. */
   createScopeIndex<T>(): ScopeIndex<T>;
 
   /** Returns a value as the key's schema parses it. Throws if the schema rejects it. */
@@ -96,11 +105,11 @@ export interface CommonSeam {
   /** The listener is called when views must parse their entries again. */
   onSchemas(listener: () => void): void;
 
-  /** Puts uncommitted writes on top of a source. */
+  /** Returns a source that reads from the uncommitted `writes` first, and from `below` for all other keys. */
   layer(below: Source, writes?: Map<string, Write>): WriteOverlay;
-  /** A `tx` with the app's codec and schemas, as `runTransaction` has it. */
+  /** Creates a `tx` object like the one that `runTransaction` provides, using the app's codec and schemas. */
   openScope(source: Source, options?: { readonly callsFinish: boolean }): OpenScope<unknown>;
-  /** Throws for a value that JSON would change. */
+  /** Serializes a value. Throws if the value would not survive a round trip through JSON. */
   toJson(value: unknown): string;
   /** Returns why a string cannot be stored, or null if it can. `maxBytes` defaults to the size limit for values. */
   checkText(text: unknown, maxBytes?: number): string | null;
@@ -110,16 +119,16 @@ export interface ViewParts extends ViewStore<unknown, PredictedSnapshot<unknown>
   readonly scope: KeyScope;
   readonly items: PredictedItems;
   readonly entries: ViewEntries<unknown>;
-  /** For the 0.4.0 add-on, which passes all items on each call. */
+  /** Replaces the view's entries by decoding all `items`. Kept for compatibility with the 0.4.0 add-on. */
   decode(items: readonly ItemView[]): Pick<Snapshot<unknown>, 'entries' | 'error'>;
 }
 
-/** A member can also write, and so can execute actions. */
+/** The seam of a member. Unlike a guest, a member can write, so it can also execute actions. */
 export interface MemberSeam extends CommonSeam {
   readonly kind: 'member';
   readonly pendingWrites: Pick<PendingWrites, 'listen' | 'predict' | 'keysIn' | 'nextOrder'>;
   createId(): string;
-  /** False: this tab does not know the cluster's time yet, or its device has just woken and may be behind. */
+  /** Returns false if the cluster time is not known yet, or may be behind because the device has just woken up. */
   isSureOfTime(): boolean;
   /** The listener is called after a change of the status or the connections. Returns a function that removes it. */
   onStatus(listener: () => void): () => void;
@@ -132,32 +141,41 @@ export interface MemberSeam extends CommonSeam {
   /** The name of the page's member. Null if the page is unreachable or is not a member. */
   nameOf(page: string): string | null;
   /**
-   * How long a page may be silent before it counts as blocked. A crashed node is reported as unreachable by then. Do
-   * not rename this method, because the add-ons of earlier releases call it.
+   * Returns how long to wait for a silent page before treating its main thread as blocked. If the page had crashed
+   * instead, it would become unreachable within this time. Do not rename this method, because the add-ons of earlier
+   * releases call it.
    */
   patienceMs(): number;
 
   /** Creates a `ReadSet`, which collects a transaction's reads as commit conditions. */
   readSet(copy: Source, inFlight: Map<string, Write>): ReadSet;
-  /** `first`: the commit does not wait for the claims of transactions. */
+  /** Commits a transaction. If `place` is `first`, it does not wait for other transactions' claims on its keys. */
   commit(instructions: readonly Instruction[], place: 'first' | 'last'): Promise<TransactionResult>;
   /** Takes a claim, which gives a transaction priority after a conflict. */
   takeClaim(): Claim;
-  /** Notifies a waiting page of this tab's commit promptly. The leader would otherwise wait until the next tick. */
+  /** Asks this tab's node to notify `page` of the latest commit now, instead of at the leader's next tick. */
   pushCommitTo(page: string): void;
-  /** The worker commits the transaction unless the page calls this again within two seconds. Null cancels it. */
+  /**
+   * Gives the worker a transaction to commit if this page becomes blocked, that is, if it does not call this method
+   * again within two seconds. Pass null to cancel the transaction.
+   */
   commitIfBlocked(instructions: readonly Instruction[] | null): void;
 
-  /** A hint: the cluster time up to which a page of this browser has started running timers, or 0 if unknown. */
+  /**
+   * Returns the cluster time up to which this browser may have started due timers, or 0 if unknown. It is only a hint.
+   */
   timersBegunUpTo(): number;
-  /** Stores that hint for `timersBegunUpTo`. It persists even if the page blocks immediately afterwards. */
+  /** Stores the time that `timersBegunUpTo` returns. The value persists even if the page blocks right afterwards. */
   noteTimersBegun(upTo: number): void;
 
-  /** Reads the `grant` of a guest's request from a source. A transaction that has read it fails after a revocation. */
+  /**
+   * Looks up a guest's `grant` in `source`. If `source` records its reads as commit conditions, a revocation of the
+   * grant makes that commit fail.
+   */
   readGrant(grant: unknown, source: Source): Promise<InvitationAt>;
   /** Routes this member's guest requests to the page that `executor` returns, instead of broadcasting them. */
   routeGuestCalls(executor: () => string | null): void;
-  /** Makes the other members replace an executor that is gone, as they do while guests wait. */
+  /** Asks the other members to check the executor, and to replace it if it does not respond. */
   askForExecutor(): void;
 
   /** Reports the health of actions to the status and to this member's guests. */
@@ -166,10 +184,16 @@ export interface MemberSeam extends CommonSeam {
   onDiagnose(diagnose: () => ActionsDiagnosis): void;
 }
 
-/** `outdated`: a higher version of the actions has executed. `no-executor`: in addition, no open member has that version. */
+/**
+ * Whether this tab's actions are up to date.
+ *
+ * - `current`: no executor has had a higher app version than this tab.
+ * - `outdated`: an executor has had a higher version.
+ * - `no-executor`: this tab is outdated, and no open member has the higher version, so no action can run.
+ */
 export type ActionsHealth = 'current' | 'outdated' | 'no-executor';
 
-/** The invitation with which a guest came, as an action sees it. */
+/** The invitation that a guest used to join, as exposed to actions in `tx.invitation`. */
 export interface CallerInvitation {
   readonly id: string;
   readonly label: string | null;
@@ -184,15 +208,16 @@ export interface GuestSeam extends CommonSeam {
   readonly opening: string;
   /** The guest's view cache, or null if caching is off. */
   readonly cache: ViewCache | null;
-  /** Null: no member has told the guest its rights yet. */
+  /** Returns the guest's invitation, or null until a member first admits the guest. */
   invitation(): CallerInvitation | null;
   /** Returns a `forbidden` error, or null if the request is allowed or the guest's permissions are not yet known. */
   refusal(want: KeyScope | { readonly action: string }): ClusterError | null;
   /** Whether the serving member reports that all open members are too outdated to execute actions. */
   lacksExecutor(): boolean;
   /**
-   * The listener is called whenever another member starts serving this guest. `isOtherOrigin`: the old and new members'
-   * clusters are separated by a restore from backup, so they share neither receipts nor revisions.
+   * Registers a listener that is called whenever a member starts serving this guest. `isOtherOrigin` is true if the
+   * guest has moved to or from a cluster that was restored from a backup. Receipts and revisions from the previous
+   * cluster are meaningless in that case.
    */
   onWelcome(listener: (isOtherOrigin: boolean) => void): void;
 }

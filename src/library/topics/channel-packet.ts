@@ -12,7 +12,10 @@ export interface ChannelPacket {
   readonly tab: string;
   /** How many values that tab has sent on all channels, including this one. */
   readonly count: number;
-  /** The sender knew of the revocations up to this revision. Absent: it knew of none, or runs 0.7.0 or older. */
+  /**
+   * The revision up to which the sender knew of all revocations. A member forwards the value to its guests only after
+   * reaching this revision. Absent if the sender knew of no revocations, or runs 0.7.0 or older.
+   */
   readonly grantsRevision?: number | undefined;
 }
 

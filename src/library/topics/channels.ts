@@ -17,7 +17,10 @@ import {
 import type { PeerTopics } from '../../tab/supervisor/topics.ts';
 
 export const MAX_VALUE_BYTES = 4096;
-/** A tab's rate limit in messages per second, and its burst size. A message costs one per `UNIT_CHARS`. */
+/**
+ * A tab's rate limit in units per second, and also its burst size. A message costs one unit for every `UNIT_CHARS`
+ * characters, rounded up.
+ */
 export const RATE = 100;
 const UNIT_CHARS = 256;
 
@@ -33,7 +36,7 @@ export class Channels {
   readonly #listeners = new Map<string, Set<Listener>>();
   readonly #budget: Budget;
   #count = 0;
-  /** Gets each value that this tab sends or receives. */
+  /** Called for each packet that this tab sends or receives. */
   onPacket: (packet: ChannelPacket) => void = () => undefined;
   /** Returns the revision up to which this tab knows of all revocations. */
   grantsRevision: () => number = () => 0;

@@ -3,7 +3,9 @@ import type { PeerTopics } from '../../tab/supervisor/topics.ts';
 
 export const CLOCK_TOPIC = 'clock';
 
-/** If the date and the monotonic clock move apart by more than this, the device has slept, or its date was set. */
+/**
+ * If the wall clock and the monotonic clock diverge by more than this, the device has slept or its date was changed.
+ */
 const JUMP_MS = 250;
 /** The intervals between time requests, while the tab is unsure of the time and once it is sure. */
 const UNSURE_MS = 1000;
@@ -15,25 +17,34 @@ const SURE_MS = 20_000;
 const GUESS_MS = 20_000;
 /** The interval between broadcast requests while the time is a guess and there is no leader to ask. */
 const GUESS_ASK_MS = GUESS_MS / 4;
-/** A backward step of the date that is not undone within this time is assumed to have been a correction. */
+/**
+ * How long to remember that the wall clock was set back. If the change is not undone within this time, the new date is
+ * assumed to be correct.
+ */
 const SET_BACK_MS = 24 * 3_600_000;
 /**
- * A user may correct a date in several steps. A forward step counts as undoing a backward step if it is at least this
- * fraction of its size.
+ * A forward jump of the wall clock is treated as undoing an earlier backward jump if it covers at least this fraction
+ * of that jump. The fraction is below 1 because a user may correct the date in several steps.
  */
 const UNDOING_SHARE = 0.5;
-/** Smaller backward steps are not stored, because the time since `seenDate` could be mistaken for their correction. */
+/**
+ * The smallest backward jump of the wall clock that is stored for later pages. With a smaller one, a later page could
+ * mistake the time that has passed normally since `seenDate` for a forward jump that undoes it.
+ */
 const MIN_STORED_MS = 3 * SURE_MS;
 
 /** Records that the device's wall clock was set back. */
 export interface StepBack {
   readonly byMs: number;
-  /** The date just after the step, and the last one that a page has seen since. */
+  /** `toDate` is the wall-clock time just after the step. `seenDate` is the latest wall-clock time recorded since. */
   readonly toDate: number;
   readonly seenDate: number;
 }
 
-/** The requester's monotonic time and date. A response adds the responder's time and, after 0.5.0, `isGuess`. */
+/**
+ * A time request or response. A request contains the requester's monotonic time (`askedAt`) and wall-clock time
+ * (`askedOn`). The response echoes both, and adds the responder's shared time. Releases after 0.5.0 also add `isGuess`.
+ */
 type Message = readonly [askedAt: number, askedOn: number, time?: number, isGuess?: boolean];
 
 export interface TimeQuestion {
@@ -51,14 +62,16 @@ interface SharedClockDeps {
   /** The page to synchronize with. Null if that is this page, or if it is unknown. */
   reference(): string | null;
   hasQuorum(): boolean;
-  /** Stores how far the shared time is ahead of the device's date, and a step back that may yet be undone. */
+  /** Stores the shared time's offset from the wall clock, and any backward clock change that may still be undone. */
   store(aheadMs: number, stepBack: StepBack | null): void;
 }
 
 /**
- * The cluster's shared time (docs/decisions/leases.md). It starts at the creator's date, and each tab then synchronizes
- * with the leader's page by Cristian's algorithm. A clock that has kept running takes precedence over a guess, even the
- * leader's.
+ * The cluster's shared time (docs/decisions/leases.md). It starts at the wall-clock time of the room's creator, and
+ * each tab then synchronizes with the leader's page by Cristian's algorithm.
+ *
+ * A tab that has just started or woken can only guess the time from its wall clock. A tab that has tracked the time
+ * continuously ignores such guesses, even from the leader.
  */
 export class SharedClock {
   /** The shared time minus the monotonic time. Null: it is not known yet. */
@@ -66,7 +79,8 @@ export class SharedClock {
   /** The device's date minus the monotonic time. */
   #dateMs: number;
   /**
-   * An unresolved forward jump of the wall clock. It counts as sleep unless another tab supplies the time by `until`.
+   * A forward jump of the wall clock that has not been applied yet. Unless another tab supplies the time by `until`,
+   * the device is assumed to have slept, and the shared time advances by `byMs`.
    */
   #jump: { readonly byMs: number; readonly until: number } | null = null;
   #stepBack: StepBack | null = null;
@@ -88,7 +102,7 @@ export class SharedClock {
     return this.#offsetMs !== null;
   }
 
-  /** Whether this tab may tell others the time. After a sleep, it has to learn it again. */
+  /** True if the time is known and no clock jump is unresolved. Only then does this tab answer time requests. */
   get isSure(): boolean {
     return this.estimate() !== 0 && this.#jump === null;
   }
@@ -124,7 +138,10 @@ export class SharedClock {
     this.#guessUntil = 0;
   }
 
-  /** Returns the shared time, which never runs backwards. If it is ahead of the estimate, it advances at half speed. */
+  /**
+   * Returns the shared time, which never runs backwards. After a correction has moved `estimate()` back, the returned
+   * time advances at half speed until the estimate catches up.
+   */
   now(): number {
     const at = this.#monotonic();
     if (!this.isSet) return 0;
@@ -133,7 +150,7 @@ export class SharedClock {
     return Math.floor(this.#shown);
   }
 
-  /** The best guess of the shared time. A correction may set it back. 0: it is not known yet. */
+  /** Returns an estimate of the shared time, or 0 if it is unknown. Unlike `now()`, the result can move backwards. */
   estimate(): number {
     if (this.#offsetMs === null) return 0;
     const at = this.#monotonic();
@@ -144,7 +161,10 @@ export class SharedClock {
     return at + this.#offsetMs;
   }
 
-  /** Like `estimate`, but a jump of the date counts as sleep at once. No deadline is then missed after a wake-up. */
+  /**
+   * Returns `estimate()` plus any unresolved forward jump of the wall clock. Use it for expiry checks, so that a
+   * deadline that passed while the device slept is noticed immediately.
+   */
   latest(): number {
     return this.estimate() + (this.#jump?.byMs ?? 0);
   }
@@ -190,7 +210,8 @@ export class SharedClock {
     if (totalMs < 0)
       this.#stepBack = { byMs: (this.#stepBack?.byMs ?? 0) - totalMs, toDate: date, seenDate: date };
     const sleptMs = totalMs - this.#undoStepBack(totalMs);
-    // A date frozen by a test keeps falling behind, which must not extend the wait.
+    // Keep the existing deadline after a backward jump. If a test freezes the date, the wall clock appears to jump back
+    // repeatedly, which would otherwise extend the wait forever.
     const until = byMs < 0 && this.#jump !== null ? this.#jump.until : this.deps.clock.now() + waitMs;
     if (sleptMs <= 0) this.#setOffset(offsetMs);
     else this.#jump = { byMs: sleptMs, until };
@@ -224,7 +245,8 @@ export class SharedClock {
     }
     const at = this.#monotonic();
     const tookMs = at - askedAt;
-    // Ignore the response if the two clocks disagree on the elapsed time, because the device may have slept meanwhile.
+    // If the wall clock and the monotonic clock disagree on the elapsed time, the device may have slept since the
+    // request, so the response is ignored.
     const isCurrent = Math.abs(clock.deviceNow() - askedOn - tookMs) <= JUMP_MS;
     const isReference = page === this.deps.reference();
     const needsTime = !isSure || this.isGuess;

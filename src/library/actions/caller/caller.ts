@@ -43,26 +43,26 @@ const EXECUTOR_LOST = 'The tab that executed the action has stopped responding.'
 /** Updates the views. Resolves once they show the change. */
 type ShowChange = (change: 'call-added' | 'calls-ended') => Promise<void>;
 
-/** This tab's calls. They are resent until their receipt is in the tab's replica. */
+/** Sends this tab's action calls to the executor, and resends them until the tab's receipt shows that they have run. */
 export class ActionCaller {
-  /** Keyed by call number, in order and without gaps. Calls settle in the same order. */
+  /** The pending calls, keyed by their consecutive call numbers. They are stored and settled in that order. */
   readonly pending = new Map<number, PendingCall>();
   readonly recentRevision: RecentRevision;
   readonly #opening: string;
   #lastNumber = 0;
   /** The executor's page id. Null if no executor is known yet, in which case nothing has been sent. */
   #executorPage: string | null = null;
-  /** The executor that was last told of this guest's newer version. */
+  /** The page id of the executor that `announceNewerVersion` last notified. */
   #announcedTo: string | null = null;
   /** The last call number sent to the executor. 0: the next request starts from the oldest pending call. */
   #sentUpTo = 0;
   #isSendPlanned = false;
   /**
-   * Counts calls of `ask`. It is reset when calls are resent, a call ends, or the executor confirms that it has
-   * received the oldest call.
+   * The number of polls (calls of `ask`) without a sign that the executor has the pending calls. It is reset when calls
+   * are resent, a call finishes, or the executor acknowledges the oldest call.
    */
   #unconfirmedAsks = 1;
-  /** Default timeouts count from the last executed call, or from the last progress of the tab's transfers. */
+  /** Restarts the default timeouts whenever a call is executed or one of the tab's data transfers makes progress. */
   readonly #progress: TransferProgress;
 
   constructor(
@@ -110,7 +110,7 @@ export class ActionCaller {
     });
   }
 
-  /** Call this when the mirror has changed. */
+  /** Settles finished calls, and sends pending ones if the executor has changed. Call this after each mirror change. */
   review(): void {
     const { context } = this;
     if (this.#executorPage === null) this.#dropRefused();
@@ -147,9 +147,10 @@ export class ActionCaller {
   }
 
   /**
-   * A guest that is newer than the room rejects its calls locally, so the executor would never see its version. This
-   * sends the version in a request, which makes a keeper check for a deploy. Call it each tick: it sends once for each
-   * executor, and again after a rejected call.
+   * Sends this guest's app version to the executor if it is newer than the room's, which makes a keeper check for a
+   * deploy. The executor would not otherwise learn of that version, because such a guest rejects its calls locally.
+   *
+   * Call this each tick. It sends one request per executor, and another after a call was rejected.
    */
   announceNewerVersion(): void {
     if (this.#announcedTo === this.#executorPage || standingOf(this.context) !== 'newer') return;
@@ -185,7 +186,7 @@ export class ActionCaller {
     this.fail(error?.code ?? 'closed', error?.message ?? 'This cluster was closed.');
   }
 
-  /** Rejects the calls up to a number. */
+  /** Rejects the pending calls whose number is at most `upTo`. */
   fail(code: ErrorCode, message: string, upTo = Infinity): void {
     this.#settle(upTo, 0, (call) => {
       // A call that was sent may still take effect. The exception is an outdated tab's call, which no executor runs.
@@ -249,7 +250,7 @@ export class ActionCaller {
     this.fail(hasQuorum ? 'timed-out' : 'no-leader', text, call.number);
   }
 
-  /** Ends the calls that the receipt shows. Returns whether there were any. */
+  /** Settles the calls that this tab's receipt records as executed. Returns true if there were any. */
   #endExecuted(): boolean {
     const item = this.context.mirror.items.get(RECEIPTS_PREFIX + this.#opening);
     const receipt = receiptIn(item);
@@ -271,7 +272,8 @@ export class ActionCaller {
   }
 
   #switchTo(executor: ExecutorRecord | null): void {
-    // If the former executor was blocked, any call that it had may be the cause.
+    // If the previous executor was blocked by an unidentified call, any call sent to it may be the cause. Fail all such
+    // calls, so that they cannot block the new executor too.
     const maxExecutors = executor?.wasBlocked === true ? 1 : MAX_EXECUTORS;
     const lastSuspect = this.#lastNumberWhere(({ executors }) => executors >= maxExecutors);
     this.fail('timed-out', EXECUTOR_LOST, lastSuspect);
@@ -285,7 +287,7 @@ export class ActionCaller {
     return sent.reduce((sum, { invocation }) => sum + invocation.args.length, 0);
   }
 
-  /** 0: no pending call matches. */
+  /** Returns the number of the last pending call that matches, or 0 if none does. */
   #lastNumberWhere(matches: (call: PendingCall) => boolean): number {
     return [...this.pending.values()].findLast(matches)?.number ?? 0;
   }
@@ -347,8 +349,9 @@ export class ActionCaller {
   }
 
   /**
-   * Removes the calls up to a number. Their promises settle once all views reflect both the removal and the `revision`
-   * of their writes (0: no writes). Returns whether there were any.
+   * Removes the pending calls whose number is at most `upTo`, and returns true if there were any. `settle` is called
+   * for each of them once the views have dropped their predictions and reached `revision`, the revision of their
+   * writes. Pass 0 if there are no writes to wait for.
    */
   #settle(upTo: number, revision: number, settle: (call: PendingCall) => void): boolean {
     const ended: PendingCall[] = [];
@@ -361,7 +364,8 @@ export class ActionCaller {
     const [oldest] = ended;
     if (oldest === undefined) return false;
     const { seam, mirror } = this.context;
-    // The mirror update that delivered the receipt also covers the calls' writes, so pass on its changed keys.
+    // Wait only for the views of the keys in `changedInRoom`. That list includes every key that the calls wrote,
+    // because their writes were committed together with the receipt.
     const written =
       revision > 0 ? seam.untilShown(revision, dueAt(oldest.deadline), mirror.changedInRoom) : null;
     const shown = Promise.all([this.showChange('calls-ended'), written]);

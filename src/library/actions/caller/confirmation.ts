@@ -2,15 +2,22 @@ import { VERSION_KEY, type ClusterError, type Mirror } from '../../addon.ts';
 import type { ActionContext } from '../common/context.ts';
 
 /**
- * Tells whether a majority has confirmed the mirror since a view opened. Round 0 is the mirror's own confirmation. Each
- * later round is a probe: a short watch of one key, whose confirmed revision the mirror has to reach. One probe runs at a time.
+ * Determines when a view stops being stale: a quorum must have confirmed, after the view opened, that the mirror is up
+ * to date.
+ *
+ * Confirmations are numbered in rounds. Round 0 is the initial confirmation of the mirror's own watch. Each later round
+ * opens a probe, which is a temporary watch of one key. The round finishes when a quorum has confirmed the probe and
+ * the mirror has reached the probe's revision. Only one probe runs at a time.
  */
 export class MirrorConfirmation {
   #probe: Mirror | null = null;
   #finishedRound = 0;
   /** The round that the newest view needs. */
   #neededRound = 0;
-  /** True until the microtask after a round starts. Until then, the page cannot have learned of a later write. */
+  /**
+   * True from the start of a round until the next microtask. Views that open in this interval can share the round,
+   * because the page cannot have learned of a newer write yet.
+   */
   #hasJustBegun = false;
 
   constructor(
@@ -24,7 +31,10 @@ export class MirrorConfirmation {
     return round <= this.#finishedRound && this.context.mirror.standing === 'confirmed';
   }
 
-  /** Returns the round that confirms a view which opens now. A round in flight may have missed the last writes. */
+  /**
+   * Requests confirmation for a newly opened view, and returns the number of the round that it must wait for. This is
+   * normally a new round, because one that is already in flight may miss the latest writes.
+   */
   request(): number {
     const nextRound = this.#finishedRound + (this.#probe === null ? 1 : 2);
     if (!this.#hasJustBegun) this.#neededRound = Math.max(this.#neededRound, nextRound);
@@ -32,14 +42,17 @@ export class MirrorConfirmation {
     return this.#neededRound;
   }
 
-  /** Call this after each message of the mirror. */
+  /** Ends the probe if it is confirmed and the mirror has caught up with it. Call this after each mirror message. */
   review(): void {
     const probe = this.#probe;
     if (probe?.standing === 'confirmed' && this.context.mirror.revision >= probe.revision)
       void probe.watch.return();
   }
 
-  /** Call this each second. A node that has restarted may have responded with an older revision. */
+  /**
+   * Starts a probe if one is needed, and requests a mirror update if the mirror is behind the probe. Call this each
+   * second, because a restarted node may have answered the previous request with an older revision.
+   */
   retry(): void {
     const { mirror } = this.context;
     this.#probeIfNeeded();

@@ -1,21 +1,21 @@
 import type { Deadline, Invocation, Write } from '../../addon.ts';
 
-/** A call of this tab, from `run` until its receipt is in the tab's copy or it has failed. */
+/** An action call made by this tab. It is pending until the tab's receipt shows that it has run, or until it fails. */
 export interface PendingCall {
   /** The call's sequence number. It is fixed once the call has been sent. */
   number: number;
-  /** Its position among this tab's writes and actions. 0 in a guest, which has only actions. */
+  /** The call's position among this tab's writes and action calls. Always 0 in a guest, which cannot write directly. */
   readonly order: number;
   readonly invocation: Invocation;
-  /** The cluster's time when the app has made the call. */
+  /** The cluster time at which the app made the call. */
   readonly calledAt: number;
-  /** When its timeout ends, by the monotonic clock. */
+  /** The monotonic time at which the call times out. */
   readonly deadline: Deadline;
-  /** A recent revision, fixed when the call is first sent. Null while no executor can have received the call. */
+  /** The latest revision that this tab knew when it first sent the call, or null if the call has not been sent. */
   since: number | null;
   /** How many executors the call has been sent to. */
   executors: number;
-  /** Null: the call has not been predicted yet. */
+  /** The call's latest prediction, or null if none has been made yet. */
   prediction: Prediction | null;
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: unknown) => void;
@@ -25,6 +25,9 @@ export interface PendingCall {
 /** The writes that a call will probably make. */
 export interface Prediction {
   readonly writes: readonly Write[];
-  /** The generation of the views' data on which it was made. `final`: the call is not predicted again. */
+  /**
+   * The generation (the change counter of `ActionViews`) at which the prediction was made. The prediction is recomputed
+   * when that counter increases, unless this is `final`.
+   */
   readonly basis: number | 'final';
 }

@@ -13,10 +13,16 @@ import type { ActionContext } from '../common/context.ts';
 import { invoke, type InvokeResult } from '../common/invoke.ts';
 import type { PendingCall } from './pending-call.ts';
 
-/** A member watches at most 128 scopes for a guest's actions, and the guest's views need some of them. */
+/**
+ * The maximum number of scopes that a guest watches for its predictions. A member allows 128 additional scopes per
+ * guest, and the guest's action views count towards that limit too.
+ */
 const MAX_GUEST_READ_SCOPES = 60;
 
-/** Mirror reads resolve in microtasks, so a prediction must finish before a zero-delay timer fires. */
+/**
+ * The time limit for a prediction. A zero-delay timer is long enough, because reads from the mirror resolve in
+ * microtasks, which run before any timer.
+ */
 const PREDICTION_MS = 0;
 
 /** The predicted writes of actions by key, each with the `order` of its call. */
@@ -24,7 +30,7 @@ export type PredictedWrites = Map<string, Write & { readonly order: number }>;
 
 /** Runs this tab's pending calls on its mirror, to predict their writes. Predicted writes are never stored. */
 export class Predictor {
-  /** The scopes that predictions have read outside the views, by `scopeId`. The mirror should have them. */
+  /** The keys and prefixes that the mirror must also watch because predictions read them, keyed by `scopeId`. */
   readonly readScopes = new Map<string, KeyScope>();
   /** Lets predicted actions read this tab's earlier puts and updates. Null if no action view shows those writes. */
   pendingWrites: MemberSeam['pendingWrites'] | null = null;
@@ -34,7 +40,7 @@ export class Predictor {
     private readonly onReadScopes: () => void,
   ) {}
 
-  /** Renews the call's prediction. `earlier` has the predicted writes of the calls before it. */
+  /** Recomputes `call.prediction`. `earlier` contains the predicted writes of the preceding calls. */
   async predict(call: PendingCall, earlier: PredictedWrites, basis: number): Promise<void> {
     const { seam } = this.context;
     const facts = this.#factsOf(call);
@@ -44,18 +50,18 @@ export class Predictor {
     const result = await invoke(this.context, call.invocation, facts, { source, limitMs: PREDICTION_MS });
 
     if (seam.kind === 'guest' && missing.some((scope) => seam.refusal(scope) !== null)) {
-      // The action reads what the guest may not, so its writes cannot be known.
+      // Predict no writes, because the action depends on keys that this guest is not allowed to read.
       call.prediction = { writes: [], basis };
       return;
     }
     const fitsMirror = missing.length === 0 || this.#addReadScopes(missing);
-    // Stop predicting an action that awaits anything other than its reads, because it would delay the views, or one
-    // that reads too much, because it would keep adding scopes.
+    // Do not predict this call again if it awaited something other than its reads, which would delay the views on every
+    // run. Also stop if it exceeded the scope limit, because every run would try to add the scopes again.
     const isFinal = result.kind === 'late' || !fitsMirror;
     call.prediction = { writes: writesOf(result, call, missing), basis: isFinal ? 'final' : basis };
   }
 
-  /** Reads the mirror, with the predictions of everything that was called before `call` on top. */
+  /** Returns a source that reads the mirror, overlaid with the predictions of the actions and writes before `call`. */
   #sourceFor(call: PendingCall, earlier: PredictedWrites, missing: KeyScope[]): Source {
     const { seam, mirror } = this.context;
     const { pendingWrites } = this;
@@ -82,7 +88,7 @@ export class Predictor {
     };
   }
 
-  /** Returns false if the scopes would exceed the mirror's limit. */
+  /** Adds scopes for the mirror to watch. If that would exceed the limit, clears `readScopes` and returns false. */
   #addReadScopes(scopes: readonly KeyScope[]): boolean {
     const { kind, limits } = this.context.seam;
     const maxScopes = Math.min(limits.predictedScopes, kind === 'guest' ? MAX_GUEST_READ_SCOPES : Infinity);
@@ -93,7 +99,9 @@ export class Predictor {
     return fit;
   }
 
-  /** Null: this tab is a guest that does not know its invitation yet. */
+  /**
+   * Returns the `tx` metadata for a prediction, or null if this tab is a guest that does not know its invitation yet.
+   */
   #factsOf(call: PendingCall): RunFacts | null {
     const { seam, cluster } = this.context;
     const invitation = seam.kind === 'guest' ? seam.invitation() : null;
@@ -105,7 +113,7 @@ export class Predictor {
 
 function writesOf(result: InvokeResult, call: PendingCall, missing: readonly KeyScope[]): readonly Write[] {
   if (result.kind === 'late') return [];
-  // The call keeps its last prediction until the mirror has the keys.
+  // The action read keys that the mirror has not loaded, so ignore this run and keep the previous prediction.
   if (missing.length > 0) return call.prediction?.writes ?? [];
   return result.kind === 'returned' ? result.writes : [];
 }

@@ -1,27 +1,32 @@
 import { EXECUTOR_KEY } from '../../addon.ts';
 import type { ActionContext } from '../common/context.ts';
 
-/** Fractions of the age at which receipts are deleted: 10 and 30 minutes by default. */
+/**
+ * A confirmed revision is renewed at `RENEWAL_AGE`, and becomes unusable after `MAX_AGE`. Both are fractions of
+ * `receiptAgeMs`, the age at which receipts are deleted. By default, they equal 10 and 30 minutes.
+ */
 const RENEWAL_AGE = 1 / 12;
 const MAX_AGE = 1 / 4;
 /**
- * A tab that renews on time has a quorum and has not slept, so its replica is recent. It can use a local read, which
- * does not wake an idle room. By default, a renewal may be one minute late.
+ * Up to this age (by default, one minute after it is due), a renewal uses a local read, which does not wake an idle
+ * room. A tab that renews on time has a quorum and has not slept, so its replica is recent enough.
  */
 const ON_TIME_AGE = 1.1 * RENEWAL_AGE;
-/** No caller awaits this read directly, so its timeout is generous enough for slow links. */
+/** The timeout of the read that confirms a revision. No app call awaits it directly, so it can allow for slow links. */
 const READ_MS = 120_000;
 
 /**
- * A revision that the leader has recently confirmed. A tab that starts or wakes may have a replica that is hours old.
- * The executor could not deduplicate a call sent with such an old revision, because receipts have been deleted since
- * (docs/decisions/actions.md).
+ * Tracks a revision that the leader has recently confirmed, which is sent with each new call.
+ *
+ * If a caller has no receipt, and its call carries a revision older than a deleted receipt, the executor skips the call
+ * as a possible duplicate (docs/decisions/actions.md). The replica's own revision is therefore not enough: in a tab
+ * that has just started or woken, it may be hours old.
  */
 export class RecentRevision {
-  /** `askedOn` is the device's date. Null: the leader has not responded yet. */
+  /** The last confirmed revision and the wall-clock time at which it was requested, or null if there is none. */
   #confirmed: { readonly revision: number; readonly askedOn: number } | null = null;
   #isAsking = false;
-  /** The device's date at `expectFromMirror`. Null: no such message is expected. */
+  /** The wall-clock time at which `expectFromMirror` was called, or null if no mirror message is awaited. */
   #expectedOn: number | null = null;
 
   constructor(
@@ -35,7 +40,7 @@ export class RecentRevision {
     return Math.max(this.#confirmed.revision, this.context.mirror.revision);
   }
 
-  /** Asks the leader if that is due. Call it each second, so that a call seldom has to wait. */
+  /** Renews the revision if it is getting old. Call this each second, so that calls seldom have to wait for one. */
   renew(): void {
     if (this.#isAsking || this.#expectedOn !== null) return;
     if (this.#age < RENEWAL_AGE || !this.context.cluster.status.hasQuorum) return;
@@ -69,8 +74,8 @@ export class RecentRevision {
     const askedOn = seam.clock.deviceNow();
     const consistency = this.#age <= ON_TIME_AGE ? 'local' : 'linearizable';
     this.#isAsking = true;
-    // A guest mirrors only its own receipt, so other callers do not advance its revision. Advance it explicitly, before
-    // their receipts are deleted.
+    // Ask for the mirror's current revision, so that it stays ahead of the receipts that will be deleted. A guest does
+    // not watch other callers' receipts, so their calls do not advance its mirror.
     mirror.watch.ask();
     // After a failure, the next call of `renew` retries.
     const items = await seam.read([EXECUTOR_KEY], { consistency, timeoutMs: READ_MS }).catch(() => null);

@@ -12,7 +12,7 @@ const MAX_GUEST_VIEWS = 64;
 const CLOSING_MS = 50;
 
 interface OpenView extends ViewParts {
-  /** Null: the view predicts only actions. */
+  /** This tab's uncommitted puts and updates, or null if the view shows only the predictions of actions. */
   readonly pendingWrites: MemberSeam['pendingWrites'] | null;
   stopListening: (() => void) | undefined;
   /** The view is `stale` until this round of `MirrorConfirmation` has finished. */
@@ -27,24 +27,24 @@ export class ActionViews {
   readonly confirmation: MirrorConfirmation;
   readonly #open = new Set<OpenView>();
   readonly #index: ScopeIndex<OpenView>;
-  /** The views that have a touched key, or are not confirmed yet. A refresh visits no others. */
+  /** The views that the next refresh must update: those whose keys may have changed, and those not yet confirmed. */
   readonly #unsettled = new Set<OpenView>();
   readonly #predictor: Predictor;
   /** The predicted writes that the views show. */
   #predicted: PredictedWrites = new Map();
-  /** The `order` of the newest call that has been predicted. 0: none is pending. */
+  /** The `order` of the newest call that has been predicted, or 0 if no call is pending. */
   #newestOrder = 0;
-  /** How many open views also show puts and updates. */
+  /** The number of open views that predict this tab's puts and updates as well as its actions. */
   #mixedViews = 0;
   #stopFollowingWrites: (() => void) | undefined;
-  /** A view has opened or closed since the mirror was told its scopes. */
+  /** True if a view has opened or closed since the last `updateScopes`. */
   #areScopesOutdated = false;
-  /** Grows when the mirror changes or a call ends. A prediction from an earlier generation is made again. */
+  /** A counter that increases whenever the inputs of predictions change. Older predictions are then recomputed. */
   #generation = 0;
   #isDirty = false;
-  /** Null: the views are current. */
+  /** The refresh in progress, or null if the views are up to date. */
   #refreshing: Promise<void> | null = null;
-  /** Why the mirror has ended. Null: it runs, or the cluster was closed. */
+  /** The error that ended the mirror's watch. Null while the watch is running, and after a normal close. */
   #error: ClusterError | null = null;
 
   constructor(
@@ -87,7 +87,10 @@ export class ActionViews {
     return { getSnapshot: view.getSnapshot, subscribe: view.subscribe, close: () => this.#close(view) };
   }
 
-  /** Resolves once the views are current. A change of anything that actions read makes their predictions invalid. */
+  /**
+   * Updates the views, and resolves when they are current. If `change` affects the data that actions read, existing
+   * predictions are recomputed.
+   */
   refresh(
     change: 'call-added' | 'calls-ended' | 'mirror-changed' | 'input-changed' | 'write-changed' | 'confirmed',
   ): Promise<void> {
@@ -99,13 +102,16 @@ export class ActionViews {
     return this.#refreshing;
   }
 
-  /** The mirror has ended. Null: the cluster was closed. */
+  /** Called when the mirror's watch ends. Fails all views with `error`, unless it is null (a normal close). */
   end(error: ClusterError | null): void {
     this.#error = error;
     if (error !== null) for (const view of this.#open) view.fail(error);
   }
 
-  /** Called once a guest knows its permissions. Avoids needless updates, whose responses would delay a receipt. */
+  /**
+   * Stops watching the scopes that a guest may not read, once its permissions are known. If all scopes are allowed, no
+   * update is sent, because the member's response to it would delay the delivery of a receipt.
+   */
   dropForbiddenScopes(seam: GuestSeam): void {
     const scopes = [...[...this.#open].map(({ scope }) => scope), ...this.#predictor.readScopes.values()];
     if (scopes.some((scope) => seam.refusal(scope) !== null)) this.updateScopes();
@@ -150,7 +156,10 @@ export class ActionViews {
     view.stopListening?.();
   }
 
-  /** Lets the view show this tab's puts and updates, and lets predicted actions read them. Returns a function that ends this. */
+  /**
+   * Makes this tab's pending puts and updates visible to the view and to predicted actions. Returns a function that
+   * unsubscribes the view.
+   */
   #followWrites(view: OpenView, pendingWrites: MemberSeam['pendingWrites']): () => void {
     this.#mixedViews += 1;
     if (this.#mixedViews === 1) {

@@ -1,4 +1,4 @@
-/** The `tx` that an action gets. */
+/** Builds the `tx` object that is passed to an action. */
 
 import { checkNames, RESERVED, type Invocation, type Source, type Write } from '../../addon.ts';
 import type { ActionContext } from './context.ts';
@@ -10,7 +10,7 @@ import { watchedReads, type NumberWatcher } from './watched-reads.ts';
 
 const MAX_TIMER_ID_BYTES = 1000;
 
-/** What an action can learn about its run. */
+/** The metadata that `tx` exposes about the current execution of an action. */
 export type RunFacts = Pick<
   ActionScope,
   'caller' | 'invitation' | 'now' | 'arrivedAt' | 'timer' | 'isPrediction'
@@ -22,9 +22,9 @@ export interface OpenActionScope {
   readonly writes: ReadonlyMap<string, Write>;
   /** The action and arguments of each timer that this run has set, by timer id. */
   readonly timers: ReadonlyMap<string, Invocation>;
-  /** Completes `writes` once the action has returned. Rejects if the action still writes. */
+  /** Finalizes `writes` after the action has returned. Rejects if the action is still writing (a missing `await`). */
   readonly finish: (result: unknown) => Promise<void>;
-  /** Later calls of `tx` throw. */
+  /** Closes the scope, after which the methods of `tx` throw. */
   readonly end: () => void;
 }
 

@@ -23,21 +23,24 @@ export interface ActionContext {
     readonly status: Pick<Cluster['status'], 'hasQuorum' | 'message'>;
   };
   readonly seam: Seam;
-  /** The reserved keys of actions, the keys of the views, and those that predictions read. All are at one revision. */
+  /**
+   * An in-page copy of the add-on's reserved keys, the keys of open views, and the keys that predictions read. All keys
+   * are at the same revision.
+   */
   readonly mirror: Mirror;
   /** The options from the latest call of `withActions`. */
   options: AnyActionsOptions;
 }
 
-/** The context in a member, which can also execute. */
+/** The context of a member, which unlike a guest can become the executor. */
 export interface MemberContext extends ActionContext {
   readonly cluster: Pick<Cluster, 'status' | 'self'>;
   readonly seam: MemberSeam;
-  /** The mirror keeps the timers here, and not among its items. */
+  /** The scheduled timers. The mirror stores them in this index instead of in `mirror.items`. */
   readonly timers: TimerIndex;
 }
 
-/** This tab's version of the app, compared with the highest one that has executed. */
+/** How this tab's app version compares with the highest version that any executor has had. */
 export type VersionStanding = 'outdated' | 'current' | 'newer';
 
 export function standingOf({ mirror, options }: ActionContext): VersionStanding {
@@ -57,7 +60,7 @@ export function describeOlderMembers({ seam }: ActionContext): string {
   return `The members run an older version of the app. ${seam.remedyForMembers()}`;
 }
 
-/** Null: no page has executed yet, or the mirror has not loaded. */
+/** Returns the current executor's record, or null if there has been no executor or the mirror has not loaded. */
 export function executorOf({ mirror }: ActionContext): ExecutorRecord | null {
   return executorIn(mirror.items.get(EXECUTOR_KEY));
 }
@@ -74,7 +77,7 @@ export function itemsUnder({ mirror }: MemberContext, prefix: string): ItemView[
   return mirror.range(rangeOfPrefix(prefix));
 }
 
-/** The cluster's time, as actions get it. 0: this tab does not know it yet. */
+/** Returns the cluster time in whole milliseconds, or 0 if this tab does not know it yet. */
 export function timeOf({ seam }: ActionContext): number {
   return Math.floor(seam.clusterTime());
 }

@@ -11,12 +11,12 @@ export function invalid(subject: string, problem: string): ClusterError {
   return failed('invalid', `${subject}: ${problem}`);
 }
 
-/** Throws `invalid` if there is a problem with the subject. */
+/** Throws an `invalid` error that names `subject`, unless `problem` is null. */
 export function check(subject: string, problem: string | null): void {
   if (problem !== null) throw invalid(subject, problem);
 }
 
-/** An error reaches its caller as its name, its message and its `code`. An action can throw any value. */
+/** Converts any value that an action throws into the name, message and `code` that its caller receives. */
 export function storedError(thrown: unknown): StoredError {
   const { name = 'Error', message = thrown, code } = Object(thrown) as Partial<Record<string, unknown>>;
   return { name: textOf(name), message: textOf(message), code: storedCode(code) };

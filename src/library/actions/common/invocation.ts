@@ -7,7 +7,7 @@ import { check, failed, invalid, storedError } from './errors.ts';
 
 export type ActionFunction = AnyActionsOptions['actions'][string];
 
-/** Checks a call or a timer, and copies its arguments. */
+/** Validates the action name and arguments of a call or timer, and serializes the arguments. */
 export function invocationOf(context: ActionContext, action: string, args: readonly unknown[]): Invocation {
   functionOf(context, action);
   const given = [...args];
@@ -50,7 +50,7 @@ export async function argumentsOf(
   return outputs;
 }
 
-/** Throws `invalid` if JSON would change the value, or if the text is too long to be stored. */
+/** Serializes a value. Throws `invalid` if it would not survive a JSON round trip, or is too large to store. */
 export function jsonOf({ seam }: ActionContext, subject: string, value: unknown): string {
   let json: string;
   try {

@@ -1,4 +1,4 @@
-/** One run of an action: in the executor, or as a prediction in its caller. */
+/** Runs an action once, either in the executor or as a prediction in the calling tab. */
 
 import type { Invocation, Source, StoredError, Write } from '../../addon.ts';
 import { openActionScope, type OpenActionScope, type RunFacts } from './action-scope.ts';
@@ -10,17 +10,20 @@ import type { NumberWatcher } from './watched-reads.ts';
 /** The maximum number of changes per action, including timers. */
 const MAX_CHANGES = 4096;
 
-/** Only an action that has returned has writes. `late`: it has not ended within its limit, and may still run. */
+/**
+ * The result of running an action. `late` means that it exceeded its time limit and may still be running. Writes are
+ * kept only if the action returned.
+ */
 export type InvokeResult =
   | { readonly kind: 'returned'; readonly value: unknown; readonly writes: readonly Write[] }
   | { readonly kind: 'threw' | 'late'; readonly error: StoredError };
 
 export interface RunSetup {
-  /** Where the action reads. */
+  /** The source from which the action reads keys. */
   readonly source: Source;
   readonly watcher?: NumberWatcher;
   readonly limitMs: number;
-  /** Returns true if the node caused the delay rather than the action. The time limit then restarts. */
+  /** Called when the time limit expires. Return true to restart the limit, if the node caused the delay. */
   readonly isExcused?: () => boolean;
   /** Returns true if a node read has failed. The outcome is then discarded, and the action runs again. */
   readonly isVoid?: () => boolean;
@@ -80,7 +83,8 @@ async function run(
     await finish(value);
     if (writes.size > MAX_CHANGES)
       throw invalid(`The action "${action}"`, `expected at most ${MAX_CHANGES} changes`);
-    // A timer with invalid arguments could never run. `schedule` cannot check them, since schemas may be async.
+    // Validate the arguments of new timers now, so that a timer that could never run is not stored. The synchronous
+    // `tx.schedule` cannot do this, because schemas may be asynchronous.
     for (const timer of [...timers.values()]) await argumentsOf(context, timer, rethrow);
     return { kind: 'returned', value, writes: [...writes.values()] };
   } catch (thrown) {

@@ -1,4 +1,4 @@
-/** What the reserved keys of actions contain (docs/decisions/actions.md). All values are JSON. */
+/** The formats of the reserved keys that actions use (docs/decisions/actions.md). All values are JSON. */
 
 import {
   BACKED_UP_PREFIX,
@@ -13,9 +13,9 @@ import {
   type Write,
 } from '../../addon.ts';
 
-/** A timer is under this prefix and its id. */
+/** The key of a timer is this prefix followed by the timer's id. */
 export const TIMERS_PREFIX = `${BACKED_UP_PREFIX}timers/`;
-/** The last failures of timers. */
+/** The key that lists the most recent timer failures. */
 export const FAILURES_KEY = `${TRANSIENT_PREFIX}failures`;
 /** Lists the timers that an executor has started to run in isolation and has not finished. */
 export const TRIALS_KEY = `${TRANSIENT_PREFIX}trials`;
@@ -28,17 +28,23 @@ export const BLOCKS_KEY = `${TRANSIENT_PREFIX}blocks`;
  */
 export interface ExecutorRecord {
   readonly page: string;
-  /** The highest revision of a receipt that was deleted. It never falls. */
+  /** The highest revision of any deleted receipt. It never decreases. */
   readonly collected: number;
-  /** The previous executor's page was blocked and had no watchdog, so any of its calls may be the cause. */
+  /**
+   * True if the previous executor's page was blocked and had no `CallWatchdog` to identify the responsible call. Any
+   * call sent to that executor may be the cause.
+   */
   readonly wasBlocked: boolean;
-  /** This executor records a blocking call in `BLOCKS_KEY`. Absent in 0.6.0 and older. */
+  /** True if this executor records a call that blocks its page in `BLOCKS_KEY`. Absent in 0.6.0 and older. */
   readonly hasWatchdog?: true;
   /** The cluster time of the takeover. Absent if the executor runs 0.5.0 or older. */
   readonly since?: number;
 }
 
-/** `running`: the action's code has the thread. `waiting`: it awaits something, so other code can block the page. */
+/**
+ * The state of a call in progress. While it is `running`, the action's code occupies the main thread. While it is
+ * `waiting`, the action awaits something, so a blocked page may be the fault of other code.
+ */
 export type CallPhase = 'running' | 'waiting';
 
 export interface BlockRecord {
@@ -47,7 +53,7 @@ export interface BlockRecord {
   readonly phase: CallPhase;
 }
 
-/** How a call has ended. It has neither field if the action has returned nothing. */
+/** The return value or error of a call. Both fields are absent if the action returned `undefined`. */
 export interface CallOutcome {
   readonly value?: unknown;
   readonly error?: StoredError;
@@ -60,9 +66,9 @@ export interface CallOutcome {
 export interface Receipt {
   /** The number of the last call that was executed. No call up to it may run again. */
   readonly last: number;
-  /** The cluster's time of that call. */
+  /** The cluster time at which the last call was executed. */
   readonly at: number;
-  /** The outcomes that the caller may still need, by number. A call that has returned nothing is left out. */
+  /** The outcomes that the caller may still need, by call number. Calls that returned `undefined` are omitted. */
   readonly outcomes: Readonly<Record<number, CallOutcome>>;
 }
 
@@ -70,12 +76,12 @@ export interface ScheduledTimer {
   readonly invocation: Invocation;
   readonly at: number;
   readonly caller: string;
-  /** Null: a member has set the timer. */
+  /** The invitation of the guest whose action set the timer, or null if the caller was a member. */
   readonly invitation: CallerInvitation | null;
 }
 
 export interface FailedTimer {
-  /** Failures are numbered, so that a tab reports each once. */
+  /** The failure's sequence number, which lets a tab report each failure only once. */
   readonly number: number;
   readonly timer: string;
   readonly action: string;
@@ -93,7 +99,7 @@ type EncodedFailure = readonly [number: number, timer: string, action: string, e
 
 const NO_RECEIPT: Receipt = { last: 0, at: 0, outcomes: {} };
 
-/** Caches parsed values. An item keeps its identity until its key is written again. */
+/** Caches parsed values by item object. A write to a key creates a new item, so entries never become stale. */
 const parsed = new WeakMap<ItemView, unknown>();
 
 function parse(item: ItemView): unknown {
@@ -101,12 +107,12 @@ function parse(item: ItemView): unknown {
   return parsed.get(item);
 }
 
-/** Null: no page has executed yet. */
+/** Parses the item at `EXECUTOR_KEY`. Returns null if there has been no executor yet. */
 export function executorIn(item: ItemView | undefined): ExecutorRecord | null {
   return item === undefined ? null : (parse(item) as ExecutorRecord);
 }
 
-/** -1: no version has executed yet. */
+/** Parses the item at `VERSION_KEY`. Returns -1 if no version has been stored yet. */
 export function versionIn(item: ItemView | undefined): number {
   return item === undefined ? -1 : Number(parse(item));
 }
@@ -132,7 +138,7 @@ export function timeOfTimer(item: ItemView): number {
   return (parse(item) as EncodedTimer).at;
 }
 
-/** The time of the timer that a write sets. Null: the write deletes its timer. */
+/** Returns the due time of the timer that a write sets, or null if the write deletes the timer. */
 export function timeSetBy({ val }: Write): number | null {
   return val === null ? null : (JSON.parse(val) as EncodedTimer).at;
 }

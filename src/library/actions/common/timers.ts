@@ -7,7 +7,7 @@ export interface TimerPlace {
 }
 
 interface IndexedTimer extends TimerPlace {
-  /** Timers with the same time fire in the order in which this tab has learned of them. */
+  /** The order in which this tab learned of the timer. It breaks ties between timers with the same due time. */
   readonly position: number;
 }
 
@@ -15,7 +15,7 @@ interface IndexedTimer extends TimerPlace {
 export class TimerIndex implements MirrorTable {
   readonly prefix = TIMERS_PREFIX;
   readonly #byKey = new Map<string, IndexedTimer>();
-  /** Null while the mirror loads its state, so that the timers are sorted only once. */
+  /** The timers in order, built on first use. It is null while the mirror loads, so that they are sorted only once. */
   #sorted: IndexedTimer[] | null = null;
   #lastPosition = 0;
 
@@ -45,14 +45,14 @@ export class TimerIndex implements MirrorTable {
     this.#sorted?.splice(placeOf(timer, this.#sorted), 1);
   }
 
-  /** The time of the first timer after `now`. Null: there is none. */
+  /** Returns the due time of the first timer after `now`, or null if there is none. */
   firstAfter(now: number): number | null {
     const timers = this.inOrder as readonly IndexedTimer[];
     return timers[placeOf({ key: '', at: now, position: Infinity }, timers)]?.at ?? null;
   }
 }
 
-/** The timers as a batch sees them: those of the index, changed by the writes so far. */
+/** The timers as a batch sees them: the committed timers in `TimerIndex`, overlaid with uncommitted writes. */
 export class BatchTimers {
   /** The new time of each changed timer, by key. Null means that the timer was deleted. */
   readonly #changed = new Map<string, number | null>();
@@ -74,7 +74,7 @@ export class BatchTimers {
     if (write.key.startsWith(TIMERS_PREFIX)) this.set(write.key, timeSetBy(write));
   }
 
-  /** The earliest timer. Null: none is due at that time. */
+  /** Returns the earliest timer if it is due at `now`, and null otherwise. */
   firstDue(now: number): TimerPlace | null {
     if (this.#first === 'unknown') this.#first = this.#search();
     return this.#first !== null && this.#first.at <= now ? this.#first : null;
@@ -102,7 +102,7 @@ function compare(one: IndexedTimer, other: IndexedTimer): number {
   return one.at - other.at || one.position - other.position;
 }
 
-/** How many timers are before this one. */
+/** Returns the timer's index in `sorted`, or its insertion point, by binary search. */
 function placeOf(timer: IndexedTimer, sorted: readonly IndexedTimer[]): number {
   let low = 0;
   let high = sorted.length;

@@ -18,18 +18,18 @@ export interface Timer {
   /** The name of the action to run. */
   readonly action: string;
   readonly args?: readonly unknown[];
-  /** When to run it, by the cluster's `now()`. */
+  /** The time at which to run the action, on the same clock as the cluster's `now()`. */
   readonly at: number;
 }
 
-/** What an action gets as its first argument. Its writes and timers take effect together, or not at all. */
+/** The first argument of an action. All writes and timers made through it are committed atomically. */
 export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Omit<
   TransactionScope<V, S>,
   'put'
 > {
   /** Writes a key when the action commits. */
   put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>): void;
-  /** Sets a timer. It replaces the timer with this id. */
+  /** Sets a timer, replacing any existing timer with the same id. */
   schedule(id: string, timer: Timer): void;
   /** Removes the timer with this id, if there is one. */
   cancel(id: string): void;
@@ -41,7 +41,7 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   readonly now: number;
   /** The cluster's time when the call reached the executor. For a timer, its `at`. */
   readonly arrivedAt: number;
-  /** The id of the timer that runs the action. Null: a tab has called it. */
+  /** The id of the timer that triggered the action, or null if a tab called it. */
   readonly timer: string | null;
   /** True if this run is an optimistic update in the calling tab, whose writes are not stored. */
   readonly isPrediction: boolean;
@@ -57,7 +57,7 @@ export type ActionMap<V = Json, S extends Schemas = NoSchemas> = Readonly<
 export type ArgumentsOf<F> = F extends (tx: never, ...args: infer A) => unknown ? A : never;
 export type ResultOf<F> = F extends (...args: never[]) => infer R ? Awaited<R> : never;
 
-/** What a Standard Schema accepts. */
+/** The input type of a Standard Schema. */
 export type SchemaInput<T> = T extends {
   readonly '~standard': { readonly types?: { readonly input: infer I } | undefined };
 }
@@ -65,8 +65,9 @@ export type SchemaInput<T> = T extends {
   : unknown;
 
 /**
- * The parameters `P` of an action, as its caller passes them to the schemas `L`. A parameter without a type gets its schema's
- * input type. One with a type also accepts the input of a transform.
+ * The argument types that a caller may pass to an action with parameters `P` and argument schemas `L`. A parameter of
+ * type `any` takes its schema's input type. Any other parameter accepts its declared type or the schema's input type,
+ * which differ if the schema transforms its input.
  */
 export type CallArguments<P extends readonly unknown[], L> = {
   [I in keyof P]: I extends keyof L & string
@@ -78,7 +79,7 @@ export type CallArguments<P extends readonly unknown[], L> = {
     : P[I];
 };
 
-/** The actions `A` as their callers see them, given the option `args`. */
+/** The actions `A`, with their parameter types adjusted for the schemas `G` of the `args` option. */
 export type WithArguments<A, G> = [keyof G] extends [never]
   ? A
   : {
@@ -96,15 +97,21 @@ export interface TimerFailure {
 }
 
 export interface ActionsOptions<A> {
-  /** Raise it when a deploy changes the actions or the shape of the data. Only the highest version executes. */
+  /**
+   * The version of the app's actions. Increase it when a deploy changes the actions or the shape of the data. Only tabs
+   * with the highest version execute actions.
+   */
   readonly version: number;
-  /** The functions by name. Each gets `tx`, and then the caller's arguments. It may run again, so it must have no side effects. */
+  /**
+   * The action functions, by name. Each receives `tx`, followed by the caller's arguments. An action may run more than
+   * once per call, so it must have no side effects outside `tx`.
+   */
   readonly actions: A;
   /** One Standard Schema per argument, by action name. The action receives the schemas' outputs. */
   readonly args?: { readonly [N in keyof A]?: readonly Schema[] };
   /** How long a call of `run` may take. Default: 30,000, or 40 round trips if that is longer. */
   readonly timeoutMs?: number;
-  /** How long an action may run. All others wait for it. Default: 2000. */
+  /** The time limit for running one action, during which all other actions wait. Default: 2000. */
   readonly deadlineMs?: number;
   /** Called in each open tab if the action of a timer has failed. Default: the error goes to the console. */
   readonly onTimerError?: (error: Error, failure: TimerFailure) => void;
@@ -114,11 +121,14 @@ export type ActionEntry<V, K extends string = string> = PredictedEntry<V, K>;
 export type ActionSnapshot<V, K extends string = string> = PredictedSnapshot<V, K>;
 export type ActionView<V, K extends string = string> = PredictingView<V, K>;
 
-/** The actions of a cluster. They end when it closes. The functions need no `this`. */
+/** Runs and observes a cluster's actions until the cluster closes. The functions can be destructured. */
 export interface Actions<A, V = Json, S extends Schemas = NoSchemas> {
   /** Resolves with the action's result once its writes are committed. Rejects with its error, or a `ClusterError`. */
   readonly run: <N extends keyof A & string>(name: N, ...args: ArgumentsOf<A[N]>) => Promise<ResultOf<A[N]>>;
-  /** A live view that also shows the predicted writes of this tab's pending actions, and with `predict` its other writes. */
+  /**
+   * Opens a live view that includes the predicted writes of this tab's pending actions. With the `predict` option, it
+   * also includes the tab's other pending writes.
+   */
   readonly live: <P extends string>(
     options: LiveOptions<P>,
   ) => ActionView<ValueUnder<V, S, P>, EntryKey<S, P>>;

@@ -9,13 +9,16 @@ import type { Entry, TransactionScope } from '../../index.ts';
 type Reads = Pick<TransactionScope<unknown>, 'get' | 'entries'>;
 
 export interface NumberWatcher {
-  /** The action has read the entry's `version`, `revision` or `createdRevision`, perhaps only to copy it. */
+  /** Called when the action reads an entry's `version`, `revision` or `createdRevision`, even if only to copy it. */
   onNumber(key: string): void;
-  /** The action found the key missing, which it may treat as version 0. */
+  /** Called when the action reads a missing key, from which it can infer that the key's version is 0. */
   onAbsent(key: string): void;
 }
 
-/** The entries of `ownWrites` are not watched, because their numbers are always 0. */
+/**
+ * Wraps `reads` so that `watcher` is notified when the action accesses an entry's version or revisions. Keys in
+ * `ownWrites` are exempt, because those fields are always 0 for the action's own writes.
+ */
 export function watchedReads(
   reads: Reads,
   ownWrites: ReadonlyMap<string, Write>,
@@ -37,7 +40,10 @@ export function watchedReads(
   };
 }
 
-/** The getters are enumerable, so a spread, JSON and `structuredClone` call them too. A proxy could not be cloned. */
+/**
+ * Copies an entry, with getters that notify `watcher`. They are enumerable, so spread syntax, `JSON.stringify` and
+ * `structuredClone` trigger them too. A `Proxy` is not used, because `structuredClone` would reject it.
+ */
 function watchedEntry<V>(entry: Entry<V>, watcher: NumberWatcher): Entry<V> {
   const { key, value } = entry;
   const watched = { key, value };

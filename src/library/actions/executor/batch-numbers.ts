@@ -7,9 +7,9 @@ import type { NumberWatcher } from '../common/watched-reads.ts';
  * assigned at commit, and all writes of a key in one commit count as one.
  */
 export class BatchNumbers implements NumberWatcher {
-  /** An action has read a version or revision of an uncommitted write, so its run must be discarded. */
+  /** True if an action has read the version or revision of an uncommitted write. Its result must be discarded. */
   hasReadUnknown = false;
-  /** The keys whose version an action of this batch knows. */
+  /** The keys whose version or revision an action in this batch has read, including keys that it found missing. */
   readonly #known = new Set<string>();
 
   constructor(
@@ -27,9 +27,11 @@ export class BatchNumbers implements NumberWatcher {
   }
 
   /**
-   * Whether the write may replace the batch's earlier write of the same key. It may not if it recreates a deleted key,
-   * which needs a new version and creation revision. Nor may it if an action has read the key's version, because that
-   * action may expect its own write to produce the next version.
+   * Returns whether this write may replace an earlier write of the same key in this batch. There are two cases in which
+   * it needs a separate commit:
+   *
+   * - It recreates a deleted key, which needs a new version and creation revision.
+   * - An action has read the key's version, and may expect its own write to produce the next version.
    */
   canMerge({ key, val }: Write): boolean {
     const earlier = this.batchWrites.get(key);

@@ -12,7 +12,7 @@ import {
   type Source,
 } from '../../addon.ts';
 
-/** A batch reads ahead only after it has waited this long. On an idle page, single reads are cheaper. */
+/** A batch starts prefetching once it has waited this long for reads. On an idle page, single reads are cheaper. */
 const SLOW_MS = 5;
 /** The maximum number of prefixes that a batch prefetches for later actions, and the maximum size of each prefetch. */
 const MAX_PREFIXES = 8;
@@ -20,13 +20,13 @@ const MAX_CHARS = 256 * 1024;
 /** How many of an action's reads are recorded to predict the next action's reads. */
 const MAX_NOTED_READS = 32;
 /**
- * After `LOOP_TRIPS` round trips to the worker, an action is probably reading in a loop. Each later trip prefetches, up
- * to `MAX_LOOP_TRIPS`.
+ * An action that has made `LOOP_TRIPS` round trips to the worker is probably reading in a loop, so its later reads also
+ * prefetch nearby keys. This stops after `MAX_LOOP_TRIPS` round trips.
  */
 const LOOP_TRIPS = 4;
 const MAX_LOOP_TRIPS = 64;
 
-/** All keys within some bounds, as one read has found them. */
+/** A prefetched key range. A key within `bounds` that is missing from `items` did not exist at the time of the read. */
 interface Region {
   readonly bounds: Bounds;
   readonly items: ReadonlyMap<string, ItemView>;
@@ -38,11 +38,12 @@ interface KeysRequest {
 }
 
 /**
- * Reads the tab's copy for one batch, in few trips to the worker, because a trip takes a whole frame on a busy page. Keys
- * that are wanted together share a trip. If two actions read `players/a` and `players/b`, it reads `players/` ahead for the rest.
- * It does the same for one action that reads in a loop.
+ * Reads the tab's replica for one batch. It minimizes round trips to the worker, because each takes a whole animation
+ * frame on a busy page. Keys that are requested together share a round trip. If two actions read `players/a` and
+ * `players/b`, the reader prefetches `players/` for later actions. It also prefetches for an action that reads in a
+ * loop.
  *
- * What it has read may be outdated. The conditions of the batch's commit reveal that.
+ * The results may be stale, in which case the conditions of the batch's commit fail.
  */
 export class BatchReader implements Source {
   trips = 0;
@@ -56,10 +57,10 @@ export class BatchReader implements Source {
   #nextRequest: KeysRequest | null = null;
   readonly #regions: Region[] = [];
   readonly #prefixes = new Set<string>();
-  /** The keys for which the running action has needed a trip, and those of the last action that needed any. */
+  /** The cache misses of the running action. `#earlierMisses` holds those of the last earlier action that had any. */
   #misses: string[] = [];
   #earlierMisses: string[] = [];
-  /** The first key of each trip of the running action. */
+  /** The first key that the running action requested in each round trip to the worker. Used to detect loops. */
   #tripKeys: string[] = [];
 
   constructor(
@@ -72,7 +73,7 @@ export class BatchReader implements Source {
     return this.#openTrips > 0;
   }
 
-  /** The reads from now on are those of another action. */
+  /** Resets the per-action read history. Call this before each action runs. */
   beginAction(): void {
     if (this.#misses.length > 0) this.#earlierMisses = this.#misses;
     this.#misses = [];

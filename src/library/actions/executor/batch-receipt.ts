@@ -7,11 +7,14 @@ export function receiptKeyOf({ header }: CallerQueue): string {
   return RECEIPTS_PREFIX + header.opening;
 }
 
-/** A caller's stored receipt, plus its calls in this batch, minus the outcomes that it has already received. */
+/**
+ * A caller's receipt as updated by one batch. It starts from the stored receipt, drops the outcomes that the caller has
+ * already received, and adds the calls that the batch executes.
+ */
 export class BatchReceipt {
   /** The number of the last call that was executed. */
   last: number;
-  /** False: no call of this queue may run now. */
+  /** False if the caller's calls must not run, because its receipt is full or may have been deleted. */
   readonly isUsable: boolean;
   /** The receipt's approximate size in the replicated state. */
   chars: number;
@@ -45,7 +48,10 @@ export class BatchReceipt {
     return writeOf(receiptKeyOf(this.queue), { last: this.last, at: this.#at, outcomes: this.#outcomes });
   }
 
-  /** How much this outcome would grow the state. `isFirst`: the batch has not changed this receipt yet. */
+  /**
+   * Returns the number of characters by which storing `outcome` would grow the replicated state. `isFirst` is true if
+   * the batch has not changed this receipt yet.
+   */
   growthBy(outcome: CallOutcome, isFirst: boolean): number {
     const before = isFirst ? this.#storedChars : Math.max(this.#storedChars, this.chars);
     return this.chars + charsOf(outcome) - before;
@@ -60,7 +66,7 @@ export class BatchReceipt {
   }
 }
 
-/** 0: the call has returned nothing, so the receipt leaves it out. */
+/** Returns an outcome's size in the receipt. It is 0 if the call returned `undefined`, which is not stored. */
 function charsOf(outcome: CallOutcome): number {
   return outcome.value === undefined && outcome.error === undefined ? 0 : JSON.stringify(outcome).length;
 }

@@ -35,12 +35,15 @@ import type { TimerSuspects } from './suspects.ts';
 import type { TimerGate } from './timer-gate.ts';
 
 const DEFAULT_DEADLINE_MS = 2000;
-/** A batch stops accepting actions at either limit. Time spent waiting for reads does not count. */
+/**
+ * A batch stops accepting actions after running for `MAX_MS`, excluding time spent waiting for reads, or after
+ * `MAX_TRIPS` round trips to the worker.
+ */
 const MAX_MS = 20;
 const MAX_TRIPS = 32;
-/** The deadline is not enforced during this many read round trips. After that, delays are blamed on the action. */
+/** An action does not time out while it waits for the worker, unless it has made more round trips than this. */
 const EXCUSED_TRIPS = 32;
-/** One trip reads the receipts and grants of this many callers, or this many timers. */
+/** The number of callers (their receipts and grants) or timers to prefetch in one round trip to the worker. */
 const READ_TOGETHER = 64;
 const MAX_STORED_FAILURES = 20;
 /** A command has room for this many conditions in addition to `commitInstructions` and the receipts. */
@@ -54,14 +57,14 @@ export interface ExecutorState {
   readonly lostRuns: LostRuns;
   readonly suspects: TimerSuspects;
   readonly watchdog: CallWatchdog;
-  /** The writes of earlier batches whose commits have not ended. */
+  /** The writes of earlier batches whose commits are still in flight. */
   readonly inFlight: ReadonlyMap<string, Write>;
 }
 
 /** A caller whose calls this batch may run. */
 interface BatchCaller {
   readonly receipt: BatchReceipt;
-  /** Null: the caller is a member. */
+  /** Returns a guest's invitation if it is valid at a given time. This field is null if the caller is a member. */
   readonly invitationAt: InvitationAt | null;
 }
 
@@ -71,13 +74,17 @@ interface ActionRun {
 }
 
 /**
- * `full`: the batch accepts no more actions. `needs-commits`: in addition, the next batch must wait for all commits in
- * flight. This is needed for an action that is large or reads the version of an uncommitted write, and before and after
- * a timer runs in isolation (see `TimerSuspects`).
+ * Whether a batch accepts more actions.
+ *
+ * - `open`: it does.
+ * - `full`: it does not.
+ * - `needs-commits`: it does not, and the next batch must wait for all commits in flight. This happens if an action is
+ *   too large for the batch or reads the version of an uncommitted write. It also happens before and after a timer runs
+ *   in isolation (see `TimerSuspects`).
  */
 type BatchState = 'open' | 'full' | 'needs-commits';
 
-/** Some actions that run one after the other, and commit as one transaction. */
+/** A group of actions that run sequentially and commit as one transaction. */
 export class ActionBatch {
   /** Assertions that everything the batch has read is unchanged, including receipts and guests' grants. */
   readonly conditions: Instruction[];
@@ -85,14 +92,14 @@ export class ActionBatch {
   readonly writes: Map<string, Write>;
   /** The number of each queue's last call in this batch. */
   readonly served = new Map<CallerQueue, number>();
-  /** The queues with a call whose outcome exceeds its invitation's quota. That call has no effect. */
+  /** The queues whose call was discarded because storing its outcome would exceed the invitation's receipt quota. */
   readonly rejected = new Set<CallerQueue>();
   /** An id for each call and timer in this batch. It stays the same across retries. */
   readonly runIds: string[] = [];
   state: BatchState = 'open';
   readonly #reader: BatchReader;
   readonly #reads: ReadSet;
-  /** Reads see this batch's writes, then those in flight, and then the tab's copy. */
+  /** The source for actions' reads. It checks this batch's writes, then the writes in flight, and then the replica. */
   readonly #layer: WriteOverlay;
   /**
    * A copy of the writes that were in flight when the batch began. It is kept even after they commit, because the
@@ -139,7 +146,10 @@ export class ActionBatch {
     }
   }
 
-  /** A read has failed. An action may have caught that error, so no outcome of this batch counts. */
+  /**
+   * True if a read has failed. The whole batch must then be discarded, because an action may have caught the error and
+   * produced a wrong result.
+   */
   get isBroken(): boolean {
     return this.#reader.hasFailed;
   }
@@ -202,7 +212,7 @@ export class ActionBatch {
     this.served.set(queue, call.number);
   }
 
-  /** Null: the call has to wait for a later batch. */
+  /** Runs a call, or fails it if it has blocked an earlier executor. Returns null if it must wait for a later batch. */
   async #attemptCall(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
     const { watchdog } = this.executor;
     if (watchdog.hasBlocked(id)) return blockingRun(invocation.action);
@@ -235,7 +245,10 @@ export class ActionBatch {
     if (queue.isHeld) this.#skipped.add(queue);
   }
 
-  /** These prefetches add no conditions, because the batch may end before it serves their callers. */
+  /**
+   * Prefetches the receipts and grants of the next callers. These reads add no commit conditions, because the batch may
+   * end before it serves those callers.
+   */
   #readUpcomingCallers(): Promise<unknown> {
     const reader = this.#reader;
     const queues = this.executor.schedule.upcoming(
@@ -250,7 +263,7 @@ export class ActionBatch {
     return Promise.all(queues.flatMap(readsOf));
   }
 
-  /** Null: the caller is a guest whose grant has ended. */
+  /** Returns the `tx` metadata for a call, or null if the caller is a guest whose grant is no longer valid. */
   #factsIfInvited(
     { header }: CallerQueue,
     { invitationAt }: BatchCaller,
@@ -264,9 +277,9 @@ export class ActionBatch {
     return { caller: header.caller, invitation, ...times, timer: null, isPrediction: false };
   }
 
-  /** A timer is deleted even if its action fails, so that it does not fire again. */
+  /** Runs a due timer and deletes it. The timer is deleted even if its action fails, so that it does not fire again. */
   async #fire({ key, at }: TimerPlace): Promise<void> {
-    // The previous call must not be blamed for this timer.
+    // Disarm the watchdog, so that it does not blame the previous call if this timer blocks the page.
     this.executor.watchdog.disarm();
     const reader = this.#reader;
     const upcoming = reader.hasRead(key) ? [] : this.#timers.dueKeys(timeOf(this.context), READ_TOGETHER);
@@ -290,13 +303,13 @@ export class ActionBatch {
     if (error !== undefined) await this.#storeFailure({ timer: id, action: invocation.action, error });
   }
 
-  /** Null: the timer has to wait for a later batch. */
+  /** Runs a timer's action, subject to `TimerSuspects`. Returns null if the timer must wait for a later batch. */
   async #attemptTimer(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
     const { suspects, lostRuns } = this.executor;
     const { action } = invocation;
     const standing = suspects.standingOf(id, facts.arrivedAt);
-    // Record a trial before running a suspect timer. That commit is attributed to the timer, so the timer fails if the
-    // cluster keeps rejecting the commit.
+    // This timer may have blocked an earlier executor, so commit its name (begin a trial) before running it. Adding it
+    // to `runIds` makes the timer fail if the cluster keeps rejecting that commit.
     if (standing === 'suspect' && lostRuns.errorOf(id, action) === null) {
       this.#write(suspects.beginTrial(id));
       this.runIds.push(id);
@@ -307,7 +320,8 @@ export class ActionBatch {
     const run = standing === 'guilty' ? guiltyRun(action) : await this.#attempt(id, invocation, facts);
     if (run !== null && standing !== 'trusted') {
       this.#write(suspects.endTrial(id));
-      // Commit the end of the trial first. Otherwise, if the next action blocked the page, this timer would be blamed.
+      // Commit the timer's removal from the trial list before running anything else. Otherwise, this timer would be
+      // blamed if the next action blocked the page.
       this.state = 'needs-commits';
     }
     return run;
@@ -330,7 +344,9 @@ export class ActionBatch {
     this.#write(writeOfFailures([...earlier, { number, ...failure }].slice(-MAX_STORED_FAILURES)));
   }
 
-  /** Runs the action, unless it has lost too many commits. Null: it has to wait for a later batch. */
+  /**
+   * Runs the action, or fails it if its commits have failed too often. Returns null if it must wait for a later batch.
+   */
   async #attempt(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
     const { lostRuns } = this.executor;
     if (lostRuns.mustRunAlone(id)) {
@@ -343,7 +359,7 @@ export class ActionBatch {
     return run;
   }
 
-  /** Null: the action does not fit into this batch, and has to run again. */
+  /** Runs the action and checks that it fits into this commit. Returns null if it must run again in a later batch. */
   async #runAction(invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
     const reader = this.#reader;
     const conditionsBefore = this.conditions.length;
@@ -364,7 +380,8 @@ export class ActionBatch {
     if (this.#numbers.hasReadUnknown) return this.#postpone('needs-commits');
     if (!writes.every((write) => this.#numbers.canMerge(write))) return this.#postpone('full');
     const added = [...this.conditions.slice(this.#measuredConditions), ...writes];
-    // An action must not fail because of the batch's own reads, such as the grants of the callers that it has skipped.
+    // If the action is alone, raise its limit by the conditions that the batch added before it, such as the grants of
+    // skipped callers. Those conditions must not make the action fail as too large.
     const spare = this.#isActionAlone ? Math.min(conditionsBefore, SPARE_CONDITIONS) : 0;
     const size = grown(this.#size, added, this.context.seam.limits.commitInstructions + spare);
     if (size === null) return this.#dropTooLarge(invocation, conditionsBefore);

@@ -5,9 +5,15 @@ import { BLOCKS_KEY, blocksIn, writeOf, type BlockRecord, type CallPhase } from 
 /** The interval of the page's heartbeats to its worker while an action is waiting. */
 const RENEW_MS = 500;
 const MAX_RECORDS = 4;
-/** A message costs about as much as a small action, so a batch reports only the first calls of each action. */
+/**
+ * The number of calls per action that a batch reports to the worker. Reporting every call would be slow, because a
+ * message to the worker costs about as much as running a small action.
+ */
 const WATCHED_CALLS = 4;
-/** An unreported call may have caused a takeover. So the next executor reports every call for this long. */
+/**
+ * For this long after a takeover, the executor reports every call to its worker, because an unreported call may have
+ * blocked the previous executor.
+ */
 const WATCH_ALL_MS = 30_000;
 
 /**
@@ -19,17 +25,17 @@ export class CallWatchdog {
   readonly #counts = new Map<string, number>();
   /** Every call is reported to the worker until this time. Null until this tab knows of an executor. */
   #watchesAllUntil: number | null = null;
-  /** Null outside of a watched call. */
+  /** The id of the call in progress. Null between calls, and during a call that is not reported to the worker. */
   #runId: string | null = null;
-  /** What the worker was last told. */
+  /** The phase last reported to the worker, or `idle` if the watchdog is disarmed. */
   #phase: CallPhase | 'idle' = 'idle';
   #cancelTimer: (() => void) | null = null;
 
   constructor(private readonly context: MemberContext) {}
 
   /**
-   * Whether the call has blocked another executor. A `waiting` call needs two records, because something else, such as
-   * a dialog, may have blocked the page.
+   * Returns true if the call has blocked another executor. One record is enough if the action's code was running. If it
+   * was awaiting something, two are required, because other code, such as a dialog, may have blocked the page.
    */
   hasBlocked(runId: string): boolean {
     const page = this.context.seam.page();
@@ -51,8 +57,8 @@ export class CallWatchdog {
   }
 
   /**
-   * Does not notify the worker, because another call usually follows immediately. If none does, call `report` or
-   * `disarm` in the same task.
+   * Marks the call as finished without notifying the worker, because another call usually follows immediately. If none
+   * does, call `report` or `disarm` in the same task.
    */
   endCall(): void {
     this.#runId = null;
@@ -63,7 +69,10 @@ export class CallWatchdog {
     this.disarm();
   }
 
-  /** Call this when the batch starts or stops waiting for the worker. */
+  /**
+   * Gives the worker a record of the current call and its phase, to commit if the page blocks. Call this whenever the
+   * batch starts or stops waiting for a read.
+   */
   report(phase: CallPhase): void {
     const { seam, mirror } = this.context;
     const runId = this.#runId;
@@ -79,7 +88,8 @@ export class CallWatchdog {
     if (phase === 'running' && this.#phase === 'running') return;
     this.#phase = phase;
     this.#cancelTimer?.();
-    // A timer can fire during a call only if the action has yielded, for example to await `fetch`.
+    // If this timer fires during the call, the action must have yielded (for example to await `fetch`), so report it as
+    // `waiting`.
     this.#cancelTimer = seam.clock.after(phase === 'running' ? 0 : RENEW_MS, () => this.report('waiting'));
   }
 

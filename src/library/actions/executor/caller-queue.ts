@@ -3,13 +3,16 @@ import { decodeCall, type CallRequest, type Invocation, type RequestHeader } fro
 export interface ArrivedCall {
   readonly number: number;
   readonly invocation: Invocation;
-  /** When it arrived, by the monotonic clock. */
+  /** The monotonic time at which the call arrived. */
   heardAt: number;
-  /** The arrival in cluster time. Null until a batch examines the call, because only a batch is sure of that time. */
+  /**
+   * The arrival time converted to cluster time, or null until a batch examines the call. The conversion is left to a
+   * batch because batches run only while the cluster time is reliable.
+   */
   arrivedAt: number | null;
   /**
-   * True once the caller has been charged for the time by which this call delayed a timer. A retry of the call still
-   * runs before the timer.
+   * True once this call's duration has been counted against its caller's budget for delaying timers. A retry of the
+   * call then runs before a due timer even if that budget is exhausted.
    */
   isPaid: boolean;
 }
@@ -17,8 +20,9 @@ export interface ArrivedCall {
 /**
  * The executor's queue of one opening's calls. Requests may be delayed, duplicated or lost.
  *
- * A call's arrival time is that of the last request that it needs in order to run. Otherwise a caller could send
- * several calls that cannot run yet, choose one of them later, and keep the early time.
+ * A call counts as arriving only when the requests that it depends on have arrived too, such as one with a missing
+ * earlier call. Otherwise, a caller could cheat a deadline: it could send several alternative calls that cannot run
+ * yet, and unblock one of them after the deadline.
  */
 export class CallerQueue {
   /** The newest request's header. `first` never decreases, so a delayed request cannot revive a finished call. */
@@ -27,9 +31,12 @@ export class CallerQueue {
   page: string;
   /** When the newest request arrived, by the monotonic clock. */
   heardAt = 0;
-  /** The number of a call that must not run again, or -1. Later calls wait until the caller abandons it. */
+  /**
+   * The number of a call that exceeded the receipt quota, or -1. That call is not run again, and later calls wait until
+   * the caller abandons it.
+   */
   rejected = -1;
-  /** A batch has found that the receipt blocks all calls. Only a new request can change that. */
+  /** True if no call can run until a new request arrives, because the receipt is full or may have been deleted. */
   isHeld = false;
   readonly #calls = new Map<number, ArrivedCall>();
   /**
@@ -49,7 +56,7 @@ export class CallerQueue {
     this.page = page;
   }
 
-  /** Null: the next call has not arrived. Calls run in the order of their numbers, so later ones wait for it. */
+  /** The next call to run, or null if it has not arrived or was rejected. Calls run strictly in numerical order. */
   get next(): ArrivedCall | null {
     const number = Math.max((this.#takenUpTo ?? 0) + 1, this.header.first);
     return number === this.rejected ? null : (this.#calls.get(number) ?? null);
@@ -87,7 +94,7 @@ export class CallerQueue {
     this.#noteWithdrawal();
   }
 
-  /** The next call is the one after this number. */
+  /** Advances or rewinds the queue, so that it continues with the call after `number`. */
   continueAfter(number: number): void {
     this.#takenUpTo = number;
     this.#noteWithdrawal();

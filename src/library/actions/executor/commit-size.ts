@@ -1,6 +1,6 @@
 import type { Instruction } from '../../addon.ts';
 
-/** A node accepts commands of up to 16 MiB. The remainder is reserved for receipts. */
+/** The size limit for a batch's reads and writes. It leaves room for receipts within a node's 16 MiB command limit. */
 export const MAX_MEBIBYTES = 12;
 
 /** An upper bound on the size of an instruction's tag and numeric fields. */

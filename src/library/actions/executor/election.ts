@@ -22,13 +22,16 @@ import { deletionOf, receiptIn, writeOf } from '../common/stored-state.ts';
 
 const RETRY_MS = 1000;
 /**
- * The minimum time between a leader's takeover and its reclaiming the executor role. The tab that replaced the leader
- * may be unable to reach it.
+ * After taking over as executor, a leader waits this long before it takes the role back from a responsive tab. That tab
+ * may be unable to reach the leader, so the two would otherwise keep replacing each other.
  */
 const REPLACED_MS = 10_000;
 const MAX_STALE_CHARS = 256 * 1024;
 
-/** `blocked`: the executor's node responds, and its page does not. An action may be the cause. */
+/**
+ * Why a tab takes over. `blocked` means that the executor's node responds but its page does not, possibly because an
+ * action is stuck in a loop.
+ */
 type TakeoverReason = 'blocked' | 'other';
 
 /** Decides when this tab becomes the executor. It takes over by replacing the `ExecutorRecord`. */
@@ -46,7 +49,7 @@ export class ExecutorElection {
     private readonly onRejected: (error: ClusterError) => void,
   ) {}
 
-  /** Call this after a change of the status or the mirror, and each tick. */
+  /** Takes over as executor if necessary. Call this each tick, and after the status or the mirror changes. */
   review(): void {
     const { seam, cluster, mirror } = this.context;
     const page = seam.page();
@@ -64,14 +67,14 @@ export class ExecutorElection {
     this.#silentTicks = isAsking ? this.#silentTicks + 1 : 0;
   }
 
-  /** The executor has responded, or another page has become the executor. */
+  /** Call this when the executor responds, or when another page becomes the executor. */
   resetSilence(): void {
     this.#silentTicks = 0;
   }
 
   /**
-   * Deletes stale receipts once they are numerous or large. Deletion is part of a takeover, so the executor takes over
-   * from itself.
+   * Deletes stale receipts once they are numerous or large. Only the takeover transaction deletes receipts, so the
+   * executor commits one that names its own page again.
    */
   collectReceipts(page: string): void {
     const stale = this.#staleReceipts();
@@ -84,7 +87,7 @@ export class ExecutorElection {
     return !this.#isTakingOver && this.context.seam.clock.now() >= this.#retryAt;
   }
 
-  /** Null: the executor stays. */
+  /** Returns the reason for this tab to become the executor, or null if it should not take over. */
   #reasonToTakeOver(ownPage: string): TakeoverReason | null {
     const { seam, cluster } = this.context;
     const executor = executorOf(this.context);
@@ -132,7 +135,7 @@ export class ExecutorElection {
     const collected = Math.max(executorOf(context)?.collected ?? 0, ...stale.map(({ revision }) => revision));
     const wasBlocked = reason === 'blocked' && executorOf(context)?.hasWatchdog !== true;
     const instructions = [
-      // This fails in a cluster whose version would show reserved keys to apps.
+      // Makes the transaction fail if the cluster version is too old to hide reserved keys from apps.
       HIDES_KEYS,
       isUnchanged(EXECUTOR_KEY),
       isUnchanged(VERSION_KEY),

@@ -24,7 +24,7 @@ import { CallSchedule } from './schedule.ts';
 import { TimerSuspects } from './suspects.ts';
 import { TimerGate } from './timer-gate.ts';
 
-/** The pause after a commit has failed for another reason than a conflict. */
+/** The delay before retrying after a failure other than a conflict. */
 const RETRY_MS = 250;
 /** The worker wakes the executor at least this often while there are timers. */
 const MAX_ALARM_MS = 5000;
@@ -32,8 +32,11 @@ const MAX_ALARM_MS = 5000;
 const NO_ROOM = 'The cluster keeps too many results for the guests of this invitation. Try again later.';
 
 /**
- * Each batch builds on the ones before it, so no batch may start after one has gone wrong. `conflict`: another write
- * has changed what the batch with these instructions and callers had read. `failed`: a read or a commit has failed.
+ * The state of the commit pipeline. Each batch builds on the writes of earlier ones, so new batches start only while it
+ * is `healthy`.
+ *
+ * - `conflict`: another write changed a key that a batch had read. `instructions` and `queues` belong to that batch.
+ * - `failed`: a read or a commit ended with an error.
  */
 type Pipeline =
   | { readonly state: 'healthy' }
@@ -45,10 +48,11 @@ type Pipeline =
   | { readonly state: 'failed' };
 
 /**
- * Runs the actions of all tabs while this tab is the executor. A batch starts on the writes of earlier batches, without
- * waiting for their commits. Its conditions fail if those have not taken effect.
+ * Runs the actions of all tabs while this tab is the executor. A batch reads the writes of earlier batches without
+ * waiting for them to commit. If those writes do not take effect, the batch's own commit fails too.
  *
- * Every tab queues the calls that it gets, because a caller may learn first that this tab is the executor.
+ * A tab queues incoming calls even while it is not the executor, because a caller may learn of this tab's takeover
+ * before the tab itself does.
  */
 export class Executor {
   readonly #gate: TimerGate;
@@ -60,11 +64,12 @@ export class Executor {
   readonly #commits = new Set<Promise<void>>();
   /** The limit on commits in flight. It drops to 1 while an action waits for them to finish. */
   #maxCommits: number;
-  /** The newest write of each key in those commits. */
+  /** The latest write of each key among the commits in flight. */
   readonly #inFlight = new Map<string, Write>();
   #pipeline: Pipeline = { state: 'healthy' };
   /**
-   * Held from a conflict until a commit succeeds, or nothing is left to do. Other writes of its keys wait meanwhile.
+   * The claim taken after a conflict, which delays other writes to the batch's keys. It is released when a commit
+   * succeeds or no work is left.
    */
   #claim: Claim | null = null;
   /**
@@ -73,7 +78,7 @@ export class Executor {
    */
   #lastCommit: { readonly page: string | null; readonly revision: number } | null = null;
   #isWorking = false;
-  /** Something has changed since the last check for work. */
+  /** True if `#wake` has been called since the last check for work. */
   #isWoken = false;
 
   constructor(private readonly context: MemberContext) {
@@ -101,7 +106,7 @@ export class Executor {
     this.#wake();
   }
 
-  /** Call this each second. */
+  /** Discards expired state and checks for work. Call this each second. */
   tick(): void {
     this.#schedule.forgetSilent();
     this.#lostRuns.forgetOld();
@@ -109,7 +114,7 @@ export class Executor {
     this.review();
   }
 
-  /** Call this after each message of the mirror. */
+  /** Checks for due timers and waiting calls. Call this after each mirror message. */
   review(): void {
     this.#gate.look();
     this.#suspects.watch();
@@ -120,8 +125,9 @@ export class Executor {
   onNewExecutor(executor: ExecutorRecord | null): void {
     this.#suspects.onNewExecutor();
     this.#watchdog.onNewExecutor();
-    // Discard the queued calls, because one may have blocked the previous executor: a member without the add-on
-    // broadcasts its guests' calls to all pages. Callers resend the calls that are still pending.
+    // Discard the queued calls, because one of them may have blocked the previous executor. This tab can hold the same
+    // calls, since a member without the add-on broadcasts its guests' calls to all pages. Callers resend the calls that
+    // are still pending.
     if (executor?.wasBlocked === true) this.#schedule.forgetAll();
   }
 
@@ -166,7 +172,10 @@ export class Executor {
     if (this.#pipeline.state === 'healthy') this.#pipeline = setback;
   }
 
-  /** Waits until nothing is in flight. The receipts then show where to continue. */
+  /**
+   * Recovers from a failed batch. Waits for all commits in flight and then rewinds the queues, so that the next batch
+   * continues from the stored receipts.
+   */
   async #recover(): Promise<void> {
     const { seam } = this.context;
     await Promise.all(this.#commits);
@@ -187,7 +196,7 @@ export class Executor {
     const hasDueTimer = firstTimer !== undefined && firstTimer.at <= timeOf(context);
     if (!this.#schedule.hasCalls && !hasDueTimer) return;
 
-    // The commit fails if another tab has taken over by then.
+    // This condition makes the commit fail if another tab has become the executor in the meantime.
     const fence = unchangedIn(context.mirror.items, EXECUTOR_KEY);
     const state = {
       schedule: this.#schedule,
@@ -211,13 +220,13 @@ export class Executor {
     this.#isWoken = true;
   }
 
-  /** False: the batch has thrown. */
+  /** Runs the batch. Returns false if it throws. */
   async #runToEnd(batch: ActionBatch): Promise<boolean> {
     try {
       await batch.run();
       return true;
     } catch (error) {
-      // A `ClusterError`: the node has not responded to a read. Anything else is a bug, which the page reports.
+      // A `ClusterError` means that a read from the node failed. Any other error is a bug, so rethrow it as uncaught.
       if (!(error instanceof ClusterError))
         this.context.seam.clock.soon(() => {
           throw error;

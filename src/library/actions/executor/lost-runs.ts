@@ -9,26 +9,30 @@ import { failed } from '../common/errors.ts';
  */
 const MAX_SHARED_LOSSES = 4;
 const MAX_OWN_LOSSES = 5;
-/** An action without a failed commit for this long has finished elsewhere, or its caller has abandoned it. */
+/**
+ * An action's failure count is discarded after this long without another failed commit. By then, the action has
+ * finished on another executor or its caller has abandoned it.
+ */
 const FORGET_MS = 300_000;
 
 interface Losses {
   readonly count: number;
-  /** How many of these commits had no other action. */
+  /** The number of failed commits that contained only this action. */
   readonly ownCount: number;
-  /** By the monotonic clock. */
+  /** `firstAt` and `lastAt` are the monotonic times of the first and the latest failed commit. */
   readonly firstAt: number;
   readonly lastAt: number;
-  /** Why the cluster has rejected the last commit. Null: a condition has failed. */
+  /** The error with which the cluster rejected the last commit, or null if that commit had a conflict. */
   readonly rejection: ClusterError | null;
 }
 
 /**
- * Fails an action whose commit never succeeds, because it blocks all others. A failed commit does not identify the
- * responsible action, so its actions are first retried separately, and only one that still cannot commit fails.
+ * Counts failed commits per action, so that an action that can never commit does not block all others. A failed commit
+ * does not reveal which of its actions is responsible, so each is retried in its own batch. An action fails only if it
+ * cannot commit there either.
  */
 export class LostRuns {
-  /** By the id that a batch gives a call or a timer. */
+  /** The failed commits of each call or timer, keyed by its id in `ActionBatch.runIds`. */
   readonly #losses = new Map<string, Losses>();
 
   constructor(private readonly context: MemberContext) {}
@@ -55,7 +59,7 @@ export class LostRuns {
     return (this.#lastingLossesOf(id)?.count ?? 0) >= MAX_SHARED_LOSSES;
   }
 
-  /** Why the action fails without another run. Null: it may run. */
+  /** Returns the error to fail the action with if too many of its commits have failed, or null if it may run. */
   errorOf(id: string, action: string): ClusterError | null {
     const losses = this.#lastingLossesOf(id);
     if (losses === null || losses.ownCount < MAX_OWN_LOSSES) return null;
@@ -63,7 +67,10 @@ export class LostRuns {
     return losses.rejection ?? failed('conflict', message);
   }
 
-  /** Ignores brief series of failures: many commits can fail before the leader's claim reaches a distant writer. */
+  /**
+   * Returns the action's failed commits if they span more than `patienceMs()`, and null otherwise. A shorter series is
+   * normal, because many commits can conflict before a claim reaches a distant writer.
+   */
   #lastingLossesOf(id: string): Losses | null {
     const losses = this.#losses.get(id);
     return losses !== undefined && losses.lastAt - losses.firstAt > this.context.seam.patienceMs()

@@ -4,14 +4,17 @@ import { itemsUnder, type MemberContext } from '../common/context.ts';
 /** A receipt's size without its outcomes: the key and the other fields. */
 export const EMPTY_RECEIPT_CHARS = 150;
 
-/** Bounds what the guests of an invitation can leave in the replicated state, whatever their actions write. */
+/**
+ * Limits the total size of the receipts of each invitation's guests. Receipts take up replicated state even if the
+ * actions write nothing.
+ */
 export class ReceiptQuota {
-  /** Keyed by invitation id. Null if the usage must be recounted. */
+  /** The total receipt size by invitation id, or null if it must be recounted. */
   #usedChars: Map<string, number> | null = null;
 
   constructor(private readonly context: MemberContext) {}
 
-  /** False: the invitation's receipts may not grow by this much. */
+  /** Reserves `chars` characters of the invitation's quota. Returns false if that would exceed the quota. */
   take(invitation: string, chars: number): boolean {
     this.#usedChars ??= this.#count();
     const used = (this.#usedChars.get(invitation) ?? 0) + chars;

@@ -6,7 +6,10 @@ import type { TimerGate } from './timer-gate.ts';
 
 /** A queue is dropped after this long without a request. A waiting caller sends one every second. */
 const SILENT_MS = 5000;
-/** The longer limit that applies in the executor, so that a call which arrived in time is still executed. */
+/**
+ * Replaces `SILENT_MS` while this tab is the executor. It is longer so that a call that arrived in time is still
+ * executed if its caller falls silent.
+ */
 const EXECUTOR_SILENT_MS = 30_000;
 /** The maximum time by which one caller's calls may delay due timers. */
 const MAX_DELAY_MS = 1000;
@@ -18,13 +21,19 @@ export interface ScheduledCall {
   readonly arrivedAt: number;
 }
 
-/** Decides which call runs next. Openings take turns, and a timer goes after the calls that arrived before its time. */
+/**
+ * Decides which call runs next. Callers' queues are served round-robin. A due timer runs after the calls that arrived
+ * before its due time.
+ */
 export class CallSchedule {
-  /** By opening. */
+  /** The call queues, keyed by opening id. */
   readonly #queues = new Map<string, CallerQueue>();
   /** Contains every queue whose next call has arrived, least recently served first. */
   readonly #turns = new Set<CallerQueue>();
-  /** How long each caller has delayed the timers due up to `#delayedUpTo`, keyed by caller id. */
+  /**
+   * The time for which each caller's calls have delayed due timers, keyed by caller id. The totals are reset when a
+   * timer later than `#delayedUpTo` becomes due.
+   */
   readonly #delaysMs = new Map<string, number>();
   #delayedUpTo = -Infinity;
   /** When the first run of a postponed call began. */
@@ -64,7 +73,7 @@ export class CallSchedule {
     return null;
   }
 
-  /** Up to `limit` queues that are served soon, and that `isWanted` accepts. */
+  /** Returns the next `limit` waiting queues that satisfy `isWanted`, in the order in which they will be served. */
   upcoming(limit: number, isWanted: (queue: CallerQueue) => boolean): CallerQueue[] {
     const queues: CallerQueue[] = [];
     for (const { queue } of this.#waiting()) {
@@ -74,14 +83,18 @@ export class CallSchedule {
     return queues;
   }
 
-  /** Records that a call which delays a timer must rerun in a later batch. Its caller is charged for that wait too. */
+  /**
+   * Records that a call was postponed to a later batch while a timer was due. `noteRun` then counts the whole time
+   * since `startedAt` against the caller's budget for delaying timers.
+   */
   notePostponed({ call }: ScheduledCall, startedAt: number): void {
     if (!this.#postponedAt.has(call)) this.#postponedAt.set(call, startedAt);
   }
 
   /**
-   * `delaysSince`: when the run started to delay a timer, or null if none was due. Each call is charged only once,
-   * because conflicts are not the caller's fault.
+   * Records that a call has run, and moves its queue to the back. `delaysSince` is the call's start time if a timer was
+   * due, and null otherwise. That delay counts against the caller's budget only once per call, because retries after a
+   * conflict are not the caller's fault.
    */
   noteRun({ queue, call }: ScheduledCall, delaysSince: number | null): void {
     const { caller } = queue.header;
@@ -132,7 +145,8 @@ export class CallSchedule {
   #arrivalOf({ heardAt }: ArrivedCall, { page, header }: CallerQueue): number {
     const { seam } = this.context;
     const time = Math.floor(seam.clusterTime() - (seam.clock.now() - heardAt));
-    // Only remote calls are backdated, because this page's own calls are never delayed in its task queue.
+    // A remote call may have waited in this page's task queue, so `TimerGate` may assign it an earlier arrival time.
+    // This page's own calls have no such delay.
     const isOwn = page === seam.page() && header.grant === undefined;
     return isOwn ? time : Math.min(time, this.gate.latestArrivalOf(heardAt));
   }

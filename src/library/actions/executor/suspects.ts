@@ -3,36 +3,42 @@ import { executorOf, TICK_MS, timeOf, type MemberContext } from '../common/conte
 import { TRIALS_KEY, trialsIn, writeOf } from '../common/stored-state.ts';
 
 /**
- * Several trials can be open, because tabs may order simultaneous timers differently. The trial of a cancelled timer
- * never ends, so their number is capped.
+ * The maximum number of timers listed in `TRIALS_KEY`. There can be several, because executors may order simultaneous
+ * timers differently. The limit is needed because a timer that is cancelled while listed is not removed.
  */
 const MAX_OPEN_TRIALS = 16;
 
 /**
- * `trusted`: as far as this tab knows, no previous executor started the timer. `suspect`: one may have, so the timer
- * needs a trial. `on-trial`: this tab has recorded that it is running the timer. `guilty`: a previous executor recorded
- * a trial and never finished it.
+ * Whether a timer is suspected of blocking executors. See `TimerSuspects` for how trials work.
+ *
+ * - `trusted`: as far as this tab knows, no previous executor started the timer.
+ * - `suspect`: a previous executor may have started it, so it needs a trial.
+ * - `on-trial`: this tab has recorded that it is running the timer.
+ * - `guilty`: a previous executor recorded a trial and never finished it.
  */
 export type TimerStanding = 'trusted' | 'suspect' | 'on-trial' | 'guilty';
 
 /**
  * Identifies a timer that blocks its executors (docs/decisions/actions.md). A blocked page cannot report what it is
- * running, so the next executor gives each leftover timer a trial: it commits the timer's name, and then runs that
- * timer in isolation.
+ * running, so the next executor gives each timer that was already due a *trial*: it commits the timer's name, runs the
+ * timer in isolation, and removes the name. If a later executor still finds the name, it fails the timer.
  */
 export class TimerSuspects {
-  /** The timers up to this cluster time were due under a former executor. */
+  /** Timers due up to this cluster time are suspects, because a previous executor may have started them. */
   #upTo = 0;
-  /** The timers up to this cluster time were due under the current executor. */
+  /** The cluster time up to which the current executor may have started due timers. */
   #dueUnderExecutor = 0;
-  /** Trials are slow and block all calls, so each executor runs at most `limits.batchActions` of them. */
+  /**
+   * The number of timers that this executor may still run in isolation. It is limited because such trials are slow and
+   * delay all calls.
+   */
   #trialsLeft = 0;
   #ownTrial: string | null = null;
   #hintedUpTo = 0;
 
   constructor(private readonly context: MemberContext) {}
 
-  /** Call this each tick, and after each message of the mirror. */
+  /** Updates `#dueUnderExecutor`. Call this each tick, and after each mirror message. */
   watch(): void {
     const executor = executorOf(this.context);
     if (executor === null) return;
@@ -41,7 +47,10 @@ export class TimerSuspects {
     this.#dueUnderExecutor = Math.max(this.#dueUnderExecutor, executor.since ?? 0, seenUpTo);
   }
 
-  /** Call this before the `watch` that sees the new executor. */
+  /**
+   * Marks the timers that the previous executor may have started as suspects. When the executor changes, call this
+   * before the next `watch()`.
+   */
   onNewExecutor(): void {
     const { seam } = this.context;
     const takenOverAt = executorOf(this.context)?.since ?? 0;
@@ -55,7 +64,7 @@ export class TimerSuspects {
     return at <= this.#upTo && this.#trialsLeft > 0 ? 'suspect' : 'trusted';
   }
 
-  /** The timer may run once the write is committed. */
+  /** Returns the write that records the start of a timer's trial. The timer must not run until it is committed. */
   beginTrial(runId: string): Write {
     this.#trialsLeft -= 1;
     const others = this.#trials.filter((name) => name !== this.#ownTrial);
@@ -78,12 +87,17 @@ export class TimerSuspects {
     this.context.seam.noteTimersBegun(this.#hintedUpTo);
   }
 
-  /** The open trials. The mirror is current for this key, because no batch runs while a write to it is in flight. */
+  /**
+   * The names of the timers with an unfinished trial. The mirror is never stale here, because no batch runs while a
+   * write to `TRIALS_KEY` is in flight.
+   */
   get #trials(): readonly string[] {
     return trialsIn(this.context.mirror.items.get(TRIALS_KEY));
   }
 
-  /** A deploy may have fixed the action, so each version has its own trial. */
+  /**
+   * Returns a timer's name in `TRIALS_KEY`. It includes the app version, because a deploy may have fixed the action.
+   */
   #nameOf(runId: string): string {
     return `${runId} ${this.context.options.version}`;
   }

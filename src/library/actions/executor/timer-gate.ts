@@ -3,17 +3,17 @@ import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
 
 /** A timer that is overdue by more than this indicates a long task in the page. */
 const LONG_TASK_MS = 50;
-/** After a long task, the messages that have piled up get at most this long to be decrypted. */
+/** The maximum time for which a due timer waits after a long task, so that queued messages can be decrypted. */
 const MAX_PAUSE_MS = 100;
-/** If the cluster's time gains this much on the monotonic clock, the device has slept. */
+/** If the cluster time advances this much further than the monotonic clock, the device is assumed to have slept. */
 const SLEEP_MS = 250;
-/** The length of the drain history. A queued call may wait through many drains. */
+/** The number of past `Drain` periods to keep. A queued call may need one to determine its arrival time much later. */
 const MAX_KEPT_DRAINS = 1024;
 
 /** A period in which the page handles the messages that were queued when it noticed a due timer. */
 interface Drain {
   readonly timerAt: number;
-  /** Monotonic times. `until` starts as the deadline, and becomes the actual end. */
+  /** The start and end of the period, in monotonic time. While the drain is running, `until` is its deadline. */
   readonly from: number;
   until: number;
 }
@@ -24,13 +24,13 @@ interface Drain {
  */
 export class TimerGate {
   /**
-   * The time of the last `look`, on both clocks. Timers due by then have been handled. Null if this page was not
-   * watching the timers.
+   * The cluster time and monotonic time of the last `look()`, which has dealt with all timers due by then. Null if this
+   * page was not the executor or was unsure of the time.
    */
   #lastLook: { readonly time: number; readonly monotonic: number } | null = null;
   /** The recent drains, oldest first. */
   readonly #drains: Drain[] = [];
-  /** The timers from this time on wait for the running drain. Null: none runs. */
+  /** Timers due at or after this cluster time must wait for the current drain. Null if no drain is running. */
   #heldFrom: number | null = null;
   #pause: { readonly until: number; readonly end: () => void } | null = null;
 
@@ -45,7 +45,10 @@ export class TimerGate {
     return (this.#pause?.until ?? Infinity) - this.context.seam.clock.now();
   }
 
-  /** Call this before a request is queued, and at each alarm. */
+  /**
+   * Starts a drain if a timer has become due since the last call. Call this before queuing a request, and whenever the
+   * worker wakes the executor.
+   */
   look(): void {
     const { context } = this;
     const { seam } = context;
@@ -86,7 +89,8 @@ export class TimerGate {
 
     await this.#afterWaitingTasks();
     const lateMs = timeOf(this.context) - timerAt;
-    // Pause for only half of the delay, so that a series of timers can catch up.
+    // Give queued messages time to be decrypted. Pause for at most half of the time by which the timer is overdue, so
+    // that a series of late timers can still catch up.
     if (lateMs > LONG_TASK_MS) await this.#pauseFor(Math.min(MAX_PAUSE_MS, lateMs / 2));
     // Wait once more, because a relayed message is delivered in a second task after it is decrypted.
     await this.#afterWaitingTasks();

@@ -1,7 +1,7 @@
 import type { ActionsHealth } from '../../addon.ts';
 import { executorOf, reviewVersion, standingOf, TICK_MS, type MemberContext } from '../common/context.ts';
 
-/** The time within which an up-to-date member starts a takeover when asked. It excludes the commit. */
+/** The time allowed for an up-to-date member to start a takeover when asked, excluding the time to commit it. */
 const TAKEOVER_MS = 3 * TICK_MS;
 
 /**
@@ -30,7 +30,9 @@ export class ExecutorVacancy {
     this.report();
   }
 
-  /** Restarts the wait, because a page has become the executor, or a new page has joined and may become it. */
+  /**
+   * Restarts the wait for an executor. Call this when the executor changes, or a page that could take over connects.
+   */
   reset(): void {
     this.#ticks = 0;
     this.report();
