@@ -16,24 +16,24 @@ export interface StoredView extends CachedView {
   readonly scope: string;
 }
 
-/** What a browser keeps for one invitation. */
+/** The data that a browser caches for one invitation. */
 export interface CacheRecord {
   readonly terms: InvitationTerms;
-  /** The invitation's expiry, by the device's date. Null: it has none. */
+  /** The invitation's expiry time on the device's wall clock, or null if it never expires. */
   readonly expiresOn: number | null;
-  /** Most recently saved first. */
+  /** The cached views, most recently saved first. */
   readonly views: readonly StoredView[];
 }
 
 export interface CacheStoreDeps {
-  /** Both this function and the storage's methods may throw. */
+  /** Returns the browser's storage. Both this function and the storage's methods may throw. */
   storage(): HintStorage<BrowserKey>;
   readonly app: string;
   readonly grant: Grant;
   warn(text: string): void;
 }
 
-/** The record of one invitation, which all tabs of a browser share. No method throws. */
+/** Reads and writes one invitation's cache record, which all tabs of a browser share. No method throws. */
 export class CacheStore {
   readonly #key: BrowserKey;
   /** Caches the decoded record, because a page opens many views at once and each reads it. */
@@ -105,14 +105,17 @@ export class CacheStore {
     return text.startsWith(this.#checksumOf(json)) ? (JSON.parse(json) as CacheRecord) : null;
   }
 
-  /** Also covers the format, app, invitation and guest. So a record of another guest or format fails the checksum. */
+  /**
+   * Computes a record's checksum. The format, app, invitation and guest are hashed too, so a record is rejected if any
+   * of them differs.
+   */
   #checksumOf(json: string): string {
     const { app, grant } = this.deps;
     const bytes = new TextEncoder().encode([FORMAT, app, grant.invitation, grant.guest, json].join());
     return crc32(bytes).toString(16).padStart(CHECKSUM_CHARS, '0');
   }
 
-  /** Null: the storage has failed. */
+  /** Calls `use` with the storage. Returns null if anything throws. */
   #attempt<T>(use: (storage: HintStorage<BrowserKey>) => T): T | null {
     try {
       return use(this.deps.storage());

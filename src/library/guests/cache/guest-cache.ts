@@ -12,9 +12,9 @@ const WRITE_DELAY_MS = 250;
  * of a revocation cannot restore what another tab has erased.
  */
 export class GuestCache implements ViewCache {
-  /** The terms that an earlier page cached, if any. */
+  /** The invitation's terms as cached by an earlier page, or null if there are none. */
   readonly terms: InvitationTerms | null;
-  /** By `scopeId`. */
+  /** The views that have not been written to storage yet, keyed by `scopeId`. */
   readonly #unwritten = new Map<string, StoredView>();
   #cancelWrite: (() => void) | null = null;
 
@@ -57,7 +57,7 @@ export class GuestCache implements ViewCache {
     this.#unwritten.clear();
   }
 
-  /** Erases the record if the invitation has expired, which a guest can detect without a member. */
+  /** Returns the cached record. If the invitation has expired by the device's clock, erases it and returns null. */
   #read(): CacheRecord | null {
     const record = this.store.read();
     if (this.clock.deviceNow() < (record?.expiresOn ?? Infinity)) return record;

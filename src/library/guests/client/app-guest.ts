@@ -40,34 +40,34 @@ export interface GuestSetup<V> extends ReadDeps<V> {
     Pick<RoomPlatform, 'limits' | 'createSecret' | 'onPageEvent' | 'announceDeletion' | 'onDeletion'>;
   readonly app: string;
   readonly grant: Grant;
-  /** The invitation's id is the digest of `token`, and the guest's id that of `secret`. */
+  /** The credentials. The invitation id is derived from the link's `token`, and the guest id from `secret`. */
   readonly token: string;
   readonly secret: string;
   readonly cache?: boolean;
   readonly cacheStore: CacheStore;
   /** The storage key of `secret`. It also identifies the guest in sign-out notices between tabs. */
   readonly secretKey: string;
-  /** Erases `secret`, and the link that this tab has taken. */
+  /** Removes `secret` and this tab's saved guest link from storage. */
   forgetSecret(): void;
   search(onChange: () => void): MemberSearch;
 }
 
-/** `Guest` on top of a stream to a member. */
+/** Implements the public `Guest` interface over a message stream to a member. */
 export class AppGuest<V> extends EventTarget implements Guest<V> {
   readonly self: Guest['self'];
   readonly [SEAM]: GuestSeam;
   readonly [TAB_PARTS]: TabParts<GuestData<V>>;
-  /** Defined only where the browser has the symbol. */
+  /** Defined only if the browser supports `Symbol.asyncDispose`. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
   #status: GuestStatus;
-  /** Null until the first `welcome`. The terms never change afterwards. */
+  /** The invitation's terms, or null until the first `welcome` message. They never change afterwards. */
   #terms: T.InvitationTerms | null = null;
   #ending: GuestEnding | null = null;
   /** The problems reported by the most recent serving member. */
   #problems: readonly RoomProblem[] = [];
-  /** Null: the guest's actions are not outdated. */
+  /** Advice on how the user can update the guest's outdated actions, or null if they are not outdated. */
   #outdated: Remedy | null = null;
-  /** Null: no member has welcomed the guest yet. */
+  /** The latest `welcome` message, or null until a member first admits the guest. */
   #lastWelcome: Welcome | null = null;
   /** This tab's id, from `tabOf`. */
   readonly #tab: string;
@@ -216,7 +216,10 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     return Promise.resolve();
   }
 
-  /** Closes the guest last, because a `change` listener may reload the page or open another guest. */
+  /**
+   * Erases the guest's identity and cache, and then closes it. Closing comes last because it fires `change`, whose
+   * listeners may reload the page or open another guest.
+   */
   #signOut(): void {
     this.#setup.forgetSecret();
     this.#setup.cacheStore.eraseAll();
@@ -235,7 +238,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       remedyForMembers: () => remedyForHosts(this.#problems.includes('needs-deploy')).text,
       noteVersion: (highest, isOutdated) => {
         const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
-        // Deferred, because the app's listeners may make new calls while the add-on is still running.
+        // Defer the `change` event, so that the app's listeners cannot reenter the add-on that is calling this method.
         if (remedy !== this.#outdated) this.#clock.soon(() => this.#onChange());
         this.#outdated = remedy;
         return remedy?.text ?? null;
@@ -244,7 +247,10 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     };
   }
 
-  /** Until the first clock synchronization, the admission time approximates the round trip to the member. */
+  /**
+   * Returns the longer of two round trips: guest to member, and member to cluster. Until a clock synchronization has
+   * measured the first, the duration of the admission is used instead.
+   */
   #roundTripMs(): number {
     const { admissionMs = 0, clusterTripMs = 0 } = this.#dialer.serving ?? {};
     return Math.max(this.#sharedClock.roundTripMs ?? admissionMs, clusterTripMs);
@@ -263,11 +269,12 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     else this.#data.onMessage(message);
   }
 
-  /** Resolves once the new member has written the guest's presences. */
+  /** Switches to the member that sent `welcome`. Resolves once that member has written the guest's presence entries. */
   #onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown> {
     const { terms, grantsOwnKeys, history, origin, time, problems = [] } = welcome;
     const last = this.#lastWelcome ?? welcome;
-    // Require the history to differ too, because a 0.4.0 member omits `origin` even in a restored cluster.
+    // Detect a move to or from a restored cluster. A different `origin` is not enough, because a 0.4.0 member of the
+    // same cluster omits that field, so `history` must differ too.
     const isOtherOrigin = history !== last.history && origin !== last.origin;
     this.#lastWelcome = welcome;
     this.#problems = problems;
@@ -284,7 +291,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     return Promise.allSettled(writes);
   }
 
-  /** Can run twice, because a revoked guest may be closed later. */
+  /** Shuts the guest down. This can run twice, because a revoked guest may be closed later. */
   #end(ending: GuestEnding): void {
     const isFirst = this.#ending === null;
     this.#ending = ending;
@@ -322,7 +329,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 }
 
-/** A number from 0 to 1. It is a hash of one of the platform's ids, so the simulator's seed determines it. */
+/** Hashes a random id to a number in [0, 1). Unlike `Math.random()`, this is reproducible from a simulator's seed. */
 function fractionOf(id: string): number {
   const MODULUS = 1_000_003;
   let hash = 0;

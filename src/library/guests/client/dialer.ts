@@ -18,7 +18,7 @@ const STAGGER_MS = 1500;
 const MAX_ATTEMPTS = 3;
 /** An attempt older than this no longer blocks new ones. It stays open, because its member may just be slow. */
 const ATTEMPT_MS = 7000;
-/** If the date moves this far between two ticks and the monotonic clock does not, the device has slept. */
+/** The device is assumed to have slept if the wall clock gains this much on the monotonic clock between two ticks. */
 const SLEPT_MS = 7000;
 /** The pause before a member is dialled again doubles with each failure. */
 const RETRY_MS = { first: 1000, most: 8000 };
@@ -33,19 +33,22 @@ const REBALANCE_MS = 8000;
  * doubles each time.
  */
 const RECONSIDER_MS = 30_000;
-/** After a network change, the member must respond within this time or its admission time, whichever is longer. */
+/**
+ * The minimum timeout of the ping that tests the connection after a network change. If the admission by that member
+ * took longer, its duration is used instead.
+ */
 const PROBE_MS = 1500;
 
 /** A member that may serve this guest. */
 interface Candidate extends MeasuredMember {
   readonly member: ListeningMember;
-  /** Null: the member is neither dialled nor serves this guest. */
+  /** The stream to the member while it is being dialled or is serving this guest, and null otherwise. */
   stream: MessageStream | null;
-  /** When it was last dialled, lost, or first seen. */
+  /** The monotonic time at which the member was discovered, or last dialled or disconnected. */
   changedAt: number;
   /** The number of consecutive failed attempts. */
   failures: number;
-  /** How often the guest has preferred another member after this one's welcome. */
+  /** The number of times that this member admitted the guest but the guest chose another member. */
   rejections: number;
   /** The reason for this member's last refusal, or null if it gave none. */
   refusal: RefusalReason | null;
@@ -54,14 +57,14 @@ interface Candidate extends MeasuredMember {
 interface DialerDeps {
   readonly clock: DeviceClock;
   readonly hello: Hello;
-  /** From 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   random(): number;
   search(onChange: () => void): MemberSearch;
-  /** The requests that follow the `hello` at once. */
+  /** Returns the requests to send right after the `hello`, without waiting for the `welcome`. */
   earlyRequests(): readonly EarlyRequest[];
   /**
-   * Called when a new member starts serving this guest. It has already received the `early` requests. Resolves once it
-   * has written the guest's presences.
+   * Called when a new member starts serving this guest. `early` lists the requests already sent to that member. Must
+   * resolve once the member has written the guest's presence entries.
    */
   onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown>;
   /** Receives the serving member's messages after its `welcome`. */
@@ -76,23 +79,23 @@ interface DialerDeps {
 /** Keeps a guest connected to one member. When switching, it disconnects only after the next member has taken over. */
 export class Dialer {
   readonly search: MemberSearch;
-  /** When the guest lost its last member or, initially, when it started. */
+  /** The monotonic time at which the guest lost its serving member, or its start time if it has never had one. */
   aloneSince: number;
-  /** By the member's id. */
+  /** The known members, keyed by member id. */
   readonly #candidates = new Map<string, Candidate>();
   /** The member that serves this guest, or null. Its stream is always set. */
   #serving: Candidate | null = null;
   /** The history id from the last `welcome`. Null until a member has served the guest. */
   #history: string | null = null;
   /**
-   * The stream to the previous member, whose messages are ignored. That member deletes the guest's presences when the
-   * stream closes, so it stays open until the new member has written them and its own send queue has drained. It may
-   * already be closed.
+   * The stream to the previous serving member, which may already be closed. Its incoming messages are ignored. Closing
+   * it makes that member delete the guest's presence entries, so it stays open until the new member has rewritten them
+   * and all queued messages have been sent.
    */
   #formerStream: MessageStream | null = null;
   #cancelTick: () => void;
   #isClosed = false;
-  /** The date minus the monotonic time, at the last tick. */
+  /** The wall-clock time minus the monotonic time at the last tick. Used to detect that the device has slept. */
   #dateLeadMs: number;
 
   constructor(private readonly deps: DialerDeps) {
@@ -104,12 +107,12 @@ export class Dialer {
     clock.soon(() => this.#review());
   }
 
-  /** Null: no member serves this guest. */
+  /** The stream to the member that serves this guest, or null if there is none. */
   get stream(): MessageStream | null {
     return this.#serving?.stream ?? null;
   }
 
-  /** Null: no member serves this guest. */
+  /** The member that serves this guest, or null if there is none. */
   get serving(): MeasuredMember | null {
     return this.#serving;
   }
@@ -135,7 +138,8 @@ export class Dialer {
     const wasSlow = isSlow(serving);
     serving.clusterTripMs = tripMs;
     if (wasSlow || !isSlow(serving)) return;
-    // The earlier comparisons are outdated. Restart the random delays, so that guests do not all move at once.
+    // The serving member has become slow, so reconsider the members that were passed over. Restart their random delays,
+    // so that guests do not all move at once.
     for (const other of this.#candidates.values()) {
       other.rejections = 0;
       if (other.stream === null) other.changedAt = this.deps.clock.now();
@@ -168,7 +172,7 @@ export class Dialer {
     const formerLeadMs = this.#dateLeadMs;
     this.#dateLeadMs = clock.deviceNow() - clock.now();
     this.#cancelTick = clock.after(TICK_MS, () => this.#tick());
-    // The device has slept, so the members have already timed this guest out.
+    // If the device has slept, drop all connections, because the members have already timed this guest out.
     if (this.#dateLeadMs - formerLeadMs > SLEPT_MS) this.hangUp();
     for (const { stream } of this.#candidates.values()) stream?.tick();
     this.#review();
@@ -185,15 +189,16 @@ export class Dialer {
   #updateCandidates(): void {
     const { members } = this.search;
     const candidates = this.#candidates;
-    // The server may list a member before it is discovered in this browser. Create a local candidate for it, and keep
-    // the existing stream in the meantime.
+    // A member that the signaling server listed may later turn out to be in this browser. Move its candidate to another
+    // key, so that its stream stays open while a new, local candidate is created below.
     for (const { id, isLocal } of members) {
       const known = candidates.get(id);
       if (known === undefined || known.member.isLocal || !isLocal) continue;
       candidates.delete(id);
       candidates.set(`${id} by the server`, known);
     }
-    // Keep unlisted members that have a stream, because a direct connection does not need the server.
+    // Forget the members that are no longer listed, unless they have a stream: a direct connection keeps working
+    // without the signaling server.
     for (const [id, { stream }] of candidates)
       if (stream === null && !members.some((member) => member.id === id)) candidates.delete(id);
     for (const member of members) {
@@ -243,7 +248,8 @@ export class Dialer {
     let early: readonly EarlyRequest[] = [];
     wire.onPath = () => this.#review();
     wire.onEarlyData = () => {
-      // While another member serves the guest, its watches keep advancing, so early requests would be outdated.
+      // Send requests before the `welcome` only if no member is serving the guest. Otherwise, the watches would keep
+      // advancing through the serving member, and these requests would be outdated.
       if (this.#serving === null) early = this.deps.earlyRequests();
       for (const request of early) stream.send(request);
     };

@@ -40,18 +40,18 @@ interface PendingRequest {
 
 interface FedWatch {
   readonly watch: Watch<unknown>;
-  /** Acts as the watch's port to a node. */
+  /** Emulates the `MessagePort` through which a watch normally talks to a node. */
   readonly port: ReaderPort;
   readonly request: WatchRequest;
-  /** A message has passed through the port, so `request` is outdated. */
+  /** True once a message has passed through the port, after which `request` no longer reflects the watch's state. */
   hasMovedOn: boolean;
 }
 
 export interface MemberConnection {
-  /** Does nothing while no member serves the guest. */
+  /** Sends a request to the serving member. Does nothing if there is none. */
   send(request: GuestRequest): void;
   status(): GuestStatus;
-  /** The longer of the round trips to the member, and from there to its cluster. */
+  /** Returns the longer of two round trips: guest to member, and member to cluster. */
   roundTripMs(): number;
 }
 
@@ -60,13 +60,15 @@ export interface MemberConnection {
  */
 export class GuestData<V> extends ReadableData<V> {
   failure: ClusterError | null = null;
-  /** Null: no member has told the guest its rights yet. */
+  /** The guest's permissions, or null until a member first admits the guest. */
   permit: Permit | null = null;
   /** The id counter for requests and watches. A restarted watch gets a new id, so its old messages are ignored. */
   #lastId = 0;
   readonly #pending = new Map<number, PendingRequest>();
   readonly #fed = new Map<number, FedWatch>();
-  /** The history that the watches' revisions refer to. Null until a member first serves the guest. */
+  /**
+   * The id of the cluster history to which the watches' revisions belong (`Welcome.history`), or null before admission.
+   */
   #history: string | null = null;
 
   constructor(
@@ -76,7 +78,9 @@ export class GuestData<V> extends ReadableData<V> {
     super(deps);
   }
 
-  /** The default timeout of a read. It includes a failover, unless the guest already reports an outage. */
+  /**
+   * The default timeout of a read. It allows extra time to switch members, unless the status already shows an outage.
+   */
   get readTimeoutMs(): number {
     const { phase } = this.connection.status();
     return this.defaultTimeoutMs + (phase === 'ready' || phase === 'joining' ? FAILOVER_MS : 0);
@@ -120,7 +124,10 @@ export class GuestData<V> extends ReadableData<V> {
     });
   }
 
-  /** The watches and reads that a member may get before its welcome. Call it only while no member serves the guest. */
+  /**
+   * Returns the watch and read requests to send to a member before its `welcome` arrives. Call this only while no
+   * member serves the guest.
+   */
   earlyRequests(): EarlyRequest[] {
     this.#feedAgain(({ hasMovedOn }) => hasMovedOn);
     const watches = [...this.#fed.values()].map(({ request }) => request);
@@ -132,14 +139,18 @@ export class GuestData<V> extends ReadableData<V> {
       .slice(0, MAX_EARLY_REQUESTS);
   }
 
-  /** Switches to a new serving member. It already has the `early` requests, so only the differences are sent. */
+  /**
+   * Switches to a new serving member, and sends it the pending requests and watches. `early` lists the requests that
+   * were sent before the `welcome`, which are repeated only if they are outdated.
+   */
   onWelcome(permit: Permit, history: string, early: readonly EarlyRequest[]): void {
     this.permit = permit;
     const sent = new Set(early.map(({ id }) => id));
     for (const { type, id } of early)
       if (type === 'watch' && !this.#fed.has(id)) this.connection.send(feedRequestOf(id, 'end'));
     for (const [id, pending] of this.#pending) if (!sent.has(id)) this.#send(id, pending);
-    // An early watch must restart if any additional scope is forbidden, because the member then rejects all of it.
+    // A watch that was sent before the `welcome` can continue only if it is unchanged and all its additional scopes are
+    // allowed. One forbidden scope makes the member reject the whole watch.
     const isServed = ({ request: { id, also = [] }, hasMovedOn }: FedWatch): boolean =>
       sent.has(id) && !hasMovedOn && also.every((scope) => permit.allows(scope));
     const isStartedAnew = this.#history !== null && this.#history !== history;

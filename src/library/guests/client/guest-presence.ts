@@ -18,30 +18,30 @@ interface Holding<V> {
 }
 
 /**
- * One presence of a guest. After the last `close()`, this object stays until its entry is deleted. A new holder reuses it,
- * so a new value is written after that deletion.
+ * One named presence of a guest. After the last `close()`, this object is kept until its entry has been deleted. If the
+ * app reopens the presence meanwhile, the object is reused, so that the deletion cannot overtake a new value.
  */
 export class GuestPresence<V> {
   readonly #key: string;
   readonly #writer: EntryWriter;
-  /** Null: nobody holds the presence. */
+  /** The state of the open presence, or null if the app does not have it open. */
   #holding: Holding<V> | null = null;
-  /** The newest value, encoded. Null: the guest has no entry. */
+  /** The latest encoded value, or null if the guest has no entry. */
   #text: string | null = null;
 
   constructor(
     private readonly data: GuestData<V>,
     private readonly name: string,
     tab: string,
-    /** Called when nobody holds the presence, and nothing is left to write. */
+    /** Called when the presence has been closed by all its users and no write is pending. */
     private readonly onUnused: () => void,
   ) {
     if (checkKey(name, MAX_NAME_BYTES) !== null) throw invalid('presence: expected a name');
     this.#key = `${name}/${tab}`;
     const store = {
       write: () => this.#write(),
-      // Losing the member needs no retry here, because the write itself waits for another one. After `close`, `set`
-      // resolves instead of rejecting, as it does in a member.
+      // Retry only if the cluster is full. A lost connection needs no retry here, because the request is resent to the
+      // next member. If the guest was closed, suppress the error so that `set` resolves, as it does in a member.
       judgeFailure: (error: unknown) => ({
         isReported: data.failure?.code !== 'closed',
         isRepeated: isFull(error),

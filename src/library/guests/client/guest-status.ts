@@ -7,7 +7,7 @@ import type { Dialer } from './dialer.ts';
 /** How long a guest may search for a member before the status reports a problem. */
 const SETTLING_MS = 2000;
 
-/** Guests are not expected to know how the app works, so these messages avoid technical terms. */
+/** The phase, advice and message for each problem. Messages avoid technical terms, because end users see them. */
 export const PROBLEMS: Readonly<Record<GuestCode, Problem & { readonly phase: GuestPhase }>> = {
   offline: {
     phase: 'waiting',
@@ -60,11 +60,11 @@ export const PROBLEMS: Readonly<Record<GuestCode, Problem & { readonly phase: Gu
   removed: { phase: 'revoked', advice: 'ask-owner', message: 'A host has removed you from this room.' },
 };
 
-/** Replaces the message of `no-host` for a guest that cannot know about hosts elsewhere. */
+/** Replaces the `no-host` message if the page has no signaling server. */
 const NO_SIGNALING =
   'No host has this room open in this browser. This page has no signaling server, so it cannot find other hosts.';
 
-/** If members give different reasons, the first of this list is shown. */
+/** Refusal reasons in order of priority. If members give different reasons, the status shows the first that applies. */
 const REFUSALS: readonly (RefusalReason & GuestCode)[] = [
   'no-quorum',
   'full',
@@ -79,15 +79,18 @@ export type GuestEnding = 'closed' | 'revoked' | 'removed';
 interface GuestFacts {
   readonly dialer: Dialer;
   readonly now: number;
-  /** Null: the guest has not ended. */
+  /** The reason that the guest has ended, or null while it is running. */
   readonly ending: GuestEnding | null;
   /** True if a call has been waiting for a long time. */
   readonly isSlow: boolean;
   /** The problems reported by the serving member. */
   readonly problems: readonly RoomProblem[];
-  /** Null: the guest's actions are not outdated. */
+  /** Advice on how the user can update the guest's outdated actions, or null if they are not outdated. */
   readonly outdated: Remedy | null;
-  /** Call this only if the result will be shown, because the call changes the advice given after a reload. */
+  /**
+   * Returns advice for a protocol version mismatch. Call this only if the advice will be shown: the call records the
+   * mismatch, which changes the advice given after a reload.
+   */
   remedyForProtocol(): Remedy | null;
   readonly invitation: GuestStatus['invitation'];
 }
@@ -100,7 +103,7 @@ export function statusOf(facts: GuestFacts): GuestStatus {
     ? problemOf(state, dialer)
     : { phase: state, message: null, advice: null };
   const remedy = remedyOf(state, facts);
-  // A guest with outdated actions is still served.
+  // A connected guest is `ready` even if its actions are outdated (`version`), because its member still serves it.
   const isReady = phase === 'ready' || (state === 'version' && dialer.stream !== null);
   return {
     phase: isReady ? 'ready' : phase,
@@ -125,7 +128,7 @@ function remedyOf(state: string, facts: GuestFacts): Remedy | null {
   return state === 'older-tabs' ? remedyForHosts(facts.problems.includes('needs-deploy')) : null;
 }
 
-/** The code of a problem, or else the phase. */
+/** Returns the code of the guest's current problem, or its phase if there is no problem. */
 function stateOf({
   dialer,
   now,

@@ -27,19 +27,22 @@ class DuplicateFilter {
   }
 }
 
-/** The name by which a guest knows its only peer. */
+/** The placeholder page id of a guest's only peer, the member that serves it. */
 export const MEMBER = 'member';
 /** Topic messages are dropped once this much is queued. They all either tolerate loss or are retried. */
 const MAX_QUEUED_CHARS = 256 * 1024;
 
-/** Lets a guest run a member's code for channels, the clock and actions. All its messages go to the member that serves it. */
+/**
+ * Implements `PeerTopics` for a guest, so that it can reuse the members' code for channels, the clock and actions.
+ * Every message goes to the member that serves the guest.
+ */
 export class GuestTopics implements PeerTopics {
   readonly #listeners = new Map<string, (body: never, page: string) => void>();
   readonly #duplicates = new DuplicateFilter();
 
   constructor(
     private readonly tab: string,
-    /** Null: no member serves the guest. */
+    /** Returns the stream to the serving member, or null if there is none. */
     private readonly streamOf: () => MessageStream | null,
   ) {}
 

@@ -1,8 +1,8 @@
-/** Which member a guest prefers (docs/decisions/guests.md). */
+/** The rules by which a guest chooses among members (docs/decisions/guests.md). */
 
 /**
- * An admission is clearly slower than another if it exceeds this multiple of it by `CLEAR_MS`. The factor allows for a
- * follower, which needs three round trips instead of two.
+ * A guest does not switch to a member whose admission took longer than `SLOWER_FACTOR` times the serving member's, plus
+ * `CLEAR_MS`. The factor allows for a follower, which needs three round trips where the leader needs two.
  */
 const SLOWER_FACTOR = 1.5;
 /** The smallest latency difference that is considered significant. */
@@ -21,16 +21,21 @@ export interface RankedMember {
 export interface MeasuredMember extends RankedMember {
   /** The time from dialling to the `welcome`. It covers two round trips to the member, and one linearizable read. */
   admissionMs: number;
-  /** The round trip to the cluster, as reported by the member. A burst of joining guests does not inflate it. */
+  /**
+   * The member's reported round trip to its cluster. Unlike `admissionMs`, it is not inflated when many guests join.
+   */
   clusterTripMs: number;
 }
 
-/** Whether a dial could show that `other` is better. */
+/** Returns true if `other` is worth dialling, because it might be better than the serving member. */
 export function mayBeBetter(other: RankedMember, serving: MeasuredMember): boolean {
   return other.rank < serving.rank || isSlow(serving);
 }
 
-/** A member in this browser never counts as slow, because it shares the guest's link. */
+/**
+ * Returns true if the member has a slow connection to its cluster. A member in this browser never counts as slow,
+ * because the guest uses the same network connection.
+ */
 export function isSlow({ clusterTripMs, member }: MeasuredMember): boolean {
   return clusterTripMs >= CLEAR_MS && !member.isLocal;
 }

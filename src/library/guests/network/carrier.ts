@@ -21,5 +21,5 @@ export interface CarrierHandlers {
   onChange(): void;
 }
 
-/** Bounds each queue of one wire. `MessageStream` keeps less than this in flight. */
+/** The size limit for each of a wire's queues. The flow control of `MessageStream` stays below it. */
 export const MAX_WAITING_BYTES = 2 * 1024 * 1024;

@@ -4,8 +4,8 @@ import type { Web } from '../../../tab/net/web.ts';
 import { MAX_WAITING_BYTES } from './carrier.ts';
 
 /**
- * Enough for one description and the candidates of a device with many interfaces. The limit is needed because each
- * candidate makes the browser send packets.
+ * The maximum number of signals accepted from the peer, because each ICE candidate makes the browser send packets. It
+ * allows for one session description and the candidates of a device with many network interfaces.
  */
 const MAX_SIGNALS = 50;
 const CONNECT_TIMEOUT_MS = 15_000;
@@ -17,22 +17,23 @@ export type SignalingRole = 'offerer' | 'answerer';
 
 export interface DirectHandlers {
   onSignal(signal: string): void;
-  /** The channel has opened, or ICE has chosen other candidates. */
+  /** Called when the data channel opens, and whenever ICE selects another candidate pair. */
   onOpen(kind: 'direct' | 'turn'): void;
   onText(text: string): void;
-  /** Called once, unless this end has called `close`. */
+  /** Called once when the connection ends, unless this end has called `close`. */
   onClose(): void;
 }
 
 /**
  * A WebRTC connection with one data channel. DTLS is enough to protect its messages, because the certificate
- * fingerprints are exchanged over the encrypted wire. A binary message is a goodbye.
+ * fingerprints are exchanged over the encrypted wire. Data is sent as strings; a binary message (a goodbye) announces
+ * that the sender is closing.
  */
 export class DirectPath {
-  /** Both are null until the ICE servers are known. */
+  /** The connection and its data channel are null until the ICE servers are known. */
   #connection: RTCPeerConnection | null = null;
   #channel: RTCDataChannel | null = null;
-  /** Keeps the signals in order. */
+  /** A promise chain that runs the asynchronous signaling steps in order. */
   #steps: Promise<RTCPeerConnection>;
   #signals = 0;
   #cancelTimeout: () => void;
@@ -73,7 +74,7 @@ export class DirectPath {
     const channel = this.#channel;
     if (channel?.readyState !== 'open' || channel.bufferedAmount > MAX_WAITING_BYTES) return false;
     try {
-      // TypeScript has an overload for each of the two types, but none for their union.
+      // The cast is needed because `send` has overloads for strings and for bytes, but none for their union.
       channel.send(text as string);
       return true;
     } catch {
@@ -119,7 +120,7 @@ export class DirectPath {
     connection.onconnectionstatechange = () => {
       if (connection.connectionState === 'failed') this.#fail();
     };
-    // A correct peer opens no other channel.
+    // Treat any additional data channel as a protocol violation.
     connection.ondatachannel = this.#fail;
     channel.onclose = this.#fail;
     channel.onmessage = ({ data }) => {

@@ -6,8 +6,11 @@ import type { GuestKeys } from './network.ts';
 import type { Bytes, KeyPair } from './noise.ts';
 
 /**
- * The secret of a cluster's `GuestKeys` is an X25519 private key. Their address is the hash of the room's key, followed by the public key. The
- * room's key is a hash of the secret. A member shows it to the signaling server, which learns nothing else from it.
+ * Derives the keys with which guests find and authenticate members.
+ *
+ * - `GuestKeys.secret` is an X25519 private key.
+ * - The room key is a hash of the secret. Members present it to the signaling server, which cannot recover the secret.
+ * - `GuestKeys.address` is the hash of the room key, followed by the X25519 public key.
  */
 
 const DIGEST_BYTES = 16;
@@ -33,7 +36,7 @@ export function roomOf(address: string): string {
   return GUEST_ROOM_PREFIX + address.slice(0, DIGEST_CHARS);
 }
 
-/** A corrupt address yields a key with which every handshake fails. */
+/** Extracts the public key from an address. If the address is corrupt, every handshake with the result fails. */
 export function publicKeyOf(address: string): Bytes {
   return fromBase64Url(address.slice(DIGEST_CHARS)) ?? new Uint8Array();
 }
@@ -44,7 +47,7 @@ export async function keyPairOf(crypto: WebCrypto, { address, secret }: GuestKey
   return { privateKey, publicKey: publicKeyOf(address) };
 }
 
-/** A handshake succeeds only if both ends have the same prologue. */
+/** Returns the Noise prologue. Both ends must use the same one, so a handshake between different apps fails. */
 export function prologueOf(app: string): Bytes {
   return new TextEncoder().encode(`tabraft 1 guests of app ${app}`);
 }

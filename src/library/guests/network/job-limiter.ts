@@ -15,7 +15,7 @@ export class JobLimiter {
     this.#budget = new Budget(clock, limits.perSecond, limits.burst);
   }
 
-  /** The job may start within this call. It counts as running until `end`. */
+  /** Queues a job, which may start synchronously. Once started, it counts as running until `end(job)` is called. */
   add(job: () => void): void {
     this.#waiting.add(job);
     this.#advance();

@@ -11,13 +11,13 @@ import { WireRouter } from './wire-router.ts';
 /** The minimum time between two handshakes from one peer. */
 const HANDSHAKE_PAUSE_MS = 1000;
 const HANDSHAKES = { atOnce: 16, perSecond: 200, burst: 500 };
-/** A guest's first message has 49 bytes. The rest is room for later releases. */
+/** The size limit for a guest's handshake message. It currently has 49 bytes, but later releases may extend it. */
 const MAX_HANDSHAKE_BYTES = 256;
 /** The maximum number of wires awaiting admission, enough for a full room. A new wire evicts the oldest. */
 export const MAX_STRANGERS = 512;
 /**
- * Chromium allows 500 peer connections per page, including closed ones that are not yet garbage-collected. The member
- * needs some for its cluster. Guests use the signaling server while they wait for a connection.
+ * Limits on WebRTC connections to guests. Chromium allows 500 peer connections per page, including closed ones that are
+ * not yet garbage-collected, and the member needs some for its cluster. Guests use the relay while they wait.
  */
 const CONNECTIONS = { atOnce: 128, perSecond: 2, burst: 128 };
 

@@ -4,19 +4,22 @@ import type { Web } from '../../../tab/net/web.ts';
 import type { PayloadCarrier, CarrierHandlers } from './carrier.ts';
 import type { Bytes } from './noise.ts';
 
-/** A page keeps its lock for this long after it has closed the carrier, so that its last payloads arrive first. */
+/**
+ * How long a page keeps its Web Lock after closing the carrier. Peers treat the lock's release as a disconnect, so this
+ * delay lets the last payloads arrive first.
+ */
 const LINGER_MS = 1000;
 const MAX_PEERS = 1024;
 
-/** A message is `[sender, content]`. Its content is a payload, or one of these. */
+/** The discovery messages. Each broadcast is `[sender, content]`, where `content` is a `Word` or a binary payload. */
 type Word = 'who' | 'here' | 'bye';
 
 /**
- * Carries payloads between the pages of one browser. Each page reads a channel of its own. On the room's channel, guests
- * ask `who`, and members say `here` and `bye`.
+ * Carries payloads between the pages of one browser. Each page receives payloads on its own `BroadcastChannel`. A
+ * shared channel is used for discovery: guests send `who`, and members send `here` and `bye`.
  *
- * Each page holds a Web Lock named after itself. Another page that is granted this lock knows that the page is gone, even
- * after a crash. A browser that offers no locks has no local path.
+ * Each page holds a Web Lock named after its id, and its peers request the same lock. When a peer acquires it, the page
+ * has closed or crashed. This carrier therefore does not work without Web Locks.
  */
 export class LocalCarrier implements PayloadCarrier {
   readonly kind = 'local';
@@ -47,7 +50,10 @@ export class LocalCarrier implements PayloadCarrier {
     this.#peers.clear();
   }
 
-  /** Runs while this page holds its lock. The page must not announce itself earlier. */
+  /**
+   * Announces this page and handles messages until the carrier closes. The page must already hold its Web Lock, or
+   * peers would acquire the lock and conclude that the page is gone.
+   */
   async #run(): Promise<void> {
     const { signal } = this.#closing;
     if (signal.aborted) return;
@@ -78,7 +84,10 @@ export class LocalCarrier implements PayloadCarrier {
     if (this.#watch(peer)) this.handlers.onPayload(this, peer, payload.slice());
   }
 
-  /** Starts to wait for the peer's lock. False: there are too many peers, or the carrier is closed. */
+  /**
+   * Opens a channel to the peer, and requests the peer's Web Lock to detect when it closes. Returns false if there are
+   * too many peers or the carrier is closed.
+   */
   #watch(peer: string): boolean {
     if (this.#peers.has(peer)) return true;
     if (this.#peers.size >= MAX_PEERS || this.#closing.signal.aborted) return false;
@@ -104,7 +113,7 @@ export class LocalCarrier implements PayloadCarrier {
     try {
       await this.web.withLock(this.#nameOf(peer), this.#closing.signal, use);
     } catch {
-      // The carrier is closed, or the browser blocks locks together with site data.
+      // Ignore the error. Either the carrier was closed, or the browser denies Web Locks because site data is blocked.
     }
   }
 

@@ -19,7 +19,7 @@ export class MemberWire extends SecureWire {
   protected override maxWaitingBytes = MAX_STRANGER_BYTES;
   /** The paths that the guest accepts. None are accepted until the handshake completes. */
   #offers: GuestOffers = { dataOnCarrier: false, webRtc: false };
-  /** Null: `admit` has not been called. */
+  /** The result of `admit()`, or null until it is first called. */
   #admission: Promise<boolean> | null = null;
   #settleAdmission: (isUsable: boolean) => void = () => undefined;
   readonly #startWebRtc = (): void => void this.connect('offerer');

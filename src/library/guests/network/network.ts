@@ -1,14 +1,14 @@
 import type { PageNetworkOptions } from '../../../tab/supervisor/connections.ts';
 import type { PathKind } from '../../../tab/net/path.ts';
 
-/** How guests reach members (docs/decisions/guests.md). */
+/** The network layer that connects guests to members (docs/decisions/guests.md). */
 export interface GuestNetwork {
   /** The first 128 bits of SHA-256, as 22 characters of base64url. */
   digest(text: string): Promise<string>;
   createGuestKeys(): Promise<GuestKeys>;
   /**
-   * Lets guests connect to this page. `onWire` gets each connection once its handshake is done. `onFailure`: the page
-   * cannot use the keys.
+   * Lets guests connect to this page. `onWire` is called for each connection that completes its handshake. `onFailure`
+   * is called if the page cannot use the keys.
    */
   listen(
     keys: GuestKeys,
@@ -24,7 +24,7 @@ export interface GuestNetwork {
 export type GuestSide = Pick<GuestNetwork, 'digest' | 'search'>;
 
 export interface WireListener {
-  /** Also closes the wires. */
+  /** Stops listening, and closes all accepted wires. */
   close(): void;
 }
 
@@ -33,7 +33,7 @@ export interface GuestNetworkOptions extends Omit<PageNetworkOptions, 'channel'>
   readonly app: string;
 }
 
-/** The keys by which guests find the members of a cluster, and know that they are members. */
+/** The keys with which guests find and authenticate the members of a cluster. */
 export interface GuestKeys {
   /** The public address in every guest link: `ADDRESS_LENGTH` characters of base64url. */
   readonly address: string;
@@ -46,7 +46,10 @@ export const ADDRESS_LENGTH = 65;
 /** The maximum length of a string sent on a wire. A longer one may close the wire. */
 export const MAX_WIRE_CHARS = 10_000;
 
-/** A page that claims to listen. Only a handshake proves that. `isLocal`: it is in this browser. */
+/**
+ * A page that advertises itself as a member, which only a handshake can verify. `isLocal` is true if the page is in
+ * this browser.
+ */
 export interface ListeningMember {
   readonly id: string;
   readonly isLocal: boolean;
@@ -59,16 +62,16 @@ export interface MemberSearch {
    * Opens a wire to a member. Messages are queued until the handshake completes. A failed handshake closes the wire.
    */
   dial(member: ListeningMember): Wire;
-  /** Also closes the wires. */
+  /** Stops searching, and closes all wires opened by `dial`. */
   close(): void;
 }
 
 /**
- * A connection between a guest and a member. It is reliable and ordered until it closes. Nobody else can read or change
- * its texts, and the guest knows that the other end has the secret of the `GuestKeys`. The member knows nothing about the guest.
+ * An encrypted connection between a guest and a member, which delivers strings reliably and in order until it closes.
+ * The handshake proves to the guest that the member has `GuestKeys.secret`, but does not authenticate the guest.
  *
- * A wire has no flow control, and need not notice a silent peer: `MessageStream` does both. The owner sets the handlers in the
- * task in which it gets the wire.
+ * Flow control and timeouts are left to `MessageStream`. Set the handlers in the same task in which you obtain the
+ * wire.
  */
 export interface Wire {
   readonly path: PathKind;
@@ -84,13 +87,14 @@ export interface Wire {
   onEarlyData: () => void;
   /** Called when either end may have switched networks, which may have broken the path. */
   onDisturbed: () => void;
-  /** Called once, unless this end has called `close`. */
+  /** Called once when the wire closes, unless this end has called `close`. */
   onClose: () => void;
-  /** The text must not contain lone surrogates. */
+  /** Sends a string, which must not contain lone surrogates. */
   send(text: string): void;
   /**
-   * The member calls this once it has checked the guest's invitation. Only then does the wire look for a WebRTC path.
-   * Resolves with true as soon as both ends allow data on the wire's path. False: `relay` is off, and there is no other path.
+   * Allows the wire to attempt a WebRTC connection. The member calls this once it has checked the guest's invitation.
+   * Resolves with true as soon as the wire has a path on which both ends allow data, or with false if the relay is
+   * disabled and no other path works.
    */
   admit(): Promise<boolean>;
   /** Closes the wire. Messages already sent are still delivered if the path works. */

@@ -22,7 +22,7 @@ export interface TransportCiphers {
 const PROTOCOL = 'Noise_NK_25519_AESGCM_SHA256';
 const KEY_BYTES = 32;
 
-/** CipherState (section 5.1). Each call takes the next nonce, so only the next message can be decrypted. */
+/** The Noise CipherState (section 5.1). Each call uses the next nonce, so messages must be decrypted in order. */
 export class Cipher {
   #nonce = 0n;
 
@@ -39,7 +39,7 @@ export class Cipher {
   }
 }
 
-/** `exchange` sends the first message, and resolves with the second. */
+/** Performs the initiator's handshake. `exchange` must send the first message and resolve with the response. */
 export async function initiate(
   subtle: SubtleCrypto,
   prologue: Bytes,
@@ -55,7 +55,9 @@ export async function initiate(
   return { sending, receiving, payload: received };
 }
 
-/** Reads the first message. The caller sends `answer`. */
+/**
+ * Performs the responder's handshake for the initiator's `message`. The caller must send back the returned `answer`.
+ */
 export async function respond(
   subtle: SubtleCrypto,
   prologue: Bytes,
@@ -71,7 +73,10 @@ export async function respond(
   return { sending, receiving, payload: received, answer };
 }
 
-/** SymmetricState (section 5.2). Both messages of NK have one form: an ephemeral key, one DH and a payload. */
+/**
+ * The Noise SymmetricState (section 5.2). `write` and `read` serve both messages of the NK pattern, because each
+ * involves an ephemeral key, one Diffie-Hellman operation and a payload.
+ */
 class Handshake {
   #hash = new Uint8Array(KEY_BYTES);
   #chainingKey = this.#hash;
@@ -126,7 +131,10 @@ async function cipherOf(subtle: SubtleCrypto, key: Bytes): Promise<Cipher> {
   return new Cipher(subtle, await subtle.importKey('raw', key, 'AES-GCM', false, ['encrypt', 'decrypt']));
 }
 
-/** Section 4.3. It uses HMAC, because `split` has empty key material, which WebCrypto's HKDF would have to import. */
+/**
+ * The Noise HKDF function (section 4.3). It is built from HMAC because `split` passes empty key material, which
+ * WebCrypto's own HKDF would have to import as a key.
+ */
 async function hkdf(subtle: SubtleCrypto, chainingKey: Bytes, material: Bytes): Promise<[Bytes, Bytes]> {
   const key = await hmac(subtle, chainingKey, material);
   const first = await hmac(subtle, key, Uint8Array.of(1));

@@ -12,7 +12,7 @@ import {
 } from './secure-wire.ts';
 import { WireRouter } from './wire-router.ts';
 
-/** The guest's half of the network. */
+/** Discovers the members that listen at `address`, and lets a guest dial them. */
 export function search(
   web: Web,
   address: string,

@@ -8,11 +8,13 @@ import { MAX_WIRE_CHARS, type Wire } from './network.ts';
 import type { Bytes, TransportCiphers } from './noise.ts';
 
 /**
- * The first byte of a payload. The second byte is the wire number, which keeps an old wire's late payloads from closing
- * the next one. `open` and the member's first `more` carry the handshake. Each later `more` carries a record.
+ * The values of a payload's first byte. The guest's `open` and the member's first `more` carry the handshake. Each
+ * later `more` carries one encrypted message, called a record.
+ *
+ * The second byte is the wire number, which prevents a late payload of an old wire from closing its replacement.
  */
 export const PayloadType = { open: 0, more: 1, close: 2 } as const;
-/** The wire number is one byte. */
+/** The number of distinct wire numbers, which must fit in one byte. */
 export const WIRE_NUMBERS = 256;
 
 /** The paths that a guest accepts, as declared in its handshake. */
@@ -36,9 +38,9 @@ export function decodeOffers([bits = 0]: Bytes): GuestOffers {
 /** Set in the member's handshake if it buffers requests that arrive on the carrier before admission. */
 export const EARLY_DATA_BIT = 1;
 
-/** The first character of a record. After `moved`, the sender uses only the data channel. */
+/** The first character of a decrypted record. `moved` announces that the sender has switched to the data channel. */
 const RecordType = { text: 't', signal: 's', moved: 'm' } as const;
-/** The fixed cost added to each queued record or text. This bounds a flood of empty ones. */
+/** Added to the size of each queued message, so that the queue limit also stops a flood of empty messages. */
 const OVERHEAD_BYTES = 64;
 
 type Way = 'carrier' | 'direct';
@@ -58,15 +60,16 @@ export function sendPayload(
   return carrier.send(peer, concatenate([Uint8Array.of(type, number), body]));
 }
 
-/** Null: the payload is too short. */
+/** Splits a payload into its two header bytes and its body. Returns null if it is too short. */
 export function decodePayload(payload: Bytes): { type: number; number: number; body: Bytes } | null {
   const [type, number] = payload;
   return type === undefined || number === undefined ? null : { type, number, body: payload.subarray(2) };
 }
 
 /**
- * The base class for both ends of a wire. Records are the transport messages of Noise. The wire closes at the first one
- * that is missing, repeated, altered or out of order. It uses no timer, so it works at full speed in a hidden page.
+ * The base class for both ends of a wire. On the carrier, data travels in records, which are Noise transport messages.
+ * The wire closes if a record is missing, repeated, altered or out of order. It uses no timers, so it is not throttled
+ * in a hidden page.
  */
 export abstract class SecureWire implements Wire {
   onText: (text: string) => void = () => undefined;
@@ -83,7 +86,7 @@ export abstract class SecureWire implements Wire {
    */
   sending: Promise<unknown> = Promise.resolve();
 
-  /** Null: WebRTC has not been attempted. A wire makes only one attempt. */
+  /** The WebRTC connection, or null until one is attempted. A wire makes only one attempt. */
   protected direct: DirectPath | null = null;
   protected maxWaitingBytes = MAX_WAITING_BYTES;
   #resolveCiphers: (ciphers: TransportCiphers | null) => void = () => undefined;
@@ -95,7 +98,7 @@ export abstract class SecureWire implements Wire {
   /** The transport on which each end sends. Each end switches to the data channel at most once. */
   #sendsBy: Way = 'carrier';
   #otherSendsBy: Way = 'carrier';
-  /** Null: the data channel has not opened. */
+  /** The kind of path that the data channel uses, or null until the channel opens. */
   #openKind: PathKind | null = null;
   #hasDirectEnded = false;
   /** Messages from the data channel, buffered until both ends have switched to it. */
@@ -238,7 +241,7 @@ export abstract class SecureWire implements Wire {
    * `moved` record, the wire stays open until the record arrives.
    */
   #flush(): void {
-    // Messages on the carrier must be delivered first. They have all arrived once `moved` has.
+    // Wait for `moved`, the peer's last record on the carrier, so that data channel messages cannot overtake records.
     const hasAllRecords = this.#otherSendsBy === 'direct';
     const isDirectSettled = this.#sendsBy === 'direct' || this.#hasDirectEnded;
     if (!hasAllRecords || !isDirectSettled) return;
@@ -263,14 +266,20 @@ export abstract class SecureWire implements Wire {
     else this.#inOrder(work);
   }
 
-  /** Returns false if the wire is closed. Exceeding the queue limit closes it. */
+  /**
+   * Counts a received message against the queue limit, and closes the wire if the limit is exceeded. Returns whether
+   * the wire is still open.
+   */
   #reserve(bytes: number): boolean {
     this.#waitingBytes += bytes + OVERHEAD_BYTES;
     if (this.#waitingBytes > this.maxWaitingBytes) this.fail();
     return !this.isClosed;
   }
 
-  /** An error of the owner's handler closes the wire, and is reported as uncaught. */
+  /**
+   * Runs `work` after all earlier received records. If it throws, the wire closes and the error is rethrown as
+   * uncaught.
+   */
   #inOrder(work: () => unknown): void {
     this.#receiving = this.#receiving.then(work).catch((error: unknown) => {
       this.web.clock.soon(() => {

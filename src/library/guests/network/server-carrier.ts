@@ -11,10 +11,13 @@ import { JobLimiter } from './job-limiter.ts';
 /** Keeps text messages below the server's default rate limits. The server closes connections that exceed them. */
 const TEXT_RATE = { atOnce: 1, perSecond: 40, burst: 400 };
 const MAX_WAITING_TEXTS = 64;
-/** Exceeds the maximum number of peers in a room. */
+/** The maximum number of peers with queued messages. It is higher than the number of peers that a room can have. */
 const MAX_WAITING_PEERS = 1024;
 
-/** Carries payloads through the signaling server: as frames of its relay, or as paced text messages if it has none. */
+/**
+ * Carries payloads through the signaling server. It uses binary relay frames, or rate-limited text messages if the
+ * server has no relay.
+ */
 export class ServerCarrier implements PayloadCarrier {
   readonly kind = 'server';
   readonly members = new Set<string>();
@@ -22,7 +25,7 @@ export class ServerCarrier implements PayloadCarrier {
   #hasRelay = false;
   readonly #client: SignalingClient;
   readonly #textLimiter: JobLimiter;
-  /** Without a relay: the payloads that wait for each peer. No list is empty. */
+  /** The queued payloads for each peer, used only if the server has no relay. Empty queues are removed. */
   readonly #texts = new Map<string, string[]>();
   readonly #backlog = new SocketBacklog();
 
@@ -46,7 +49,7 @@ export class ServerCarrier implements PayloadCarrier {
       {
         onState: (state) => {
           this.#hasRelay = 'hasRelay' in state;
-          // `onPeers` follows at once, and reports the connection together with its members.
+          // Leave the `connected` state to `onPeers`, which is called next and also has the list of members.
           if (state.state === 'connected') return;
           this.state = state.state === 'lost' ? 'lost' : 'connecting';
           this.members.clear();
@@ -89,7 +92,10 @@ export class ServerCarrier implements PayloadCarrier {
     this.#client.close();
   }
 
-  /** Reports the peer's payloads as lost for both events, because a peer that rejoins has a new socket. */
+  /**
+   * Handles a peer joining or leaving. In both cases, its payloads in flight are reported as lost, because a peer that
+   * joins again has a new socket.
+   */
   #onPeerChange(peer: string, change: 'joined' | 'left'): void {
     const isMember = peer.startsWith(HOST_PREFIX);
     if (isMember && change === 'joined') this.members.add(peer);
@@ -105,13 +111,13 @@ export class ServerCarrier implements PayloadCarrier {
   }
 
   /**
-   * All guests share the socket, so limit each one. A guest could otherwise fill the buffer by acknowledging messages
-   * that it has not received.
+   * Sends a relay frame, or returns false if too much is buffered for this peer. All guests share the socket, and
+   * without this limit one could fill its buffer by acknowledging messages that it has not received.
    */
   #sendFrame(peer: string, payload: Bytes): boolean {
     this.#backlog.forgetSent(this.#client.bufferedBytes);
     if (this.#backlog.bytesOf(peer) > MAX_WAITING_BYTES) return false;
-    // A frame has the length of the peer's name, that name, and the payload.
+    // A frame consists of one length byte, the peer's name and the payload.
     this.#backlog.add(peer, 1 + peer.length + payload.length);
     this.#client.sendCircuit(peer, payload);
     return true;
@@ -130,7 +136,7 @@ export class ServerCarrier implements PayloadCarrier {
     return true;
   }
 
-  /** The peers take turns: the first one sends one text, and moves to the end. */
+  /** Sends one queued message. Peers are served round-robin. */
   readonly #sendNextText = (): void => {
     const [first] = this.#texts;
     if (first !== undefined) {

@@ -1,4 +1,4 @@
-/** How many bytes each peer has in the buffer of a socket that all share. The socket reports only their sum. */
+/** Tracks how many bytes are buffered for each peer on a shared socket, which itself reports only the total. */
 export class SocketBacklog {
   /** The frames that the socket may not have sent yet, oldest first. */
   readonly #frames: { readonly peer: string; readonly bytes: number }[] = [];
@@ -14,7 +14,10 @@ export class SocketBacklog {
     this.#count(peer, bytes);
   }
 
-  /** A socket sends in order, so a frame has been sent once the later frames account for all buffered bytes. */
+  /**
+   * Removes the frames that the socket has sent. It sends in order, so the oldest frame has been sent if the later
+   * frames add up to at least `bufferedBytes`.
+   */
   forgetSent(bufferedBytes: number): void {
     for (;;) {
       const [oldest] = this.#frames;

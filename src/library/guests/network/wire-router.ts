@@ -9,20 +9,20 @@ import { ServerCarrier } from './server-carrier.ts';
 
 interface RouterOptions {
   readonly room: string;
-  /** The start of this page's id in the room. */
+  /** The prefix of this page's peer id, which identifies it as a member or a guest. */
   readonly prefix: string;
-  /** The room's key. Only a member has it. */
+  /** The key that proves membership to the signaling server. Absent for a guest. */
   readonly key?: string;
-  /** Absent: this page is a guest, which accepts no wires. */
+  /** Called when a peer starts a handshake. Absent for a guest, which accepts no incoming wires. */
   onHandshake?(route: WireRoute, message: Bytes): void;
-  /** The list of members or the state of the server has changed. */
+  /** Called when the list of members or the state of the signaling connection changes. */
   onChange?(): void;
 }
 
-/** One page's carriers and wires in the guests' room of a cluster. It hands each payload to its wire. */
+/** Owns a page's carriers for connections between guests and members, and routes each incoming payload to its wire. */
 export class WireRouter {
   readonly local: LocalCarrier;
-  /** Null: the page has no signaling server. */
+  /** The carrier through the signaling server, or null if the page has no server. */
   readonly server: ServerCarrier | null;
   readonly #wires = new Set<SecureWire>();
   /** The newest wire to each peer. */

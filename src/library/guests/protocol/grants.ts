@@ -1,6 +1,7 @@
 /**
- * Invitations in the replicated state. An invitation's key is written once, and deleted on revocation. Removing one
- * guest adds a key below it. A grant that has ended therefore never becomes valid again.
+ * Defines how invitations are stored in the replicated state. An invitation's key is written once, and deleted on
+ * revocation. Removing one guest adds a key nested under the invitation's key. Neither change can be undone, so a grant
+ * that has ended never becomes valid again.
  */
 
 import type { Instruction } from '../../../core/kv/instruction.ts';
@@ -9,9 +10,9 @@ import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { InvitationTerms } from '../../api/types.ts';
 import { invitationOfOpening } from '../../seam/action-protocol.ts';
 
-/** A guest's claim to the rights of an invitation. */
+/** Identifies one guest's use of one invitation. */
 export interface Grant {
-  /** The id of the invitation with which the guest came. It is the digest of the link's token. */
+  /** The id of the invitation that the guest used to join. It is the digest of the link's token. */
   readonly invitation: string;
   /** The guest's `self.id`. */
   readonly guest: string;
@@ -31,19 +32,19 @@ export function isInvitation({ key }: Pick<ItemView, 'key'>): boolean {
   return key.startsWith(INVITATIONS_PREFIX) && !key.includes('/', INVITATIONS_PREFIX.length);
 }
 
-/** The id in the key of an invitation or of a removal. Null: the key is neither. */
+/** Extracts the invitation id from an invitation's key or a guest's removal key. Returns null for any other key. */
 export function invitationOfKey(key: string): string | null {
   if (!key.startsWith(INVITATIONS_PREFIX)) return null;
   const [id = null] = key.slice(INVITATIONS_PREFIX.length).split('/');
   return id;
 }
 
-/** The keys of the guests that were removed from an invitation start with this. */
+/** Returns the prefix of the keys that record which guests were removed from an invitation. */
 export function removalPrefixOf(id: string): string {
   return `${invitationKeyOf(id)}/`;
 }
 
-/** This key exists once the guest has been removed from the invitation. */
+/** Returns the key whose existence records that the guest was removed from the invitation. */
 export function removalKeyOf({ invitation, guest }: Grant): string {
   return removalPrefixOf(invitation) + guest;
 }
@@ -53,7 +54,7 @@ export function keysOfGrant(grant: Grant): string[] {
   return [invitationKeyOf(grant.invitation), removalKeyOf(grant)];
 }
 
-/** Caches parsed invitations. An item keeps its identity until its key is written again. */
+/** Caches parsed invitations by item object. A write to a key creates a new item, so entries never become stale. */
 const parsed = new WeakMap<ItemView, StoredInvitation>();
 
 export function invitationIn(item: ItemView): StoredInvitation {
@@ -78,7 +79,7 @@ export function hasExpired({ expiresAt }: InvitationTerms, now: number): boolean
   return expiresAt !== null && now >= expiresAt;
 }
 
-/** Checks a grant. Null: the invitation is revoked or has expired, or the guest was removed. */
+/** Returns the terms of a grant's invitation, or null if it was revoked or has expired, or the guest was removed. */
 export function termsOf(
   grant: Grant,
   items: ReadonlyMap<string, ItemView>,
@@ -98,7 +99,10 @@ export function conditionsOfGrant(grant: Grant): Instruction[] {
   ];
 }
 
-/** `digest` is the hash of a secret that only the guest's browser knows. A member's `self.id` is shorter. */
+/**
+ * Builds a guest's `self.id` from the digest of a secret that only its browser knows. The result cannot collide with a
+ * member's id, which is shorter.
+ */
 export function guestIdOf(digest: string): string {
   return `guest-${digest}`;
 }

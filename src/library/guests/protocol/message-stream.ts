@@ -17,7 +17,7 @@ const MAX_PART_CHARS = 8192;
 const MIN_SHARED_WINDOW_BYTES = 1024;
 /** A fixed overhead added to each string's size, so that the window also limits the number of short strings. */
 const TEXT_COST = 64;
-/** A peer that respects its credit window never queues this much. */
+/** The size limit for received strings that await handling. A peer that respects flow control never reaches it. */
 const MAX_INBOX_COST = 2 * MAX_WINDOW_BYTES;
 /** The rate limit for a peer's pings and pongs. */
 const PINGS = { perSecond: 4, burst: 20 };
@@ -39,11 +39,11 @@ export interface StreamOwner {
   onEnd(): void;
   /** Delivery pauses while this returns true. The owner must call `resume` when it is no longer busy. */
   isBusy?(): boolean;
-  /** Called at each tick at which an incomplete message has grown. */
+  /** Called on each tick if more of a partially received message has arrived since the previous tick. */
   onProgress?(): void;
 }
 
-/** The uplink that a member's streams share with each other, and with its node's heartbeats. */
+/** Counts the bytes in flight on all of a member's guest streams, which share an uplink with its Raft heartbeats. */
 export interface SharedUplink {
   unacknowledgedBytes: number;
 }
@@ -62,20 +62,23 @@ export interface StreamLimits {
 }
 
 /**
- * JSON messages of any size on a wire, with flow control. The receiver acknowledges what it has handled, and the sender
- * keeps a credit window. So a peer that sends too fast only has to wait, and a peer that does not read fills no buffer
- * of the network.
+ * Sends JSON messages of any size over a wire, with flow control. The receiver acknowledges the data that it has
+ * handled, and the sender limits unacknowledged data to a credit window. A fast sender is therefore slowed down, and a
+ * stalled receiver does not cause network buffers to fill up.
  */
 export class MessageStream {
-  /** The characters that wait to be sent. */
+  /** The number of characters waiting to be sent. */
   queuedChars = 0;
   isClosed = false;
 
   // Sending
-  /** Messages as JSON. The first one lacks the parts that have been sent. */
+  /** The queued messages, as JSON. If the first one is partly sent, only its remainder is kept. */
   #outbox: string[] = [];
   readonly #window: CreditWindow;
-  /** The size of the part sent before each outstanding ack request. An unrequested ack violates the protocol. */
+  /**
+   * One entry per expected ack: the size of the part that preceded its request. An ack that arrives while this list is
+   * empty violates the protocol.
+   */
   readonly #dueAcks: number[] = [];
   readonly #uplink: SharedUplink;
   readonly #onDrained: (() => void)[] = [];
@@ -97,17 +100,17 @@ export class MessageStream {
    */
   #idleTicks = 0;
   readonly #pings: Budget;
-  /** Null: the peer has sent something since the last `probe`. */
+  /** Cancels the timeout of the current `probe()`. Null if no probe is awaiting a response. */
   #cancelProbe: (() => void) | null = null;
 
-  /** Null: neither direction waits for its budget. */
+  /** Cancels the timer that resumes the stream when a rate limit allows it. Null if no such timer is set. */
   #cancelBudgetTimer: (() => void) | null = null;
 
   constructor(
     readonly wire: Wire,
     private readonly clock: Clock,
     private readonly owner: StreamOwner,
-    /** Absent: the peer is trusted. */
+    /** The limits to impose on the peer. Omit them if the peer is trusted. */
     private readonly limits?: StreamLimits,
   ) {
     this.#uplink = limits?.uplink ?? { unacknowledgedBytes: 0 };
@@ -175,7 +178,10 @@ export class MessageStream {
     this.#write();
   }
 
-  /** `lastMessage` must be short. It is dropped if other messages are queued, because one may be partly sent. */
+  /**
+   * Closes the stream after sending the optional `lastMessage`, which must be short. That message is dropped if others
+   * are still queued, because one of them may be partly sent.
+   */
   close(lastMessage?: unknown): void {
     if (this.isClosed) return;
     if (lastMessage !== undefined && this.#outbox.length === 0)

@@ -6,26 +6,29 @@ import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import type { InvitationTerms } from '../../api/types.ts';
 
-/** A member refuses a guest of another version. Raise it when an older peer would misread a message. */
+/**
+ * The guest protocol version. A member refuses guests with a different one. Increase it when an older peer would
+ * misread a message.
+ */
 export const GUEST_PROTOCOL = 1;
 
 // Limits per guest tab. The guest enforces them itself, and its member disconnects a guest that exceeds them.
 export const MAX_WATCHES = 100;
 export const MAX_PRESENCE_BYTES = 4096;
-/** The entry of a presence is written at most this often. A member slows down a guest that sends more. */
+/** The minimum interval between writes of one presence entry. A member delays writes that a guest sends faster. */
 export const PRESENCE_INTERVAL_MS = 100;
-/** The maximum number of additional scopes. Only one of a guest's watches may have any. */
+/** The maximum number of scopes in `WatchRequest.also`. Only one of a guest's watches may use that field. */
 export const MAX_EXTRA_SCOPES = 128;
 /** The maximum request length. It allows for 192 KB of action arguments, whose JSON may double when it is escaped. */
 export const MAX_REQUEST_CHARS = 512 * 1024;
 /** The maximum number of requests that a member buffers after a `hello`, while it checks the invitation. */
 export const MAX_EARLY_REQUESTS = 16;
-/** The longest message before the `welcome`. */
+/** The maximum length of a message that a guest sends before the `welcome`. */
 export const MAX_EARLY_CHARS = 1024;
 
 // ── From a guest. It is untrusted, so its member parses each message (`server/session/requests.ts`). ──────────
 
-/** The first message. Before its `welcome`, the guest sends nothing else but `EarlyRequest`s. */
+/** A guest's first message. Until the member responds with `welcome`, only `EarlyRequest`s may follow it. */
 export interface Hello {
   readonly type: 'hello';
   readonly version: number;
@@ -49,7 +52,7 @@ export interface WatchRequest {
   readonly type: 'watch';
   readonly id: number;
   readonly scope: KeyScope;
-  /** The revision at which the watch continues. Absent: it starts with the state. */
+  /** The revision from which the watch resumes. If absent, the watch starts by sending the current state. */
   readonly from?: number | undefined;
   readonly mark?: number | undefined;
   /** Additional scopes. Only one of a guest's watches may have this field. */
@@ -67,7 +70,10 @@ export interface FeedRequest {
   readonly type: 'feed';
   readonly id: number;
   readonly response: 'more' | 'now' | 'end' | readonly KeyScope[];
-  /** With `now`: skip the message if one with this revision is in flight. A 0.4.0 member sends it anyway. */
+  /**
+   * Used with `response: 'now'`: the revision that the watch must reach. The member sends nothing if it has already
+   * sent that revision. A 0.4.0 member ignores this field, and always sends a message.
+   */
   readonly reach?: number | undefined;
 }
 
@@ -92,43 +98,54 @@ export type GuestRequest = Hello | ReadRequest | WatchRequest | FeedRequest | Pr
 export interface Welcome {
   readonly type: 'welcome';
   readonly terms: InvitationTerms;
-  /** Absent if the member runs 0.3.0, which includes `readOwn` in the terms but does not grant it. */
+  /**
+   * True if the member honours `terms.readOwn`. Absent in 0.3.0, which passes that field on but does not grant access.
+   */
   readonly grantsOwnKeys?: true;
   /** Identifies the cluster's history, and changes with `startAnew`. Revisions are comparable only within a history. */
   readonly history: string;
-  /** The value of `ORIGIN_KEY`. Absent if the cluster was not restored, or if the member runs 0.4.0 or older. */
+  /**
+   * The random id that a cluster gets when it is restored from a backup (`ORIGIN_KEY`). Absent if the cluster was not
+   * restored, or if the member runs 0.4.0 or older.
+   */
   readonly origin?: string | undefined;
   /** The cluster's time. */
   readonly time: number;
-  /** Absent if the member runs 0.4.0 or older. */
+  /** The room's current problems. Absent if the member runs 0.4.0 or older. */
   readonly problems?: readonly RoomProblem[];
   /** The member's round trip to its leader and to a majority. Absent if the member runs 0.4.0 or older. */
   readonly roundTripMs?: number;
 }
 
 /**
- * Problems that do not stop a cluster from serving guests. `older-tabs`: no open member may execute actions.
- * `needs-deploy`: this member has failed to load the current actions; 0.5.0 guests ignore this value.
+ * Problems that do not stop a cluster from serving guests.
+ *
+ * - `forked`: the room has split into two sides.
+ * - `older-tabs`: all open members are too outdated to execute actions.
+ * - `needs-deploy`: this member has failed to load the current actions. Guests that run 0.5.0 ignore this value.
  */
 export type RoomProblem = 'forked' | 'older-tabs' | 'needs-deploy';
 
-/** The topic on which a member sends all `problems` again after a change. A guest of 0.4.0 ignores it. */
+/** The topic on which a member sends the full `problems` list whenever it changes. Guests that run 0.4.0 ignore it. */
 export const PROBLEMS_TOPIC = 'problems';
 
-/** The topic on which a member sends its `roundTripMs` again after a clear change. A guest of 0.4.0 ignores it. */
+/** The topic on which a member reports a significant change in `roundTripMs`. Guests that run 0.4.0 ignore it. */
 export const ROUND_TRIP_TOPIC = 'round-trip';
 
-/** The topic on which a member tells a waiting guest that its node's transfer is advancing. A guest of 0.6.0 ignores it. */
+/**
+ * The topic on which a member reports that its data transfers are making progress, so that a waiting guest extends its
+ * timeouts. Guests that run 0.6.0 ignore it.
+ */
 export const PROGRESS_TOPIC = 'progress';
 
 /** Why a member does not serve a guest. Only `revoked` is final. `other-copy`: the guest should try the other side of a fork. */
 export type RefusalReason = 'revoked' | 'no-quorum' | 'full' | 'no-path' | 'version' | 'other-copy';
 
-/** The last message of a stream. */
+/** Tells a guest why the member will not serve it. The member closes the stream after this message. */
 export interface Refused {
   readonly type: 'refused';
   readonly reason: RefusalReason;
-  /** With `revoked`: only this guest was removed, and the link still works for others. */
+  /** Set with the reason `revoked` if only this guest was removed, and the link still works for others. */
   readonly isRemoved?: true;
 }
 
@@ -161,14 +178,17 @@ export interface TopicDelivery {
   readonly body: unknown;
 }
 
-/** A message about the request with its id. */
+/** A response to the read, watch or presence request that has the same `id`. */
 export type DataMessage = ResultResponse | FailedResponse | WatchUpdate;
 
 export type MemberMessage = Welcome | Refused | DataMessage | TopicDelivery;
 
 // ── Between members of clusters that accept the same links (docs/decisions/recovery.md) ─────────────────────────────
 
-/** A voter of a restored cluster sends this in place of a `Hello`. It has no version, so a member of 0.4.0 refuses it. */
+/**
+ * Asks whether a member has the same origin id (`ORIGIN_KEY`) as the sender. A voter of a restored cluster sends this
+ * instead of a `Hello`, to detect forks. A 0.4.0 member refuses it, because it has no `version` field.
+ */
 export interface OriginQuestion {
   readonly type: 'origin';
   readonly origin: string;
@@ -176,7 +196,7 @@ export interface OriginQuestion {
   readonly proof: string;
 }
 
-/** A member of another origin answers only if it has a quorum. */
+/** The response to an `OriginQuestion`. A member whose origin id differs responds only if its cluster has a quorum. */
 export interface OriginAnswer {
   readonly type: 'origin';
   readonly isSame: boolean;

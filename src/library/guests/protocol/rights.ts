@@ -7,7 +7,7 @@ import type { Rights } from '../../api/types.ts';
 import { EXECUTOR_KEY, RECEIPTS_PREFIX, VERSION_KEY } from '../../seam/action-protocol.ts';
 import { guestOfTab } from './grants.ts';
 
-/** Exceeds the length of any key. Longer prefixes would only waste the member's memory. */
+/** The maximum length of a requested key or prefix. No stored key is this long, so more would only waste memory. */
 const MAX_BOUND_CHARS = 2048;
 
 /** Something that a guest wants to read or use. */
@@ -31,7 +31,7 @@ export class Permit {
     /** The tab's id, from `tabOf`. */
     private readonly tab: string,
   ) {
-    // All guest ids have the same length, so none is a prefix of another.
+    // All guest ids have the same length, so one guest's prefix cannot match another guest's id.
     const own = (rights.readOwn ?? []).map((prefix) => prefix + guestOfTab(tab));
     this.readable = {
       prefixes: [...rights.read, ...own],
@@ -57,12 +57,16 @@ export class Permit {
   }
 
   #allowsKey(key: string): boolean {
-    // A guest needs these three to call actions. Other reserved keys hold secrets, or the results of other callers.
+    // Allow the three reserved keys that a guest needs to call actions. The others hold secrets or other callers'
+    // results.
     if (key === EXECUTOR_KEY || key === VERSION_KEY || key === RECEIPTS_PREFIX + this.tab) return true;
     return isAppKey(key) && passes(this.readable, key);
   }
 
-  /** A presence's prefix also matches nested keys, so the member additionally checks each key that it sends. */
+  /**
+   * Returns true if the guest may watch this prefix. A presence's prefix also matches nested keys that the guest may
+   * not read, so the member additionally checks each key that it sends.
+   */
   #allowsPrefix(wanted: string): boolean {
     const { prefixes, folders } = this.readable;
     return (
@@ -84,13 +88,13 @@ function isAppKey(start: string): boolean {
 
 function describe(want: Want): string {
   if ('range' in want) return 'this range: it must lie within one prefix';
-  // Every other kind has a single field, whose name is the kind.
+  // Every other `Want` has a single field, so `{ channel: 'chat' }` becomes `the channel "chat"`.
   return Object.entries(want)
     .map(([kind, name]) => `the ${kind} ${JSON.stringify(name)}`)
     .join();
 }
 
-/** The keys of a watch's scope, without its other fields. */
+/** Returns a copy of a watch's scope that has only its `key` or `prefix`. */
 export function keyScopeOf(scope: KeyScope): KeyScope {
   return 'key' in scope ? { key: scope.key } : { prefix: scope.prefix };
 }

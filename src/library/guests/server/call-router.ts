@@ -10,27 +10,27 @@ import type { Topics } from '../../../tab/supervisor/topics.ts';
 import type { GuestSession } from './session/guest-session.ts';
 
 /**
- * `unknown`: this tab has not called `withActions`, and only that add-on can tell who executes. A request then goes to all pages.
- * Each of them queues it, and only the executor runs it.
+ * The destination of guests' calls. It is `unknown` until this tab calls `withActions`, because only that add-on tracks
+ * the executor. Until then, requests are broadcast: every page queues them, and only the executor runs them.
  */
 type Executor = { readonly kind: 'unknown' } | { readonly kind: 'named'; page(): string | null };
 
 /** Carries the requests of this member's guests to the executor of actions, and its responses back. */
 export class CallRouter<V> {
   #executor: Executor = { kind: 'unknown' };
-  /** A guest has asked for a response since the last tick. */
+  /** True if a guest has polled the executor since the last tick. */
   #doGuestsWait = false;
 
   constructor(
     readonly topics: Topics,
-    /** Keyed by tab id, which is also the `opening` in a guest's calls. */
+    /** The guest sessions, keyed by tab id. That id is also the `opening` field of a guest's calls. */
     private readonly sessions: ReadonlyMap<string, GuestSession<V>>,
   ) {
     topics.on(GUEST_RESPONSE_TOPIC, (response: ExecutorResponse) => this.#onResponse(response));
     topics.greetingListeners.add((page) => this.#onGreeted(page));
   }
 
-  /** `page` returns null while no page executes. */
+  /** Sets the function that returns the executor's page id, or null while there is no executor. */
   routeTo(page: () => string | null): void {
     this.#executor = { kind: 'named', page };
   }

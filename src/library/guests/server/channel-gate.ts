@@ -1,7 +1,10 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 import type { ChannelPacket } from '../../topics/channel-packet.ts';
 
-/** Limits on the values held while the mirror lags. The oldest are dropped, which channels allow. */
+/**
+ * Limits on the channel values that wait for the mirror to catch up. Beyond them, the oldest values are dropped, which
+ * is acceptable because channels do not guarantee delivery.
+ */
 const MAX_HELD_VALUES = 1024;
 const MAX_HOLD_MS = 10_000;
 /** How often to poll for the mirror's revision. A watch does not report new revisions unless its keys change. */
@@ -9,23 +12,24 @@ const POLL_MS = 50;
 
 interface ChannelGateDeps {
   readonly clock: Clock;
-  /** Revisions are comparable only within one cluster, and recovery moves a tab to another one. */
+  /** Returns the current cluster's id, which recovery can change. Revisions are comparable only within one cluster. */
   clusterId(): string;
-  /** Asks for a call of `onMirror`. */
+  /** Asks the mirror to advance to `revision`. The result is reported through `ChannelGate.onMirror`. */
   requestRevision(revision: number): void;
   /** Sends the value to the guests whose grants are valid in the mirror. */
   forward(packet: ChannelPacket): void;
 }
 
 /**
- * Keeps a channel value from overtaking a revocation that its sender knew of (docs/decisions/guests.md). The value
- * waits until this member's mirror of the invitations is as recent as the sender's.
+ * Prevents a revoked guest from receiving channel values from a sender that already knew of the revocation
+ * (docs/decisions/guests.md). Each value is held until this member's mirror of the invitations is as recent as the
+ * sender's.
  */
 export class ChannelGate {
   #mirrorRevision = 0;
   /** The mirror's revision when the invitations last changed. */
   #changedRevision = 0;
-  /** This tab's latest revocation, until the mirror has it. */
+  /** The latest revocation that this tab has committed, or null once the mirror has caught up with it. */
   #revocation: { readonly clusterId: string; readonly revision: number } | null = null;
   #held: { readonly packet: ChannelPacket; readonly until: number }[] = [];
   #isPolling = false;

@@ -3,7 +3,7 @@ import type { Mirror } from '../../data/views/mirror.ts';
 import { SortedList, sortKeyOf } from '../../data/views/sorted-list.ts';
 import { hasExpired, invitationIn, isInvitation } from '../protocol/grants.ts';
 
-/** The invitations of a mirror in the order in which they expire, so that no call has to scan them. */
+/** Keeps the mirrored invitations sorted by expiry time, so that expired ones can be found without a full scan. */
 export class ExpiryIndex {
   readonly #invitations = new SortedList(placeOf);
 

@@ -44,7 +44,10 @@ interface AdmissionDeps {
   digest(text: string): Promise<string>;
   clusterId(): string;
   origin(): string | undefined;
-  /** Rejects if the question has no valid proof, or if it needs a quorum that is missing. */
+  /**
+   * Answers another member's `OriginQuestion`. Rejects if the proof of membership is invalid, or if the origins differ
+   * and this cluster has no quorum.
+   */
   answer(question: OriginQuestion): Promise<OriginAnswer>;
   canServe(): boolean;
   problems(): readonly RoomProblem[];
@@ -73,7 +76,7 @@ type Verdict =
 
 /** Manages guests' connections to this member, and decides which of them get a session. */
 export class GuestAdmission<V> {
-  /** Keyed by tab id, oldest first. */
+  /** The sessions of admitted guests, keyed by tab id, oldest first. */
   readonly sessions = new Map<string, GuestSession<V>>();
   /** The connections without a session. The oldest is first. */
   readonly #strangers = new Set<Stranger<V>>();
@@ -125,7 +128,10 @@ export class GuestAdmission<V> {
     for (const session of this.sessions.values()) session.tick();
   }
 
-  /** With `no-quorum`, connections that have sent nothing yet stay open: they may be probes from a restored room. */
+  /**
+   * Disconnects all guests. If the reason is `no-quorum`, connections that have sent nothing yet stay open, because
+   * they may come from the `OriginProbe` of a restored room.
+   */
   dismissAll(reason?: 'no-quorum'): void {
     for (const stranger of this.#strangers)
       if (reason === undefined || stranger.stage.name !== 'awaiting-hello') this.#turnAway(stranger, reason);
@@ -203,7 +209,8 @@ export class GuestAdmission<V> {
     if (deps.belongsToOtherSide(grant)) return { kind: 'refused', reason: 'other-copy' };
     const hasPath = !stream.isClosed && (await stream.wire.admit());
     if (!hasPath) return { kind: 'refused', reason: 'no-path' };
-    // The grant may have ended while the path was being established. The guest then redials and learns the reason.
+    // Check the grant again, because it may have ended while the path was being established. If so, disconnect without
+    // a reason; the guest learns it when it redials.
     if (!(await member.confirmer.confirm(grant))) return { kind: 'refused', reason: undefined };
     return { kind: 'invited', guest: { grant, terms, tab: tabOf(grant, tab) }, history };
   }

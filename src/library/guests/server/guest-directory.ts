@@ -19,7 +19,7 @@ interface GuestList {
 
 /** Tracks which guests each member serves. Members exchange this directly, to keep guest churn out of the log. */
 export class GuestDirectory {
-  /** Each is called when the guests may have changed. */
+  /** The listeners to call when the set of connected guests may have changed. */
   readonly listeners = new Set<() => void>();
   /** The other members' guest lists, keyed by page id. */
   readonly #lists = new Map<string, GuestList>();
@@ -42,7 +42,7 @@ export class GuestDirectory {
     });
   }
 
-  /** The guests of all members that this tab reaches, by their invitation. Each list is in the order of their ids. */
+  /** Returns the guests of this member and all reachable members, grouped by invitation id and sorted by guest id. */
   guests(): Map<string, Invitation['guests']> {
     const othersGrants = this.topics.peers.flatMap(({ page }) => {
       const list = this.#lists.get(page);

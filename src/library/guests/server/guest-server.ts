@@ -48,29 +48,37 @@ import type { ServingMember } from './session/serving-member.ts';
 
 export interface GuestServerSetup {
   readonly app: string;
-  /** Absent: this tab cannot serve guests. */
+  /** The network on which to listen for guests. If absent, this tab cannot serve guests. */
   readonly guestNetwork?: GuestNetwork | undefined;
   readonly network: PageNetworkOptions;
   readonly onNotice: (notice: NodeNotice) => void;
 }
 
-/** A member that has had no quorum for this many election timeouts disconnects its guests. Elections are faster. */
+/**
+ * A member disconnects its guests after this many election timeouts without a quorum. A normal election finishes
+ * sooner, so it does not disconnect them.
+ */
 const NO_QUORUM_TIMEOUTS = 4;
-/** The worker's alarm may come this much early by the page's clock. */
+/** A wake-up message from the worker still triggers a tick if it arrives this much too early by the page's clock. */
 const ALARM_TOLERANCE_MS = TICK_MS / 10;
-/** A voter broadcasts each fork that its probe finds. Gossip reports only changes, which later members would miss. */
+/**
+ * The topic on which a voter broadcasts every time that its `OriginProbe` finds a fork. Gossip is not used, because it
+ * reports only changes, which members that join later would miss.
+ */
 const OTHER_ORIGIN_TOPIC = 'other-origin';
 
 interface Listening {
-  /** All sessions belong to this node, because the copy of the next one may be older. */
+  /** The node that serves the current sessions. They end if it is replaced, because the new replica may be older. */
   readonly node: OperationCalls;
   /** The stored `GuestKeys`. */
   readonly keys: string;
-  /** Null: this tab could not start to listen. */
+  /** The listener, or null if it could not be started. */
   readonly listener: WireListener | null;
 }
 
-/** Serves guests while this tab's node runs and the cluster has had an invitation. Until then, it costs nothing. */
+/**
+ * Serves guests while this tab's node is running. It stays inactive until the cluster's first invitation is created.
+ */
 export class GuestServer<V> implements ServingMember<V> {
   readonly data: SharedData<V>;
   readonly limits: PageLimits;
@@ -79,17 +87,20 @@ export class GuestServer<V> implements ServingMember<V> {
   readonly directory: GuestDirectory;
   readonly calls: CallRouter<V>;
   readonly channelGate: ChannelGate;
-  /** Replaced whenever the mirror is reopened. */
+  /** The invitations in order of expiry. The index is replaced whenever the mirror is reopened. */
   expiries = new ExpiryIndex();
   readonly #admission: GuestAdmission<V>;
   readonly #leftovers: LeftoverCollector<V>;
   readonly #clock: Clock;
-  /** The guest keys and the invitations. Null: the cluster has none, or is closed. */
+  /** An in-page copy of the guest keys and the invitations. Null if the cluster has none, or is closed. */
   #mirror: Mirror | null = null;
   #listening: Listening | null = null;
-  /** Null unless this tab is a voter in a restored cluster that has a quorum. */
+  /**
+   * Looks for other clusters that accept the same guest links. Null unless this tab is a voter in a restored cluster
+   * that has a quorum.
+   */
   #probe: OriginProbe | null = null;
-  /** Null: no alarm is set, because no guest is connected. */
+  /** The monotonic time of the next tick, or null if none is scheduled because no guest is connected. */
   #nextTickAt: number | null = null;
   #ticksWithoutQuorum = 0;
   #problems: readonly RoomProblem[] = [];
@@ -138,7 +149,7 @@ export class GuestServer<V> implements ServingMember<V> {
     return guestNetwork;
   }
 
-  /** The keys of invitations, as far as this tab has them. */
+  /** The mirrored items under the `GUESTS` prefix. They may lag behind the replica, and are empty without a mirror. */
   get items(): ReadonlyMap<string, ItemView> {
     return this.#mirror?.items ?? new Map();
   }
@@ -165,7 +176,7 @@ export class GuestServer<V> implements ServingMember<V> {
     };
   }
 
-  /** Tells the guests of a change. */
+  /** Updates the room's problems, and sends them to all guests if they have changed. */
   setProblems(problems: readonly RoomProblem[]): void {
     if (problems.join() === this.#problems.join()) return;
     this.#problems = problems;
@@ -212,7 +223,7 @@ export class GuestServer<V> implements ServingMember<V> {
     return this.items.get(ORIGIN_KEY)?.value;
   }
 
-  /** Null: this tab does not listen. */
+  /** The keys with which this tab listens for guests, or null if it is not listening. */
   get #keys(): GuestKeys | null {
     return this.#listening?.listener ? (JSON.parse(this.#listening.keys) as GuestKeys) : null;
   }
@@ -225,7 +236,7 @@ export class GuestServer<V> implements ServingMember<V> {
     return this.tab.supervisor.run?.status?.hasQuorum === true;
   }
 
-  /** Starts or stops listening, as the node and the guest keys come and go. */
+  /** Starts, restarts or stops listening for guests when the node or the guest keys change. */
   #review(): void {
     const { run } = this.tab.supervisor;
     const { node } = this.data.calls;
@@ -263,7 +274,7 @@ export class GuestServer<V> implements ServingMember<V> {
     });
   }
 
-  /** A cluster of another origin accepts the same links, and has a quorum. */
+  /** Reports that a cluster with a different origin id (`ORIGIN_KEY`) has a quorum and accepts the same guest links. */
   #onOtherOrigin(): void {
     this.tab.supervisor.run?.survivors?.forks.onOtherOrigin();
   }
@@ -280,11 +291,12 @@ export class GuestServer<V> implements ServingMember<V> {
       throw new Error('The proof is wrong.');
     if (origin === this.#origin) return { type: 'origin', isSame: true };
     if (!this.#hasQuorum) {
-      // Without a quorum this is not a fork, but the tab must not start anew.
+      // This cluster has no quorum, so there is no fork yet. Record the other cluster anyway, so that `startAnew()`
+      // does not cause a fork.
       this.#onOtherOrigin();
       throw new Error('This cluster serves no guests now.');
     }
-    // The status still shows a quorum just after its loss. A linearizable read does not.
+    // Verify the quorum with a linearizable read, because the status still shows one for a moment after it is lost.
     await data.withOwnTimeout((timeout) => data.items([ORIGIN_KEY], { timeout }, 'apart'));
     this.#onOtherOrigin();
     return { type: 'origin', isSame: false };
@@ -323,7 +335,7 @@ export class GuestServer<V> implements ServingMember<V> {
     this.#nextTickAt = null;
   }
 
-  /** A message without a change is the alarm. */
+  /** Handles a mirror message, and runs a tick if one is due. `#setAlarm` requests messages for that purpose. */
   #onMirror(mirror: Mirror, hasChanged: boolean): undefined {
     this.revocations.add(revocationsIn(mirror));
     this.channelGate.onMirror(mirror.revision, hasChanged);
@@ -338,12 +350,18 @@ export class GuestServer<V> implements ServingMember<V> {
     else this.#setAlarm();
   }
 
-  /** The mirror may be behind the read that has admitted a guest, so the session asks the node before it ends. */
+  /**
+   * Rechecks each session whose grant is invalid in the mirror. The session ends only if the node's replica agrees,
+   * because the mirror may not yet contain a new invitation.
+   */
   #confirmDoubtfulGrants(): void {
     for (const session of this.#sessions) if (!this.isGranted(session.grant)) void session.confirmGrant();
   }
 
-  /** The worker keeps the time, because a browser delays the timers of a hidden page. */
+  /**
+   * Schedules the next tick by asking the worker for a delayed mirror message. A page timer is not used, because
+   * browsers throttle timers in hidden pages.
+   */
   #setAlarm(): void {
     const now = this.#clock.now();
     this.#nextTickAt ??= now + TICK_MS;
@@ -358,7 +376,7 @@ export class GuestServer<V> implements ServingMember<V> {
     for (const session of this.#sessions)
       if (this.#belongsToOtherSide(session.grant)) session.end('other-copy');
     this.#admission.tick();
-    // An invitation expires without a change of its key.
+    // Check grants on every tick, because an invitation's expiry changes no key and so triggers no mirror message.
     this.#confirmDoubtfulGrants();
     this.calls.tick();
     const needsTick = this.directory.announce() === 'postponed' || !this.#admission.isEmpty;
@@ -367,7 +385,10 @@ export class GuestServer<V> implements ServingMember<V> {
   }
 }
 
-/** The revocations and guest removals that the mirror's last message proves. */
+/**
+ * Returns the keys of the revocations and guest removals in the mirror's last message. If that message replaced the
+ * whole state, a missing invitation does not count as revoked, because the state may come from another history.
+ */
 function revocationsIn({ changed, items, wasReplaced }: Mirror): string[] {
   return [...changed.keys()].filter((key) =>
     isInvitation({ key }) ? !wasReplaced && !items.has(key) : invitationOfKey(key) !== null && items.has(key),

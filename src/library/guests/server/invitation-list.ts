@@ -22,7 +22,7 @@ interface ListingMember<V> extends Pick<ServingMember<V>, 'data' | 'sharedClock'
   readonly directory: GuestDirectory;
 }
 
-/** A view's polling interval. No event fires when an invitation or a silent member's guest list expires. */
+/** How often the view polls. Polling is needed because no event fires when an invitation or a guest list expires. */
 const LOOK_MS = 1000;
 
 const LOADING: InvitationsSnapshot = Object.freeze({ loaded: false, invitations: [], error: null });
@@ -72,7 +72,7 @@ class InvitationList<V> {
     return this.review(outdated.map(({ key }) => key));
   }
 
-  /** Applies changes to these keys. Returns whether the list has changed. */
+  /** Rebuilds the invitations to which these keys belong. Returns whether the list has changed. */
   review(keys: readonly string[]): boolean {
     const changes = new Map<string, Invitation | undefined>();
     for (const id of new Set(keys.flatMap((key) => invitationOfKey(key) ?? []))) {
@@ -89,7 +89,7 @@ class InvitationList<V> {
     return changes.size > 0;
   }
 
-  /** Undefined: the invitation is revoked, or has expired. */
+  /** Builds the public `Invitation` object. Returns undefined if the invitation was revoked or has expired. */
   #describe(id: string): Invitation | undefined {
     const { stored } = this;
     const item = stored.items.get(invitationKeyOf(id));

@@ -20,13 +20,14 @@ import type { GuestServer } from './guest-server.ts';
 import { createInvitationsView, guestKeysIn, invitationsIn } from './invitation-list.ts';
 import { checkExpiry, checkSameTerms, parseTerms } from './invite-options.ts';
 
-/** A new invitation deletes up to this many that have expired. */
+/** The maximum number of expired invitations that are deleted when a new one is created. */
 const MAX_EXPIRED = 50;
 const INVITATION_ID = /^[\w-]{22}$/;
 const GUEST_ID = /^guest-[\w-]{22}$/;
 
 /**
- * `invite`, `invitations`, `liveInvitations` and `revoke`. Their commits do not wait for the claims of transactions.
+ * Implements `invite`, `invitations`, `liveInvitations` and `revoke`. Their writes are not delayed by the claims of
+ * other transactions.
  */
 export class Invitations<V> {
   constructor(private readonly server: GuestServer<V>) {}
@@ -44,14 +45,14 @@ export class Invitations<V> {
     // Retries if a concurrent call has created the guest keys or taken the same name.
     for (;;) {
       const items = await this.#read(terms.name, timeLeft);
-      // A browser that is new to the cluster has learned the time meanwhile.
+      // Check the expiry again, because a browser that has just joined may not have known the cluster time before.
       checkExpiry(terms.expiresAt, sharedClock.estimate());
       const link = await this.#findOrStore(stored, items, timeLeft);
       if (link !== null) return link;
     }
   }
 
-  /** The oldest is first. */
+  /** Returns the valid invitations, oldest first. */
   async list(options: ReadOptions | undefined): Promise<Invitation[]> {
     check(checkOptions(options, ['consistency', 'timeoutMs']));
     return invitationsIn(this.server, await this.server.data.items(rangeOfPrefix(GUESTS), options));
@@ -61,7 +62,7 @@ export class Invitations<V> {
     return createInvitationsView(this.server);
   }
 
-  /** Resolves with false if there is no such invitation. */
+  /** Revokes an invitation, or removes one guest from it. Resolves with false if the invitation does not exist. */
   async revoke(given: unknown, options: RevokeOptions | undefined): Promise<boolean> {
     check(checkOptions(options, ['guest', 'timeoutMs']));
     const guest = guestToRemove(options);
@@ -76,14 +77,14 @@ export class Invitations<V> {
         : { op: 'SET', key: removalKeyOf({ invitation, guest }), val: '1' };
     const { applied, revision } = await this.server.data.commit([exists, change], timeLeft(), 'first');
     this.server.channelGate.onRevoked(revision);
-    // The page may close before its mirror shows the change.
+    // Remember the revocation now, because the page may close before its mirror shows the change.
     if (applied) this.server.revocations.add([change.key]);
     return applied;
   }
 
   /**
-   * Reads the guest keys, the name and its invitation at one revision. This tab's mirror usually knows which one that
-   * is.
+   * Reads the guest keys, the key that maps `name` to an invitation id, and that invitation, all at one revision. The
+   * id is first taken from this tab's mirror, and the read is repeated if it turns out to be wrong.
    */
   async #read(name: string | null, timeLeft: () => Timeout): Promise<ReadonlyMap<string, ItemView>> {
     const read = async (...keys: string[]): Promise<Map<string, ItemView>> =>
@@ -101,7 +102,10 @@ export class Invitations<V> {
     }
   }
 
-  /** Resolves with the link. Null: another call has changed `items`. */
+  /**
+   * Returns the link of the valid invitation with the same name, or stores the new invitation and returns its link.
+   * Returns null if a concurrent call has changed the keys in `items`, in which case the caller must retry.
+   */
   async #findOrStore(
     invitation: StoredInvitation,
     items: ReadonlyMap<string, ItemView>,
@@ -126,7 +130,7 @@ export class Invitations<V> {
     if (storedKeys === undefined)
       instructions.push({ op: 'SET', key: GUEST_KEYS_KEY, val: JSON.stringify(keys) });
     const expired = expiries.expired(sharedClock.estimate(), MAX_EXPIRED);
-    // An expired invitation would become valid again if the cluster's time went back.
+    // Delete expired invitations, so that they cannot become valid again if the cluster time moves backwards.
     for (const { key } of [...expired, ...(namesake === undefined ? [] : [namesake])])
       instructions.push({ op: 'DELETE_PREFIX', key });
     instructions.push({ op: 'SET', key: invitationKeyOf(terms.id), val: JSON.stringify(invitation) });
@@ -147,7 +151,7 @@ export class Invitations<V> {
     return hasExpired(invitationIn(item).terms, this.server.sharedClock.estimate());
   }
 
-  /** A call has one timeout for all its steps. The result says how much of it is left. */
+  /** Starts a timeout that covers all steps of a call. Returns a function that gives the remaining time. */
   #startTimeout(options: ReadOptions | undefined): () => Timeout {
     const { data } = this.server;
     const { clock } = data.deps.platform;
@@ -156,7 +160,10 @@ export class Invitations<V> {
   }
 }
 
-/** Null: the whole invitation is revoked. A `guest` that is undefined by mistake must not do that, so it throws. */
+/**
+ * Returns the id of the guest to remove, or null to revoke the whole invitation. An explicit `guest: undefined` throws,
+ * so that a mistake cannot revoke every guest's access.
+ */
 function guestToRemove(options: RevokeOptions | undefined): string | null {
   if (!options || !('guest' in options)) return null;
   const guest: unknown = options.guest;

@@ -18,7 +18,7 @@ const OPTION_NAMES = [...TERM_NAMES, 'timeoutMs'];
 
 export type WantedTerms = Omit<InvitationTerms, 'id'>;
 
-/** Throws `invalid` with the cause. `now` is the cluster's time. */
+/** Validates and normalizes the options of `invite`, or throws `invalid`. `now` is the cluster time. */
 export function parseTerms(options: InviteOptions, now: number): WantedTerms {
   check(checkNames(options, OPTION_NAMES));
   const { name = null, label = null, expiresAt = null } = options;

@@ -8,10 +8,12 @@ import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 import { RECEIPTS_PREFIX } from '../../seam/action-protocol.ts';
 import { grantOfTab, invitationIn, invitationKeyOf, isInvitation, removalKeyOf } from '../protocol/grants.ts';
 
-/** A scan reads all receipts. The pause after it grows with their number, so that revocations share scans. */
+/** The pause after a scan, per receipt read. Longer scans thus run less often, and each handles more revocations. */
 const PAUSE_PER_RECEIPT_MS = 1;
 
-/** A key that belongs to a grant or an invitation which has ended, with the condition that proves it. */
+/**
+ * A key to delete because its grant or invitation has ended. `condition` verifies at commit that it is still unused.
+ */
 interface Leftover {
   readonly key: string;
   readonly condition: Instruction;
@@ -24,7 +26,7 @@ interface Leftover {
 export class LeftoverCollector<V> {
   /** The mirrored invitation keys. They may be stale, in which case the commit's conditions fail. */
   #items: ReadonlyMap<string, ItemView> = new Map();
-  /** The keys of the names whose invitation is deleted. */
+  /** The keys under `NAMES_PREFIX` that refer to a deleted invitation. */
   readonly #unusedNames = new Set<string>();
   /** True if a scan is needed, because grants may have ended since the last one. */
   #isDue = false;
@@ -43,8 +45,8 @@ export class LeftoverCollector<V> {
     for (const [key, former] of changed) {
       const item = items.get(key);
       if (key.startsWith(NAMES_PREFIX)) this.#reviewName(key);
-      // Scan after a revocation or a guest's removal. This also matches the guest keys, which arrive with every full
-      // state.
+      // Scan after a revocation or a guest's removal. `GUEST_KEYS_KEY` also matches this condition, so a scan follows
+      // every full load of the mirror too.
       else if (item === undefined || !isInvitation(item)) this.#isDue = true;
       const name = former !== undefined && isInvitation(former) ? invitationIn(former).terms.name : null;
       if (name !== null) this.#reviewName(NAMES_PREFIX + name);
@@ -52,7 +54,7 @@ export class LeftoverCollector<V> {
     this.review();
   }
 
-  /** Call this after a change of the status. */
+  /** Starts a scan if one is due and this tab is the leader. Call this after each status change. */
   review(): void {
     if (!this.#isRunning) void this.#run();
   }

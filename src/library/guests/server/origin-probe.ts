@@ -7,8 +7,8 @@ import type { OriginAnswer, OriginQuestion, Refused } from '../protocol/messages
 const REPEAT_MS = 5000;
 
 /**
- * Computes a proof of membership. The prefix stops the signaling server, which knows the secret's plain digest, from
- * using that digest as a proof.
+ * Computes a proof of membership. Its prefix differs from the one in `roomKeyOf`, so the signaling server cannot use
+ * the room key, which it knows, as a proof.
  */
 export function proofOf(network: GuestNetwork, { secret }: GuestKeys): Promise<string> {
   return network.digest(`tabraft 1 origin ${secret}`);
@@ -31,14 +31,15 @@ interface AskedMember {
 }
 
 /**
- * Looks for other clusters that accept the links of a restored one (docs/decisions/recovery.md). They share only the guests' room,
- * where members do not see each other. So the probe enters it as a guest, and asks each member for its origin.
+ * Looks for other clusters that accept the same guest links as this restored cluster (docs/decisions/recovery.md). Such
+ * clusters share only the signaling room for guests, in which members cannot see each other. The probe therefore joins
+ * that room as a guest, and asks each member whether it has the same origin id.
  */
 export class OriginProbe {
   readonly #search: MemberSearch;
-  /** By the member's id. */
+  /** The members that have been queried, keyed by member id. */
   readonly #asked = new Map<string, AskedMember>();
-  /** Null: all members are settled, so no timer runs. */
+  /** Cancels the tick timer. Null if no timer is set, because no member needs to be queried again. */
   #cancelTick: (() => void) | null = null;
   #isClosed = false;
 

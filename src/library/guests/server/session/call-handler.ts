@@ -8,12 +8,12 @@ import {
 import type { GuestCalls } from './requests.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
-/** Older requests are not resent, because a waiting guest will have retried them itself. */
+/** The maximum age of a request that `resend` repeats. A waiting guest will have retried an older one itself. */
 const RESEND_MS = 2000;
 
-/** Checks one guest's calls of actions, and passes them on to the executor. The results reach the guest in its receipt. */
+/** Validates one guest's action calls, and forwards them to the executor. The guest reads results from its receipt. */
 export class CallHandler<V> {
-  /** The number of the guest's oldest pending call. It never falls. */
+  /** The number of the guest's oldest pending call. It never decreases. */
   #first = 0;
   /** The highest call number charged to the guest's budget. Retries cost less than new calls. */
   #paidUpTo = 0;
@@ -22,7 +22,7 @@ export class CallHandler<V> {
 
   constructor(
     private readonly session: SessionContext<V>,
-    /** False: the invitation names no action. */
+    /** True if the invitation allows at least one action. */
     private readonly mayCall: boolean,
   ) {}
 
@@ -64,7 +64,7 @@ export class CallHandler<V> {
   }
 
   #chargeFor({ first, calls }: GuestCalls): void {
-    // A guest that switched members was charged for its earlier calls by the previous member.
+    // Do not charge for calls before `first`. If the guest has switched members, the previous one charged for them.
     const paidBefore = Math.max(this.#paidUpTo, first - 1);
     this.#paidUpTo = Math.max(paidBefore, ...calls.map(({ number }) => number));
     const newCalls = this.#paidUpTo - paidBefore;

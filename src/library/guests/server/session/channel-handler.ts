@@ -5,12 +5,15 @@ import { costOf, MAX_VALUE_BYTES, RATE } from '../../../topics/channels.ts';
 import type { GuestChannelValue } from './requests.ts';
 import type { SessionContext } from './session-context.ts';
 
-/** The network may bunch the values of a guest that respects its rate limit, so the member allows a larger burst. */
+/**
+ * The burst size that a member allows. It exceeds the guest's own, because the network may deliver evenly spaced values
+ * all at once.
+ */
 const BURST = 2 * RATE;
-/** A value is charged once per this many receiving guests. */
+/** If a channel has more guests than this, a value's rate-limit cost is multiplied by `guests / AUDIENCE_UNIT`. */
 const AUDIENCE_UNIT = 10;
 
-/** Carries the values of channels from and to one guest. */
+/** Forwards channel values to and from one guest. */
 export class ChannelHandler<V> {
   readonly #budget: Budget;
 
@@ -18,7 +21,7 @@ export class ChannelHandler<V> {
     this.#budget = new Budget(session.member.data.deps.platform.clock, RATE, BURST);
   }
 
-  /** A value beyond the guest's rate is dropped. */
+  /** Validates and broadcasts a value from the guest. The value is dropped if it exceeds the guest's rate limit. */
   fromGuest({ channel, json, count }: GuestChannelValue): void {
     const { member, permit, grant, tab } = this.session;
     if (!permit.allows({ channel })) throw new Error('The guest may not use this channel.');
@@ -31,13 +34,13 @@ export class ChannelHandler<V> {
     const cost = costOf(json) * Math.max(1, member.audienceOf(channel) / AUDIENCE_UNIT);
     if (topics.page === null || !this.#budget.take(Math.min(cost, BURST))) return;
     const grantsRevision = member.channelGate.grantsRevision();
-    // The member names the sender, whatever the guest has claimed.
+    // Take the sender's identity from the session, so that a guest cannot impersonate another sender.
     const body = encodePacket({ channel, from: grant.guest, json, tab, count, grantsRevision });
     topics.broadcast(CHANNEL_TOPIC, body, true);
     topics.deliver(topics.page, CHANNEL_TOPIC, body);
   }
 
-  /** Gets each value that the member sends or receives, once it has passed the `ChannelGate`. */
+  /** Forwards a value to the guest if it may receive it. Called for every value that passes the `ChannelGate`. */
   toGuest(packet: ChannelPacket): void {
     const { session } = this;
     const isOwn = packet.tab === session.tab;

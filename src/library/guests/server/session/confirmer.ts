@@ -2,16 +2,16 @@ import { byKey, type ItemView } from '../../../../node/contract/item-view.ts';
 import { keysOfGrant, termsOf, type Grant } from '../../protocol/grants.ts';
 
 interface ConfirmerDeps {
-  /** Reads this tab's copy. */
+  /** Reads keys from this tab's replica, without consulting the leader. */
   read(keys: readonly string[]): Promise<readonly ItemView[]>;
   now(): number;
 }
 
 /**
- * Ensures that no data written after a revocation reaches the guest. A member first reads the data, and then confirms
- * the guest's grant in its own replica. The replica only advances, so a grant that is still valid there was not revoked
- * before any write in the data. This needs no quorum, and also works during a partition. One read confirms all waiting
- * grants.
+ * Ensures that no data written after a revocation reaches the guest. A member first reads the data, and then checks the
+ * guest's grant in its own replica. The replica applies writes in order, so if the data was written after a revocation,
+ * the check sees that revocation. This needs no quorum, and also works during a partition. Concurrent checks share one
+ * read.
  */
 export class Confirmer {
   readonly #waiting: { readonly grant: Grant; readonly resolve: (holds: boolean) => void }[] = [];
@@ -19,7 +19,10 @@ export class Confirmer {
 
   constructor(private readonly deps: ConfirmerDeps) {}
 
-  /** Resolves in the order of the calls. False: the grant has ended, or the node does not respond. */
+  /**
+   * Resolves with true if the grant is valid, or false if it has ended or the node does not respond. The promises
+   * resolve in call order.
+   */
   confirm(grant: Grant): Promise<boolean> {
     return new Promise((resolve) => {
       this.#waiting.push({ grant, resolve });
@@ -27,7 +30,10 @@ export class Confirmer {
     });
   }
 
-  /** A grant that comes during a read waits for the next one, because its data may be newer than that read. */
+  /**
+   * Checks the waiting grants in batches. A check that is requested during a read waits for the next read, because the
+   * data that it protects may be newer than the read in flight.
+   */
   async #read(): Promise<void> {
     this.#isReading = true;
     while (this.#waiting.length > 0) {

@@ -24,10 +24,10 @@ import { WatchHandler } from './watch-handler.ts';
 const MAX_RUNNING_TASKS = 4;
 /** Lossy messages are dropped while this many characters are queued for the guest. */
 const MAX_LOSSY_CHARS = 32 * 1024;
-/** The timeout for reading why a grant is invalid. `VERDICT_ROUND_TRIPS` round trips are added. */
+/** The read that determines why a grant is invalid times out after this long plus `VERDICT_ROUND_TRIPS` round trips. */
 const VERDICT_MS = 1500;
 const VERDICT_ROUND_TRIPS = 2;
-/** A smaller change of the member's round trip is not reported. */
+/** The smallest change in the member's round-trip time that is reported to the guest. */
 const TRIP_CHANGE_MS = 250;
 
 export type DismissalReason = RefusalReason | GrantEnding;
@@ -43,7 +43,7 @@ export interface AdmittedGuest {
 
 export interface GuestConnection {
   readonly stream: MessageStream;
-  /** The budget of the stream's input. */
+  /** The rate limit for the guest's requests. */
   readonly input: Budget;
   /** Called once, when the session stops serving. */
   onEnd(): void;
@@ -203,7 +203,7 @@ export class GuestSession<V> implements SessionContext<V> {
       await task().catch(() => {
         if (!this.#hasEnded) this.end('no-quorum');
       });
-      // The session may no longer be busy.
+      // Resume reading requests, in case the stream was paused because too many tasks were queued.
       this.connection.stream.resume();
     }
     this.#runningTasks -= 1;

@@ -15,12 +15,12 @@ import {
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
 const RETRY_MS = 1000;
-/** The network may deliver values in bursts, even if the guest respects the rate limit. */
+/** The number of writes allowed at once, because the network may deliver evenly spaced values together. */
 const BURST = 3;
 /** How long a guest's entries are kept after its socket was cut, so that it can reconnect and rewrite them. */
 const RETURN_MS = 3000;
 
-/** Resolves with the revision of a write. Null: the write has failed, or its outcome is unknown. */
+/** Resolves with the revision of a write, or with null if the write failed or its outcome is unknown. */
 type LastWrite = Promise<number | null>;
 
 /** Stores one guest's presence entries. They are the member's ephemeral keys, so they expire if it crashes. */
@@ -37,11 +37,14 @@ export class PresenceHandler<V> {
     session.charge(REQUEST_COST.presence);
     if (checkValue(text, MAX_PRESENCE_BYTES) !== null) throw new Error('The guest may not store this.');
     if (!session.authorize(id, [{ presence: name }])) return;
-    // The member names the key, so a guest can write only its own entry.
+    // Build the key from the session's tab id, so that a guest can write only its own entry.
     session.enqueue(() => this.#write(id, `${name}/${session.tab}`, text));
   }
 
-  /** `wasCut`: the session ended because a socket to the server closed, so the guest may reconnect soon. */
+  /**
+   * Deletes the guest's entries. If `wasCut` is true, the session ended because a socket to the server closed, so the
+   * deletion is delayed to let the guest reconnect.
+   */
   close(wasCut: boolean): void {
     const removeAll = (): void => {
       for (const [key, lastWrite] of this.#lastWrites) void this.#remove(key, lastWrite);
@@ -67,7 +70,10 @@ export class PresenceHandler<V> {
     await session.send(await responseTo(id, commit));
   }
 
-  /** Waits for the entry's rate limit and for transactions' claims, without blocking the member's own calls. */
+  /**
+   * Commits a write after waiting for the entry's rate limit and for any claims on its keys. The waiting happens before
+   * `commit`, so that the member's own calls do not queue behind it.
+   */
   async #commit(key: string, instructions: readonly Instruction[]): Promise<TransactionResult> {
     const { data } = this.session.member;
     const { clock } = data.deps.platform;

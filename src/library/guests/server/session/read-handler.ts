@@ -11,7 +11,7 @@ interface KeyRead {
 
 /** Serves one guest's `get` and `entries`. */
 export class ReadHandler<V> {
-  /** The reads of single keys that wait for their turn. They share one task, and one read of the node. */
+  /** The queued single-key reads. One task serves them all with a single read from the node. */
   readonly #keyReads: KeyRead[] = [];
 
   constructor(private readonly session: SessionContext<V>) {}

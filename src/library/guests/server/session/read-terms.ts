@@ -12,13 +12,15 @@ import {
 } from '../../protocol/grants.ts';
 import type { ServingMember } from './serving-member.ts';
 
-/** How a grant has ended. `revoked` includes an expiry. */
+/** The reason that a grant has ended. An expired invitation counts as `revoked`. */
 export type GrantEnding = 'revoked' | 'removed';
 
 /**
- * Returns a grant's terms, or how it ended. An ending is permanent, so it can be reported to the guest. The read is
- * linearizable, because a stale replica would also lack a new invitation. An expired invitation is deleted first,
- * because cluster time can move backwards.
+ * Returns a grant's terms, or the reason that it has ended. The guest treats such a reason as final, so it must be
+ * certain:
+ *
+ * - The read is linearizable, because a stale replica could make a new invitation look revoked.
+ * - An expired invitation is deleted first, so that it stays invalid even if the cluster time moves backwards.
  */
 export async function readTerms<V>(
   { data, sharedClock }: ServingMember<V>,

@@ -44,7 +44,7 @@ const Call = v.pipe(
   v.transform((call) => decodeCall(call)),
 );
 
-/** A `CallRequest`, without the fields that say who calls. */
+/** A `CallRequest` without the fields that identify the caller, which the member sets itself. */
 const Calls = v.object({
   version: Count,
   first: Count,

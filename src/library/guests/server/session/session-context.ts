@@ -11,14 +11,17 @@ export const REQUEST_COST = {
   keyRead: 512,
   rangeRead: 8192,
   watch: 8192,
-  /** The cost per character of a message built for a cancelled watch. It delays the guest as long as sending would. */
+  /**
+   * The cost per character of a message that was built for a cancelled watch and never sent. It throttles the guest for
+   * as long as sending the message would have.
+   */
   droppedChar: 0.25,
   presence: 8192,
   callRequest: 512,
   newCall: 4096,
 } as const;
 
-/** A guest's session, as the handlers of its requests see it. A handler that throws ends the session. */
+/** The session interface that request handlers use. If a handler throws, the session ends. */
 export interface SessionContext<V> {
   readonly member: ServingMember<V>;
   readonly grant: Grant;
@@ -27,14 +30,20 @@ export interface SessionContext<V> {
   readonly permit: Permit;
   /** Charges the guest's input budget. Later requests wait until the budget has recovered. */
   charge(cost: number): void;
-  /** Checks the rights for a request. False: the guest gets `forbidden` for the request with this id. */
+  /**
+   * Returns true if the guest is allowed all `wants`. Otherwise, answers request `id` with `forbidden` and returns
+   * false.
+   */
   authorize(id: number, wants: readonly Want[]): boolean;
   /**
    * Sends the message if the grant is still valid, and resolves once the send queue is empty. All stored data must be
    * sent through this method.
    */
   send(message: MemberMessage): Promise<void>;
-  /** Sends a message that holds no stored data. It is dropped if the guest is far behind. */
+  /**
+   * Sends a message without checking the grant, so it must contain no stored data. The message is dropped if the send
+   * queue is too long.
+   */
   sendLossy(message: MemberMessage): void;
   /** Resolves once the send queue is empty. */
   drained(): Promise<void>;

@@ -10,8 +10,10 @@ import { REQUEST_COST, type SessionContext } from './session-context.ts';
 const BUFFER_TICKS = 5;
 
 /**
- * `waiting`: the guest has asked for the next message. `holding`: it was sent one `ticks` ago, and has not yet asked
- * for another.
+ * The guest's progress in reading a watch.
+ *
+ * - `waiting`: the guest has asked for the next message.
+ * - `holding`: the guest has not asked for another message since the last one. `ticks` counts the time since then.
  */
 type ReaderState = { readonly state: 'waiting' } | { readonly state: 'holding'; ticks: number };
 
@@ -24,10 +26,13 @@ interface GuestWatch {
   reader: ReaderState;
 }
 
-/** Serves one guest's watches and views. Each has at most one message in flight, as between a page and its node. */
+/** Serves one guest's watches and views. Each watch sends its next message only when the guest asks for it. */
 export class WatchHandler<V> {
   readonly #watches = new Map<number, GuestWatch>();
-  /** The sources of ended watches for which the node may still be building a message. The guest is charged for it. */
+  /**
+   * The node watches that were cancelled while a message was pending. Each is kept until that message arrives, so that
+   * its size can be counted against the guest's rate limit.
+   */
   readonly #ending = new Set<Watch<WatchMessage>>();
 
   constructor(private readonly session: SessionContext<V>) {}
@@ -110,7 +115,9 @@ export class WatchHandler<V> {
     for (const watch of this.#watches.values()) this.#advance(watch, receipt.revision);
   }
 
-  /** A watch that started without additional scopes cannot add any. */
+  /**
+   * Replaces a watch's additional scopes. Ends the watch instead if it started without `also`, or a scope is forbidden.
+   */
   #replaceExtraScopes(watch: GuestWatch, also: readonly KeyScope[]): void {
     if (watch.scope.also === undefined || !this.session.authorize(watch.id, also)) {
       this.#end(watch);
@@ -145,7 +152,7 @@ export class WatchHandler<V> {
         yield message;
       });
       watch.source = source;
-      // Without this, a resumed watch would occupy its task slot until a key changes.
+      // Request a message immediately. A resumed watch would otherwise occupy its task slot until a key changes.
       if (watch.scope.from !== undefined) source.ask();
       await this.#sendNext(watch, source);
     });
