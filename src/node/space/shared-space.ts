@@ -10,7 +10,7 @@ import { Space, type QuotaState, type SpaceDeps } from './space.ts';
 const CHANNEL = 'tabraft-space';
 const FULL = 'full';
 
-/** This browser's space for this site, which all its tabs share. */
+/** Connects `Space` to the browser. All tabs of a site share one quota, so they notify each other when it is full. */
 export class SharedSpace {
   readonly #channel = new BroadcastChannel(CHANNEL);
   readonly #space: Space;

@@ -6,13 +6,13 @@ import type { Clock } from '../../shared/base/clock.ts';
  */
 export type QuotaState = 'ample' | 'low' | 'short';
 
-/** The site's reserve of space (`storage/common/reserve.ts`). */
+/** Filler data that the site stores in advance, and deletes when it needs space (`storage/common/reserve.ts`). */
 export interface Reserve {
   /** Whether the reserve was released, and has not been refilled since. */
   isSpent(): Promise<boolean>;
   /** The size of the reserve. 0: there is none. */
   bytes(): Promise<number>;
-  /** False: there is no space for the reserve. */
+  /** Grows the reserve to `bytes`. Resolves with false if there is not enough space. */
   fill(bytes: number): Promise<boolean>;
   release(): Promise<void>;
 }
@@ -20,7 +20,7 @@ export interface Reserve {
 export interface SpaceDeps {
   readonly clock: Pick<Clock, 'after'>;
   readonly reserve: Reserve;
-  /** The browser's estimate. It may be wrong. */
+  /** The browser's estimate of storage usage and quota, which may be inaccurate. */
   estimate(): Promise<StorageEstimate>;
   /** See `Storage.reclaim`. */
   reclaim(): Promise<void>;
@@ -28,7 +28,7 @@ export interface SpaceDeps {
   stateBytes(): number | null;
   /** Tells the other tabs of this browser that there is no space left. */
   tellOthers(): void;
-  /** Called after each check while the quota is short, and whenever its state has changed. */
+  /** Called when the quota state changes, and after every check while it is `short`. */
   onQuota(quota: QuotaState): void;
 }
 
@@ -43,16 +43,17 @@ const LOW_SHARE = 0.8;
 const MIN_RESERVE_BYTES = 4 * 1024 * 1024;
 const MAX_RESERVE_BYTES = 64 * 1024 * 1024;
 /**
- * The fractions of `MIN_RESERVE_BYTES` that are tried, as divisors. Some browsers give a site a tiny quota, and a small
- * reserve helps there.
+ * The divisors of `MIN_RESERVE_BYTES` to try, in order, until the reserve fits. Some browsers give a site a tiny quota,
+ * where a small reserve is better than none.
  */
 const DIVISORS = [1, 8, 64];
-/** The reserve is checked early once the state has grown by an eighth and this much. */
+/** The reserve is checked early if the state has grown by 12.5% plus this many bytes since the last check. */
 const GROWTH_BYTES = 256 * 1024;
 
 /**
- * Keeps a reserve of at least half of the state's size, so a snapshot fits once half of the data is deleted. Releases
- * the reserve when a write finds no space, or when it cannot keep up with the state.
+ * Monitors the storage quota, and maintains a reserve of at least half the state's size. On a full disk, that leaves
+ * enough space for a snapshot once the app has deleted half of its data. The reserve is released when a write runs out
+ * of space, or when the reserve can no longer grow with the state.
  */
 export class Space {
   quota: QuotaState = 'ample';
@@ -62,7 +63,7 @@ export class Space {
   #divisor = 1;
   /** The size of the state at the last check. */
   #stateBytes = 0;
-  /** The largest size of the state since the last deletions. */
+  /** The largest size of the state since it last shrank by more than an eighth. */
   #peakBytes = 0;
   #quickChecks = 0;
   #startedChecks = 0;
@@ -89,7 +90,7 @@ export class Space {
     const bytes = this.deps.stateBytes() ?? 0;
     const hasShrunk = bytes < 0.875 * this.#peakBytes;
     if (hasShrunk || bytes > this.#peakBytes) this.#peakBytes = bytes;
-    // Deletions also count if the disk turns out to be full only after them.
+    // Enable quick checks even if the quota is not short yet, because a full disk may be detected only later.
     if (hasShrunk) this.#quickChecks = QUICK_CHECKS;
     if (this.#cancel === null) return;
     if (this.quota !== 'short') {
@@ -97,14 +98,14 @@ export class Space {
     } else if (hasShrunk) this.#checkIn(QUICK_PERIOD_MS);
   }
 
-  /** Call this when a write has found no space. It resolves once the reserve's space is free. */
+  /** Releases the reserve and notifies the other tabs. Call it when a write fails because the disk is full. */
   async onFull(): Promise<void> {
     this.deps.tellOthers();
     await this.deps.reserve.release().catch(() => undefined); // the retried write shows whether it helped
     this.onShort();
   }
 
-  /** Call this when any tab of this browser has found no space. */
+  /** Marks the quota as `short`. Call it when any tab of this browser has run out of space. */
   onShort(): void {
     if (this.#isClosed) return;
     this.#set('short');
@@ -159,7 +160,10 @@ export class Space {
     return this.#divisor > 1 || usage >= LOW_SHARE * quota ? 'low' : 'ample';
   }
 
-  /** Fills the reserve if there is none, or if the state has outgrown it. A released reserve must fit again in full. */
+  /**
+   * Returns whether there is a sufficient reserve, refilling it if it has less than half of its target size. While the
+   * quota is short, a smaller reserve is not accepted: it must fit with the same divisor as before.
+   */
   async #hasReserve(held: number): Promise<boolean> {
     const sizeWith = (divisor: number): number =>
       Math.min(MAX_RESERVE_BYTES, MIN_RESERVE_BYTES / divisor + this.#stateBytes);

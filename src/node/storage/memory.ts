@@ -21,7 +21,7 @@ export class StoredImage {
     return this.#extent.lastIndex;
   }
 
-  /** Throws if `batch` breaks the contract, and changes nothing then. */
+  /** Applies a batch. Throws without changing anything if the batch breaks the `WriteBatch` contract. */
   apply(batch: WriteBatch): void {
     const { hardState, snapshot, compactTo, truncateFrom, entries } = batch;
     const { firstIndex: first } = this.#extent;

@@ -9,9 +9,8 @@ const MAX_DEAD_BYTES = 4_194_304;
 const WATCH_PERIOD_MS = 1000;
 
 /**
- * Opens a member's log, or creates it. A member that is known to exist (`mustExist`) is never recreated. No other tab
- * can open the log until it is closed. `onLost` reports that the browser has closed or deleted the files. Every later
- * call fails then.
+ * Opens or creates a member's log, with exclusive access. With `mustExist`, a missing log is an error. `onLost` is
+ * called if the browser closes or deletes the files, after which all storage calls fail.
  */
 export async function openOpfsStorage(
   identity: StoreIdentity,
@@ -37,7 +36,7 @@ export async function openOpfsStorage(
     });
     return storage;
   } catch (error) {
-    // Only empty files are left. Delete them, so that the member is no longer listed.
+    // The log was deleted, and opening it has created empty files. Remove them, so that the member is not listed.
     if (error instanceof StorageError && error.kind === 'deleted') await deleteOpfsMember(identity);
     throw error;
   }
@@ -53,8 +52,8 @@ async function whyLost(directory: FileSystemDirectoryHandle): Promise<StorageErr
 }
 
 /**
- * Notices that the browser has cleared the site's data. Open files can still be written to then, but they are gone
- * once they are closed, and no event reports it. Returns a function that ends the watch.
+ * Polls to detect that the browser has cleared the site's data. No event reports this, and writes to open files still
+ * succeed, although the data is lost when they are closed. Returns a function that stops the polling.
  */
 function watch(
   findLoss: () => Promise<StorageError | null>,
@@ -63,7 +62,7 @@ function watch(
   let isOver = false;
   const check = async (): Promise<void> => {
     const error = await findLoss();
-    // The storage may have been closed, or even wiped, during the check.
+    // Ignore the result if the storage was closed during the check, because its owner may have wiped it since.
     if (error !== null && !isOver) onLost(error);
   };
   const timer = setInterval(() => void check(), WATCH_PERIOD_MS);

@@ -4,7 +4,7 @@ interface BroadcastFrame {
   readonly link: string;
   readonly from: string;
   readonly to: string;
-  /** Null: the sender has closed the link. */
+  /** The frame's bytes, or null to signal that the sender has closed the link. */
   readonly frame: Uint8Array | null;
 }
 
@@ -70,7 +70,7 @@ class BroadcastCarrier implements Carrier {
 
   send(frame: Uint8Array): boolean {
     if (this.#isClosed || frame.length > MAX_FRAME_BYTES) return false;
-    // Copy the frame: otherwise each receiver would get the whole buffer around it.
+    // Copy the frame, because posting a view would clone its entire underlying buffer for each receiver.
     this.post(frame.slice());
     return true;
   }

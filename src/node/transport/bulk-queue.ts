@@ -13,10 +13,10 @@ export const SMALL_FRAME_BYTES = 4096;
 /** The maximum payload of a part, leaving room in the frame for its header. */
 const MAX_PART_BYTES = MAX_FRAME_BYTES - 32;
 
-/** One writer for all parts: a carrier no longer needs a frame once `send` returns. */
+/** All parts share this writer. That is safe because a carrier does not use a frame after `send` returns. */
 const partWriter = new Writer(MAX_FRAME_BYTES);
 
-/** Bytes that travel in parts. */
+/** A message or preload that is sent in parts, one frame each, and the progress of sending it. */
 export class BulkData {
   sentBytes = 0;
   sentParts = 0;
@@ -32,8 +32,9 @@ export class BulkData {
 }
 
 /**
- * Holds the bulk data of one link, so that it waits here and not in the network. Urgent frames go to the carrier directly,
- * and overtake it. Messages form one ordered lane, which gets every second turn. Preloads share the other turns.
+ * Queues a link's bulk data, to keep network buffers short. Urgent frames bypass this queue, and so overtake the bulk
+ * data. Queued messages are sent in order, and get half of the bandwidth while preloads (`preloads.ts`) are waiting.
+ * The preloads share the other half.
  */
 export class BulkQueue {
   /**
@@ -41,14 +42,14 @@ export class BulkQueue {
    * flight.
    */
   window: CreditWindow | null = null;
-  /** The bytes that wait in the ordered lane. */
+  /** The number of unsent bytes in `#ordered`. */
   backlogBytes = 0;
   readonly #ordered: BulkData[] = [];
-  /** In round-robin order. */
+  /** The preloads being sent, in round-robin order. */
   readonly #preloads = new Set<BulkData>();
-  /** How much the ordered lane may still send before a preload gets a turn. */
+  /** How many more bytes may be sent from `#ordered` before the next part of a preload. */
   #turnBytes = 0;
-  /** Null: the queue is not paused. */
+  /** Cancels the timer that ends the pause. Null if the queue is not paused. */
   #cancelPause: (() => void) | null = null;
 
   constructor(
@@ -64,7 +65,7 @@ export class BulkQueue {
     return this.#ordered.length === 0 && this.#preloads.size === 0;
   }
 
-  /** The size of the largest frame that `sendNow` may get. 0: messages have to wait. */
+  /** The size of the largest frame that can be passed to `sendNow` at the moment. If 0, messages must be queued. */
   get freeBytes(): number {
     if (!this.isEmpty || !this.#hasCredit || this.#isCarrierFull) return 0;
     return this.isPaused ? SMALL_FRAME_BYTES : this.#partBytes;
@@ -96,7 +97,7 @@ export class BulkQueue {
     return this.#preloads.delete(data);
   }
 
-  /** Sends no queued data until `resume`, or for this long. */
+  /** Stops sending queued data until `resume` is called or `maxMs` has passed. */
   pause(maxMs: number): void {
     this.#cancelPause ??= this.clock.after(maxMs, () => this.resume());
   }

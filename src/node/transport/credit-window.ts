@@ -4,27 +4,37 @@ export const MAX_WINDOW_BYTES = 512 * 1024;
 /** How many bytes may be in flight before the bandwidth is measured. Sending them takes 0.35 s at 0.75 Mbit/s. */
 export const INITIAL_BURST_BYTES = 32 * 1024;
 /**
- * The target queuing delay. It is `maxMs` for a window of `windowBytes`, and falls with the square root of the window.
- * When paths share a bottleneck, the one with the larger window therefore backs off first, and none starves. A
- * high-latency path may queue for one round trip, up to `maxMs`, because sending a full window takes that long.
+ * The target queuing delay, between `minMs` and `maxMs`. It is `maxMs` for a window of `windowBytes`, and is inversely
+ * proportional to the square root of the window size. When paths share a bottleneck, the one with the larger window
+ * therefore backs off first, and none starves. On a high-latency path, the target is raised to one round trip (at most
+ * `maxMs`), because sending a full window takes that long.
  */
 const TARGET = { maxMs: 200, minMs: 80, windowBytes: 20 * 1024 };
-/** A sender that needs acks this often is using its window, even if they return at once. */
+/** A sender that requests acks at shorter intervals than this counts as busy, even if little data is in flight. */
 const BUSY_ACK_MS = 50;
 /** Measurements become stale after this time, because routes and line rates change. */
 const MEMORY_MS = 5000;
 const ACKS_PER_WINDOW = 4;
-/** A smaller part would consist largely of headers. */
+/** The minimum size of a message part. Smaller parts would consist largely of headers. */
 const MIN_PART_BYTES = 1024;
-/** The window doubles in each round trip until data has queued for `fromQueueMs`. It then grows by `share`. */
+/**
+ * The window doubles every round trip until the queuing delay first exceeds `fromQueueMs`. After that, it grows by the
+ * fraction `share` per round trip.
+ */
 const CAREFUL_GROWTH = { fromQueueMs: 40, share: 1 / 4 };
-/** Above the target, the window loses this share in each round trip. That must drain the queue, or the base delay would creep up. */
+/**
+ * The fraction by which the window shrinks per round trip while the queuing delay exceeds the target. It must be enough
+ * to drain the queue. Otherwise, the measured base (minimum) delay would include queuing and keep rising.
+ */
 const SHRINK_SHARE = 1 / 3;
 
 export interface WindowLimits {
   readonly minBytes: number;
   readonly maxBytes?: number;
-  /** The window for a path whose rate is not known. It also caps `minBytes`, for many paths on one line. Absent: `minBytes`. */
+  /**
+   * The window size while the path's bandwidth is unknown. Defaults to `minBytes`. A smaller value also lowers the
+   * minimum window, which is needed when many paths share one uplink.
+   */
   readonly initialBytes?: () => number;
 }
 
@@ -49,9 +59,12 @@ export class CreditWindow {
   #unrequestedBytes = 0;
   readonly #dueAcks: DueAck[] = [];
   #requestedAt = -Infinity;
-  /** The last time at which acks were frequent enough to confirm the window. */
+  /** The last time the path had enough traffic to validate the window size. The size is reset `MEMORY_MS` later. */
   #confirmedAt = -Infinity;
-  /** The shortest delays of the current period and the previous one. */
+  /**
+   * The minimum delays in the current and previous `MEMORY_MS` periods. The lower one is the base delay: the path's
+   * delay without queuing.
+   */
   #base = { since: -Infinity, currentMs: Infinity, previousMs: Infinity };
 
   constructor(
@@ -65,7 +78,7 @@ export class CreditWindow {
     if (this.#dueAcks.length === 0 && this.clock.now() - this.#confirmedAt > MEMORY_MS) {
       this.#setLimit(this.limits.initialBytes?.() ?? 0);
       this.#hasQueued = false;
-      // Bytes from before the pause have long arrived, and must not count as use of the new window.
+      // Cap the count of bytes sent before the idle period. They arrived long ago, and must not fill the new window.
       this.#unrequestedBytes = Math.min(
         this.#unrequestedBytes,
         Math.max(MIN_PART_BYTES, this.#limit / ACKS_PER_WINDOW),
@@ -88,8 +101,8 @@ export class CreditWindow {
   }
 
   /**
-   * Whether to request an ack even for a small message, to measure the base delay before a transfer on another path
-   * inflates it.
+   * True if no ack has been requested recently, so that even a small message should request one. This measures the base
+   * delay in advance, before a transfer on another path can inflate it.
    */
   get needsSample(): boolean {
     return this.clock.now() - this.#requestedAt > MEMORY_MS;
@@ -100,7 +113,7 @@ export class CreditWindow {
     return this.#unrequestedBytes + bytes >= this.partBytes;
   }
 
-  /** Counts bytes that were sent. An ack covers all bytes up to its request. */
+  /** Records a sent frame. If it requests an ack, that ack covers all bytes sent since the previous request. */
   onSent(bytes: number, requestsAck: boolean): void {
     this.#unrequestedBytes += bytes;
     if (!requestsAck) return;

@@ -6,7 +6,7 @@ import { MAX_FRAME_BYTES } from './link.ts';
  * messages. Two tabs use the highest version that both support. Release 0.0.1 reads only version 2.
  */
 export const FRAME_VERSIONS = { oldest: 2, newest: 4 };
-/** From this version on, a message omits its sender and receiver. They make up most of a heartbeat. */
+/** From this frame version on, messages omit the sender and receiver ids, which make up most of a heartbeat's size. */
 export const COMPACT_VERSION = 3;
 /** From this version on, a link has flow control: acks, and preloaded commands. */
 export const FLOW_CONTROL_VERSION = 4;
@@ -16,11 +16,15 @@ const PART_HEADER_BYTES = 6;
 const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
 
 /**
- * The second byte of every frame. A message is one `whole` frame, or several `part` frames and a `last` one. Whole
- * messages may be interleaved with those parts. Each part carries its message number and position, so that a lost frame
- * never splices two messages together. A `summary` describes the sender's replica, and goes only to nodes that compare
- * replicas. The kinds after it are for flow control. An `ack` holds its sender's time in milliseconds, and
- * `preloads.ts` describes the rest.
+ * The second byte of every frame.
+ *
+ * - `hello`: identifies the sender when a link opens.
+ * - `whole`: a complete message. It may arrive between the parts of another message.
+ * - `part`, `last`: the parts of a split message. Each carries its message number and position, so that a lost frame
+ *   never splices two messages together.
+ * - `summary`: describes the sender's replica. It is sent only to nodes that compare replicas.
+ * - `ack`: a flow control acknowledgement, which holds its sender's time in milliseconds.
+ * - `preload`, `discard`, `lastWithReferences`: see `preloads.ts`.
  */
 export const FrameKind = {
   hello: 0,
@@ -35,7 +39,7 @@ export const FrameKind = {
 } as const;
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
 
-/** The version for a tab that reads frames up to `theirs`. */
+/** Returns the frame version to send to a peer whose newest supported version is `theirs`. */
 export function commonVersion({ oldest, newest }: typeof FRAME_VERSIONS, theirs: number): number {
   return Math.max(oldest, Math.min(newest, theirs));
 }
@@ -46,7 +50,10 @@ export function beginFrame(writer: Writer, kind: FrameKind, version: number): vo
   writer.byte(kind);
 }
 
-/** This bit of the second byte requests an `ack` frame. A frame of any version may have it, if it was queued early. */
+/**
+ * The bit in a frame's second byte that requests an `ack`. It can also appear in a frame of a version without flow
+ * control, if the message was queued before the peer's version was known.
+ */
 const WANTS_ACK = 0x80;
 
 export function requestAck(frame: Uint8Array): void {
@@ -57,7 +64,7 @@ export function wantsAck(frame: Uint8Array): boolean {
   return (frame[1] ?? 0) >= WANTS_ACK;
 }
 
-/** Follows `beginFrame` in each part of a message. `number` is the message's number on this link. */
+/** Writes the header of a message part. Call it after `beginFrame`. `number` identifies the message on this link. */
 export function writePartHeader(writer: Writer, number: number, position: number): void {
   writer.word(number);
   writer.byte(position >> 8);
@@ -78,14 +85,14 @@ export class Assembler {
 
   constructor(private readonly versions = FRAME_VERSIONS) {}
 
-  /** Only some parts of a message have arrived. */
+  /** True if some, but not all, parts of a message have arrived. */
   get isIncomplete(): boolean {
     return this.#parts.length > 0;
   }
 
   /**
-   * Returns the hello or message that this frame completes. Null: more frames must come. Throws `DecodeError` for an
-   * invalid frame, and is ready for the next message then. An incomplete message is dropped when another one starts.
+   * Processes a frame, and returns the completed content, or null if more parts are needed. An invalid frame resets the
+   * assembler and throws `DecodeError`. An incomplete message is dropped when another split message starts.
    */
   receive(bytes: Uint8Array): Received | null {
     if (bytes.length > MAX_FRAME_BYTES) this.#fail(`a frame has more than ${MAX_FRAME_BYTES} bytes`);

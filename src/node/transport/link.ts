@@ -1,4 +1,4 @@
-/** The largest frame that a carrier sends and a session accepts. Every browser can carry 64 KiB. */
+/** The size of the largest frame that a link sends or accepts. Every browser supports 64 KiB. */
 export const MAX_FRAME_BYTES = 64 * 1024;
 
 /**
@@ -7,16 +7,16 @@ export const MAX_FRAME_BYTES = 64 * 1024;
  */
 export interface Carrier {
   /**
-   * False: the frame was not sent, because the carrier is closed or its buffer is full. Never throws. `frame` may be
-   * a view of a larger buffer, which the caller may reuse once `send` returns.
+   * Sends a frame. Returns false if the carrier is closed or its buffer is full, and never throws. `frame` may be a
+   * view of a larger buffer, which the caller may reuse once `send` returns.
    */
   send(frame: Uint8Array<ArrayBuffer>): boolean;
   /** Bytes that were accepted but not yet handed to the network. 0 if the carrier cannot tell. */
   readonly bufferedBytes: number;
   onOpen: () => void;
   onFrame: (frame: Uint8Array) => void;
-  /** Called once, also after `close()`. */
+  /** Called once when the carrier closes, even if this side called `close()`. */
   onClose: () => void;
-  /** Idempotent. */
+  /** Closes the carrier. Further calls have no effect. */
   close(): void;
 }

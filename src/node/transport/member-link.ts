@@ -23,20 +23,20 @@ import { ReceivedPreloads, REFERENCES, SentPreloads, type Reference } from './pr
 import type { LinkStamps } from './stamps.ts';
 
 /**
- * The hello is repeated until the other side has acknowledged it. Frames can be lost while the channel moves to the
- * worker and has no handlers there yet.
+ * How often the `hello` frame is resent until the peer acknowledges it. It can be lost while the data channel is being
+ * transferred to the worker, which has not attached its handlers yet.
  */
 const HELLO_PERIOD_MS = 250;
-/** Bulk messages are refused while this much waits. */
+/** The link refuses further bulk messages while this many bytes are queued. */
 const MAX_BACKLOG_BYTES = 8 * 1024 * 1024;
 const WINDOW = { minBytes: 4096, maxBytes: 2 * 1024 * 1024 };
 
 export interface MemberLinkOptions<S> {
   readonly clusterId: string;
   readonly self: MemberId;
-  /** The stamps of this link. No other link shares them. */
+  /** Encodes and decodes the trace data attached to messages. Each link needs its own instance. */
   readonly stamps: LinkStamps<S>;
-  /** The frames that this side reads. Absent: those of this release. */
+  /** The range of frame versions that this side supports. Defaults to `FRAME_VERSIONS`. */
   readonly versions?: typeof FRAME_VERSIONS;
   readonly clock: Pick<Clock, 'now' | 'after' | 'watchCounters'>;
   /** How many links share this node's uplink. Absent: one. */
@@ -49,17 +49,17 @@ export interface MemberLinkHandlers<S> {
   /** `stamp`: null if the sender attached none. */
   onMessage(message: Message, stamp: S | null): void;
   /**
-   * Receives the peer's log summary, and may throw `DecodeError`. Without this handler, links to another node of the
-   * same member are rejected.
+   * Receives the peer's log summary, and may throw `DecodeError`. If this handler is absent, the link rejects a peer
+   * that has the same member id as this node.
    */
   onSummary?(summary: Uint8Array): void;
-  /** Bulk data has been queued, received in part, or acknowledged. */
+  /** Called when bulk data is queued, partly received or acknowledged. */
   onTransfer?(): void;
   /** A frame of this size has arrived. */
   onFrame?(bytes: number): void;
   /** A frame was dropped, but the link stays open. */
   onRejected(reason: string): void;
-  /** Called once, also after `close()`. */
+  /** Called once when the link closes, even if this side called `close()`. */
   onClose(): void;
 }
 
@@ -68,7 +68,7 @@ interface Hello {
   readonly member: MemberId;
   /** The sender has received the receiver's hello. */
   readonly acknowledges: boolean;
-  /** The sender knows that its own hello was received. Until then it wants a response. */
+  /** True if the sender knows that its own hello has arrived. If false, the receiver must reply with a hello. */
   readonly isAcknowledged: boolean;
 }
 
@@ -126,12 +126,15 @@ export class MemberLink<S = never> {
     this.#bulk.resume();
   }
 
-  /** Holds bulk data until `setNewestVersion`, or for this long. It would otherwise leave without flow control. */
+  /**
+   * Holds back bulk data until `setNewestVersion` is called or `maxMs` has passed. Flow control cannot start until the
+   * peer's version is known.
+   */
   awaitVersion(maxMs: number): void {
     this.#bulk.pause(maxMs);
   }
 
-  /** Bulk data waits for `setNewestVersion`. */
+  /** True while bulk data is held back, either by `awaitVersion` or because the carrier is full. */
   get isPaused(): boolean {
     return this.#bulk.isPaused;
   }
@@ -141,7 +144,8 @@ export class MemberLink<S = never> {
   }
 
   /**
-   * How many bytes the link carries in about one round trip. Unlimited without flow control, unless the link is paused.
+   * The flow control window: about as many bytes as the link carries in one round trip. A link without flow control
+   * returns `Infinity`, or one small frame while it is paused.
    */
   get windowBytes(): number {
     return this.#bulk.window?.limit ?? (this.#bulk.isPaused ? SMALL_FRAME_BYTES : Infinity);
@@ -153,14 +157,14 @@ export class MemberLink<S = never> {
   }
 
   /**
-   * True while outgoing messages are queued, or the peer is distributing commands that this node forwarded. They are
-   * not lost, so they must not be resent.
+   * True while outgoing messages are queued, or the peer is preloading commands that this node forwarded. A missing
+   * response then means a delay rather than a loss, so the node must not resend.
    */
   get isDelivering(): boolean {
     return this.backlogBytes > 0 || this.#receivedPreloads.hasOwn;
   }
 
-  /** Bulk data is on its way in either direction. */
+  /** True while bulk data is being sent or received. */
   get isTransferring(): boolean {
     return !this.#bulk.isEmpty || this.#assembler.isIncomplete || !this.#receivedPreloads.isEmpty;
   }
@@ -171,8 +175,9 @@ export class MemberLink<S = never> {
   }
 
   /**
-   * Sends a message. False: it was not sent. Entries, snapshots, forwarded writes and large messages keep their order.
-   * While they wait, all others overtake them: heartbeats, votes, responses and lease renewals.
+   * Sends or queues a message, and returns false if it was dropped. Entries, snapshots, forwarded writes and large
+   * messages are queued in order. Other messages, such as heartbeats, votes, responses and lease renewals, bypass the
+   * queue.
    */
   send(message: Message, stamp: S | null = null): boolean {
     if (this.#member === null || this.#isClosed) return false;
@@ -215,7 +220,7 @@ export class MemberLink<S = never> {
     this.carrier.close();
   }
 
-  /** Queues a bulk message. Other messages may overtake it, so its stamp is written in self-contained form. */
+  /** Queues a bulk message. Other messages may overtake it, so its stamp must not depend on the previous stamp. */
   #enqueue(message: Message, stamp: S | null, references?: readonly Reference[]): true {
     const version = this.#version;
     const number = (this.#nextMessage += 1);

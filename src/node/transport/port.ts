@@ -8,9 +8,9 @@ import { MAX_FRAME_BYTES, type Carrier } from './link.ts';
 const WINDOW_BYTES = MAX_BUFFERED_BYTES / 2;
 
 /**
- * Messages on the port between a page, which keeps the data channel or the circuit, and its worker: frames as
- * transferred buffers, and events of the channel. `taken`: the page has handed frames of this many bytes to the
- * channel, so the worker may send as many more.
+ * The messages between a worker and its page, when the page holds the data channel or circuit. An `ArrayBuffer` is a
+ * frame, and `open` and `close` report the channel's state. `taken` returns credit: the page has passed `bytes` bytes
+ * to the channel, so the worker may send that many more.
  */
 export type PortMessage =
   | ArrayBuffer
@@ -18,7 +18,7 @@ export type PortMessage =
   | { readonly type: 'taken'; readonly bytes: number }
   | { readonly type: 'close' };
 
-/** The worker's end. The page relays its frames. */
+/** A carrier in the worker that sends and receives frames through the page, which relays them to the peer. */
 export class PortCarrier implements Carrier {
   onOpen: () => void = () => undefined;
   onFrame: (frame: Uint8Array) => void = () => undefined;

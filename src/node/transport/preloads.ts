@@ -7,19 +7,22 @@ import { BulkData, type BulkQueue } from './bulk-queue.ts';
 import { beginFrame, FLOW_CONTROL_VERSION, FrameKind } from './framing.ts';
 
 /**
- * A leader can send commands over a link before it appends them to its log. The later append then refers to them, and the
- * receiver restores it. Raft sees the same messages as without preloads. The frames are:
+ * A preload sends commands to a member before the leader appends them to its log. The later append message carries
+ * references in place of those commands, and the receiver substitutes them back, so Raft sees a normal message.
+ * Preloads use three kinds of frame:
  *
- * - `preload`: the preload's id, its size, whether the receiver has forwarded its commands, an offset, and the bytes there.
- * - `lastWithReferences`: ends a message that starts with a list of references. The commands that they replace are empty.
- * - `discard`: the id of a preload that no later message refers to.
+ * - `preload`: one part of a preload. It holds the preload's id and size, whether the commands came from the receiver,
+ *   the part's offset, and its data.
+ * - `lastWithReferences`: the last part of a message that starts with a list of references. In that message, the
+ *   referenced commands are empty.
+ * - `discard`: the id of a preload that the receiver can delete.
  */
 
-/** The most that the receiver holds for one link. */
+/** The limit on preloaded bytes that a receiver holds for one link. */
 const MAX_PRELOADED_BYTES = 64 * 1024 * 1024;
 /**
- * A preload is discarded if no append uses it within this time of its admission. Its command was then rejected, or will
- * reach the member in a snapshot.
+ * How long to keep a preload that no append has used, counted from when its write is admitted to the log. It stays
+ * unused if the core rejects the write, or if the member catches up from a snapshot instead.
  */
 const UNUSED_MS = 10_000;
 
@@ -55,7 +58,7 @@ interface Sent {
   cancelExpiry?: () => void;
 }
 
-/** The sender's side of one link. It recognizes a preloaded command by the identity of its byte array. */
+/** Tracks the preloads sent over one link. A preloaded command is recognized by the identity of its byte array. */
 export class SentPreloads {
   readonly #sent = new Map<Preload, Sent>();
   readonly #places = new Map<Uint8Array, { readonly sent: Sent; readonly offset: number }>();
@@ -141,7 +144,7 @@ export class SentPreloads {
       const place = this.#places.get(command);
       if (place === undefined) return entry;
       const { id, data, preload } = place.sent;
-      // The rest of an unfinished preload must arrive before the message.
+      // Move an unfinished preload to the ordered queue, so that it arrives before the message that refers to it.
       if (this.queue.removePreload(data)) this.queue.addInOrder(data);
       if (command === preload.commands.at(-1)) usedUp.push(preload);
       references.push({ position, id, offset: place.offset, length: command.length });
@@ -165,12 +168,12 @@ interface Received {
   receivedBytes: number;
 }
 
-/** The receiver's side of one link. Its methods throw `DecodeError`. */
+/** Holds the preloads received over one link. Its methods throw `DecodeError` for invalid input. */
 export class ReceivedPreloads {
   readonly #received = new Map<number, Received>();
   #bytes = 0;
 
-  /** The leader is distributing commands that this node has forwarded, so they are not lost. */
+  /** True if a preload holds commands that this node forwarded, which proves that the leader has received them. */
   get hasOwn(): boolean {
     return [...this.#received.values()].some(({ isOwn }) => isOwn);
   }

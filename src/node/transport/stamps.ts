@@ -1,17 +1,17 @@
 import { DecodeError, type Reader, type Writer } from '../../core/common/bytes.ts';
 
 /**
- * Data that may travel with each message over one link, such as the clocks of the lab's traces. Both directions of a
- * link share one object.
+ * Encodes and decodes stamps: optional data attached to each message, such as the clocks for the lab's traces. One
+ * instance serves both directions of a link.
  */
 export interface LinkStamps<S> {
-  /** Writes the stamp before a message that keeps its place in the order of its link. */
+  /** Writes the stamp of a message that is sent immediately. The encoding may depend on previously sent stamps. */
   write(writer: Writer, stamp: S | null): void;
-  /** Called once the last written message is sent. The other side will read it before the next one. */
+  /** Confirms that the stamp from the last `write` was sent, so that the next stamp may depend on it. */
   onSent(): void;
-  /** Writes the stamp before a message that others may overtake. Such a stamp depends on no other. */
+  /** Writes a self-contained stamp, for a queued message that other messages may overtake. */
   writeWhole(writer: Writer, stamp: S | null): void;
-  /** Throws `DecodeError`. */
+  /** Reads a message's stamp, or returns null if it has none. Throws `DecodeError` if the stamp is invalid. */
   read(reader: Reader): S | null;
 }
 

@@ -4,12 +4,12 @@ import { corrupt, noSpace } from './errors.ts';
 import { StorageError } from './storage.ts';
 import { nextTask } from './tasks.ts';
 
-/** The size of the chunks in which large snapshots are taken and stored. Each takes some milliseconds. */
+/** The size of the chunks in which large snapshots are encoded and stored. Processing one takes a few milliseconds. */
 export const CHUNK_BYTES = 128 * 1024;
 
-/** A chunk of a snapshot, as the store describes it. */
+/** The metadata of a stored snapshot chunk. */
 export interface StoredChunk {
-  /** The chunk's key in the store. No other chunk ever gets the same one, so a crash cannot mix two snapshots. */
+  /** The chunk's key in the store. Keys are never reused, so a crash cannot mix the chunks of two snapshots. */
   readonly id: number;
   readonly bytes: number;
   /** A hash that identifies the chunk's content. */
@@ -31,17 +31,18 @@ interface KnownSnapshot {
 }
 
 /**
- * Tracks the chunks in a store. The stored snapshot names its chunks, so a new snapshot can be written alongside it. A
- * chunk that both have is stored once. Chunks that no snapshot names are removed together with the previous snapshot.
+ * Tracks the snapshot chunks in a store. Each snapshot lists its chunks, so a new snapshot can be written (staged)
+ * while the current one stays intact. Identical chunks are shared. Unreferenced chunks are deleted when the current
+ * snapshot is replaced.
  */
 export class StoredChunks {
   readonly #byDigest = new Map<string, StoredChunk>();
   readonly #ids = new Set<number>();
   #newestId = 0;
-  /** The index of the last snapshot that has replaced another one since the store was opened. */
+  /** The index last passed to `replaced`, or 0. Chunks that arrive for snapshots up to this index are obsolete. */
   #replacedIndex = 0;
   #storedIndex = 0;
-  /** The stored snapshot and those that no write has named yet, by their index. */
+  /** The snapshots whose chunks are in the store, including those still being staged, by log index. */
   readonly #snapshots = new Map<number, KnownSnapshot>();
   /** The unfinished snapshots whose chunks were deleted to free space. */
   readonly #discarded = new Set<number>();
@@ -58,8 +59,9 @@ export class StoredChunks {
   }
 
   /**
-   * Call this before a snapshot of another history is written, whose index may be lower than the stored one's, or
-   * equal. The stored snapshot moves to index 0, so that its chunks stay until it is replaced, and no longer.
+   * Prepares for a snapshot from a different log history, whose index need not exceed the current snapshot's. The
+   * current snapshot is tracked under index 0 from now on, so that it counts as older and its chunks are deleted when
+   * it is replaced.
    */
   beginHistory(): void {
     const stored = this.#snapshots.get(this.#storedIndex);
@@ -69,13 +71,13 @@ export class StoredChunks {
     this.#replacedIndex = 0;
   }
 
-  /** Call this before a chunk is stored. False: the earlier chunks of its snapshot were discarded. */
+  /** Whether a chunk may be stored. Returns false if its snapshot was discarded, unless offset 0 restarts it. */
   mayStage(index: number, offset: number): boolean {
     if (offset === 0) this.#discarded.delete(index);
     return !this.#discarded.has(index);
   }
 
-  /** Forgets the chosen unfinished snapshots. Returns the chunks that the store must delete. */
+  /** Forgets the unfinished snapshots that `isChosen` selects. Returns the ids of the chunks that must be deleted. */
   discard(isChosen: (index: number) => boolean): number[] {
     for (const index of this.#snapshots.keys()) {
       if (index <= this.#storedIndex || !isChosen(index)) continue;
@@ -99,8 +101,8 @@ export class StoredChunks {
   }
 
   /**
-   * Records a durable chunk at `offset` of the snapshot at `index`. A snapshot that covers more may have replaced that
-   * one while the chunk was written. Then the chunk is deleted at the next replacement.
+   * Records that a chunk is durable at `offset` in the snapshot at `index`. If that snapshot was superseded while the
+   * chunk was being written, only the chunk's id is kept, so that the next snapshot replacement deletes it.
    */
   add(index: number, offset: number, chunk: StoredChunk): void {
     if (index <= this.#replacedIndex) {
@@ -115,7 +117,7 @@ export class StoredChunks {
     this.#byDigest.set(chunk.digest, chunk);
   }
 
-  /** The chunks of the snapshot at `index`, which is `bytes` long. */
+  /** Returns the chunks of the snapshot at `index`. Throws unless their total size is `bytes`. */
   staged(index: number, bytes: number): readonly StoredChunk[] {
     const staged = this.#snapshotAt(index);
     if (staged.bytes !== bytes) throw contractError(`${staged.bytes} of ${bytes} bytes are stored`);
@@ -139,13 +141,13 @@ export class StoredChunks {
     return ranges;
   }
 
-  /** The chunks to remove when the snapshot at `index`, which has the chunks `named`, replaces the former one. */
+  /** The ids of the chunks to delete when the snapshot at `index` becomes current. `named` lists its own chunks. */
   obsolete(index: number, named: readonly StoredChunk[], inTransfer: readonly number[] = []): number[] {
     const kept = new Set([...named, ...this.#kept(index, inTransfer)].map(({ id }) => id));
     return [...this.#ids].filter((id) => !kept.has(id));
   }
 
-  /** The snapshot at `index` has replaced the former one. */
+  /** Records that the snapshot at `index`, made of the chunks `named`, is now current, and forgets obsolete chunks. */
   replaced(index: number, named: readonly StoredChunk[], inTransfer: readonly number[] = []): void {
     this.#replacedIndex = index;
     this.#storedIndex = index;
@@ -155,7 +157,7 @@ export class StoredChunks {
       if (known < index && !inTransfer.includes(known)) this.#snapshots.delete(known);
   }
 
-  /** The chunks of snapshots that are being staged, or that members are getting. */
+  /** The chunks to keep for other snapshots: newer ones being staged, and older ones still being sent to members. */
   #kept(index: number, inTransfer: readonly number[]): StoredChunk[] {
     return [...this.#snapshots].flatMap(([known, { chunks }]) =>
       known > index || inTransfer.includes(known) ? chunks : [],
@@ -193,7 +195,7 @@ export async function digestOf(chunk: Uint8Array<ArrayBuffer>): Promise<string> 
   return Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
-/** Stages each chunk at its offset, and returns their checksums. Null: `stage` has found no space for one. */
+/** Stages consecutive chunks from `offset` on. Returns their checksums, or null if `stage` runs out of space. */
 export async function stageInTurn(
   offset: number,
   chunks: readonly Uint8Array<ArrayBuffer>[],
@@ -214,7 +216,7 @@ export async function stageInTurn(
   return checksums;
 }
 
-/** Throws a `StorageError` if the stored snapshot consists of other chunks. */
+/** Throws a `StorageError` unless the chunks' total size and combined checksum match the snapshot's metadata. */
 export function checkChunks({ bytes, checksum }: SnapshotMetadata, chunks: readonly StoredChunk[]): void {
   const joined = chunks.reduce((before, chunk) => joinedChecksum(before, chunk.checksum, chunk.bytes), 0);
   if (sizeOf(chunks) !== bytes || joined !== checksum) throw corrupt('the pieces of its snapshot do not fit');

@@ -26,12 +26,12 @@ export function ranElsewhere(): StorageError {
 
 const TAKEN_AWAY = 'The browser has closed this tab’s storage.';
 
-/** The text gives no advice, because the node starts again by itself. */
+/** The error for storage that the browser has closed. It gives no advice, because the node restarts automatically. */
 export function takenAway(options?: ErrorOptions): StorageError {
   return new StorageError('lost', TAKEN_AWAY, options);
 }
 
-/** Whether the storage was lost for a reason that the browser has not given. */
+/** Whether this is the error from `takenAway`: the browser closed the storage without giving a reason. */
 export function isTakenAway({ message }: StorageError): boolean {
   return message === TAKEN_AWAY;
 }
@@ -54,16 +54,15 @@ export function noSpace(options?: ErrorOptions): StorageError {
 }
 
 /**
- * The errors that a database throws once the browser has closed its connection. Safari does so to tabs in the
- * background, and often gives no other sign. (Chromium: `InvalidStateError`, `AbortError`; Safari: `UnknownError`,
- * too.)
+ * The errors that IndexedDB throws after the browser has closed a connection. Safari closes the connections of
+ * background tabs, often with no other sign. Chromium throws the first two, and Safari also `UnknownError`.
  */
 const CONNECTION_LOST = ['InvalidStateError', 'AbortError', 'UnknownError'];
 
-/** Chromium names a full disk only in the message of such an error, in the words of SQLite or LevelDB. */
+/** Chromium can report a full disk as a `CONNECTION_LOST` error. Only the SQLite or LevelDB message identifies it. */
 const DISK_FULL = /disk is full|FILE_ERROR_NO_SPACE/;
 
-/** Like `storageError`, for a database. */
+/** Like `storageError`, but also recognizes IndexedDB's errors for a closed connection. */
 export function databaseError(error: unknown): StorageError {
   const isLost = error instanceof DOMException && CONNECTION_LOST.includes(error.name);
   if (!isLost) return storageError(error);

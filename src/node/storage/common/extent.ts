@@ -2,8 +2,8 @@ import type { HeldSnapshot, RaftSnapshot } from '../../../core/raft/log-entry.ts
 import { StorageError, type WriteBatch } from './storage.ts';
 
 /**
- * The parts of a stored log on which the contract of `WriteBatch` depends. In an empty log, `firstIndex` is the index
- * of the next entry.
+ * The index range of a stored log, against which each `WriteBatch` is validated. In an empty log, `firstIndex` is the
+ * index of the next entry.
  */
 export interface LogExtent {
   readonly snapshotIndex: number;
@@ -26,7 +26,7 @@ export function checkBatch(batch: WriteBatch, stored: LogExtent): LogExtent {
   let lastIndex = truncateFrom === null ? stored.lastIndex : truncateFrom - 1;
   let { firstIndex } = stored;
   if (lastIndex < firstIndex) {
-    // No entry is left. The log starts anew, no later than right after the snapshot.
+    // The log is now empty, so it may restart at any index up to `snapshotIndex + 1`.
     firstIndex = Math.min(entries[0]?.index ?? snapshotIndex + 1, snapshotIndex + 1);
     lastIndex = firstIndex - 1;
   }
@@ -39,7 +39,7 @@ export function checkBatch(batch: WriteBatch, stored: LogExtent): LogExtent {
   return { snapshotIndex, firstIndex, lastIndex };
 }
 
-/** The snapshot of a batch, for a store that has no chunks. */
+/** Returns the snapshot for a store that does not support chunks. Throws if its data is not inline. */
 export function wholeSnapshot({ metadata, data }: HeldSnapshot): RaftSnapshot {
   if (data === null) throw contractError('a snapshot without its data cannot be written here');
   return { metadata, data };

@@ -4,16 +4,16 @@ import type { FreeSpace, WriteBatch } from './storage.ts';
 /** How a store gets space on a full disk (docs/decisions/storage.md). */
 export interface SpaceSources {
   readonly freeSpace: FreeSpace;
-  /** Deletes the chunks of the chosen unfinished snapshots, and all chunks that belong to no snapshot. */
+  /** Deletes the chunks of the unfinished snapshots that `isChosen` selects, and all unreferenced chunks. */
   readonly discard: (isChosen: (index: number) => boolean) => Promise<void> | void;
   /** Waits for the browser to free the space of deleted data. */
   readonly reclaim?: () => Promise<void>;
 }
 
-/** How often a store waits for the space of deleted data before it gives up. */
+/** How many times a store calls `reclaim` and retries a write before it gives up. */
 const RECLAIMS = 4;
 
-/** Frees space in several ways, the cheapest first, and retries after each. Returns the first result, or null. */
+/** Frees space in several ways, cheapest first, and calls `attempt` after each. Returns null if all attempts fail. */
 async function withMoreSpace<T>(
   { freeSpace, discard, reclaim }: SpaceSources,
   keptSnapshot: number | null,
@@ -32,8 +32,8 @@ async function withMoreSpace<T>(
 }
 
 /**
- * Writes a batch on a disk that may be full. It retries with the reserve's space, and then without an optional
- * snapshot. `tryToWrite` returns whether there was space. If not, it must have changed nothing.
+ * Writes a batch. If the disk is full, it releases the reserve and retries, and then retries without the snapshot if
+ * that is optional. When `tryToWrite` runs out of space, it must return false and leave the store unchanged.
  */
 export async function writeWithSpace(
   batch: WriteBatch,
@@ -42,7 +42,7 @@ export async function writeWithSpace(
 ): Promise<void> {
   if (await tryToWrite(batch)) return;
   const staged = batch.snapshot?.data === null ? batch.snapshot.metadata.index : null;
-  // A staged snapshot already has its space, so omitting it would save nothing.
+  // Never omit a staged snapshot. Its chunks are already on disk, so that would save no space.
   const omitsSnapshot = batch.isSnapshotOptional === true && staged === null;
   const smallest = omitsSnapshot ? { ...batch, snapshot: null, compactTo: null } : batch;
   const written = await withMoreSpace(space, staged, async (isLastResort) =>
@@ -55,8 +55,9 @@ export async function writeWithSpace(
 }
 
 /**
- * Stages a chunk of the snapshot at `index` on a disk that may be full. `tryToStage` returns null if there was no
- * space. A snapshot that does not fit frees the space of its chunks. If it `isNeeded`, this throws.
+ * Stages a chunk of the snapshot at `index`. `tryToStage` returns null if the disk is full. In that case, the
+ * snapshot's earlier chunks are deleted and the result is null. If `isNeeded` is true, this first frees space and
+ * retries, and throws instead of returning null.
  */
 export async function stageWithSpace<T>(
   index: number,

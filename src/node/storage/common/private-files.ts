@@ -2,7 +2,7 @@ import { messageOf } from '../../../core/common/error-text.ts';
 import { noSpace } from './errors.ts';
 
 /**
- * Files of the origin's private file system, which hold the logs and the traces. Only one worker at a time can open a
+ * Helpers for the origin private file system (OPFS), which holds logs and traces. Only one worker at a time can open a
  * file.
  */
 
@@ -11,8 +11,8 @@ const MAX_WAIT_MS = 3000;
 const RETRY_MS = 50;
 
 /**
- * Why this browser has no private files for workers. Null: they are available. The functions that only list or remove
- * files check this themselves. A caller that creates files must check it first.
+ * Returns the reason why this worker cannot use OPFS, or null if it can. Call it before creating files. The functions
+ * that only list or remove files handle a missing OPFS themselves.
  */
 export async function whyNoPrivateFiles(): Promise<string | null> {
   if (
@@ -52,7 +52,7 @@ export async function hasPrivateEntry(...path: readonly string[]): Promise<boole
   return directory !== null && (await directory.keys().next()).done !== true;
 }
 
-/** Null: there is no such directory, or the browser has no private files. Works in pages, too. */
+/** Returns the directory at `path`, or null if it does not exist or OPFS is unavailable. Also works in a page. */
 async function existingDirectory(path: readonly string[]): Promise<FileSystemDirectoryHandle | null> {
   let directory: FileSystemDirectoryHandle;
   try {
@@ -78,7 +78,7 @@ async function openPrivateFile(
   return untilReleased(() => file.createSyncAccessHandle());
 }
 
-/** Opens all of the files, or none. */
+/** Opens all the named files. If one fails to open, closes the others and throws. */
 export async function openPrivateFiles<Names extends readonly string[]>(
   directory: FileSystemDirectoryHandle,
   names: Names,
@@ -106,8 +106,8 @@ export function writeAll(file: FileSystemSyncAccessHandle, bytes: Uint8Array<Arr
 }
 
 /**
- * Removes the entry `name` of the directory at the end of `path`, and everything in it, if it exists. Throws if another
- * worker holds a part of it (`isHeld`).
+ * Recursively removes `name` from the directory at `path`, if it exists. Throws if another worker has one of the files
+ * open (see `isHeld`).
  */
 export async function removePrivateEntry(path: readonly string[], name: string): Promise<void> {
   const directory = await existingDirectory(path);

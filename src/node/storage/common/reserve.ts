@@ -2,15 +2,15 @@ import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
 import { databaseError, takenAway } from './errors.ts';
 
 /**
- * Filler bytes that this site stores, so that it can free space for votes, deletions and snapshots once its quota is
- * used up. The quota that browsers report is no help: Chromium always claims that 10 GiB are left. All tabs of a
- * browser share its space, so they share the reserve (docs/decisions/storage.md).
+ * The reserve is filler data that the site deletes when its quota runs out, to make space for votes, deletions and
+ * snapshots. Watching the reported quota would not work, because Chromium always claims that 10 GiB are left. All tabs
+ * of a browser share one quota, so they share one reserve (docs/decisions/storage.md).
  */
 
 interface ReserveSchema extends DBSchema {
   /**
-   * `spent`: the reserve was released, and has not been refilled since. All other records are parts of the reserve.
-   * Earlier releases have a single one, `kept`.
+   * The filler data, in parts. Earlier releases stored it in one record, `kept`. The special key `spent` exists if the
+   * reserve was released and has not been refilled.
    */
   reserve: { key: string; value: Uint8Array };
   /** The size of the reserve. It has its own record, so that it can be read without loading the reserve. */
@@ -35,7 +35,7 @@ export async function reserveBytes(): Promise<number> {
   return withDatabase(async (db) => (await db.get('size', 'kept')) ?? 0);
 }
 
-/** Adds what the reserve lacks, part by part. False: there is no space for it, and the reserve stays as it was. */
+/** Grows the reserve to `bytes`, one part at a time. If space runs out, removes the added parts and returns false. */
 export async function fillReserve(bytes: number): Promise<boolean> {
   return withDatabase(async (db) => {
     const added: string[] = [];
@@ -43,7 +43,7 @@ export async function fillReserve(bytes: number): Promise<boolean> {
       const held = (await db.get('size', 'kept')) ?? 0;
       for (let at = held; at < bytes; at += PART_BYTES) {
         const size = Math.min(PART_BYTES, bytes - at);
-        // A short part gets its own key, so that another tab cannot mistake it for a full one.
+        // Include a short part's size in its key, so that another tab cannot mistake it for a full-sized part.
         const key = size === PART_BYTES ? `from ${at}` : `${size} from ${at}`;
         added.push(key);
         await addPart(db, key, size);
@@ -75,10 +75,7 @@ export async function releaseReserve(): Promise<void> {
   });
 }
 
-/**
- * Skips a part that already exists. The tabs of a browser see the same state grow, so they all fill the reserve at
- * once.
- */
+/** Stores a part unless it already exists, which is common because all tabs fill the reserve at about the same time. */
 async function addPart(db: IDBPDatabase<ReserveSchema>, key: string, bytes: number): Promise<void> {
   const { store, done } = db.transaction('reserve', 'readwrite');
   const add = async (): Promise<void> => {
@@ -105,7 +102,8 @@ async function withDatabase<T>(use: (db: IDBPDatabase<ReserveSchema>) => Promise
   });
   try {
     return await new Promise<T>((resolve, reject) => {
-      // Chromium never ends a transaction that began just before it closed the database.
+      // Reject if the browser closes the database, because Chromium never settles a transaction started just before
+      // that.
       db.addEventListener('close', () => reject(takenAway()));
       use(db).then(resolve, reject);
     });

@@ -13,19 +13,19 @@ export interface StoreIdentity {
 /** Everything that one node has stored. In a new store, `hardState` is null and there are no entries. */
 export interface StoredState {
   readonly hardState: HardState | null;
-  /** A snapshot without data is stored in chunks, which `StagingStorage.read` returns. */
+  /** The current snapshot. If its `data` is null, it is stored in chunks: read them with `StagingStorage.read`. */
   readonly snapshot: HeldSnapshot | null;
-  /** Contiguous. The first entry is at most the one right after the snapshot; without a snapshot it has index 1. */
+  /** The log, without gaps. It may overlap the snapshot, or start right after it. With no snapshot, it starts at 1. */
   readonly entries: readonly LogEntry[];
 }
 
 /** One atomic change: either all of it becomes durable, or nothing. */
 export interface WriteBatch {
-  /** Null: unchanged. */
+  /** The new term, vote and commit index, or null to keep the stored ones. */
   readonly hardState: HardState | null;
   /**
-   * Replaces the stored snapshot. Null: it stays. A snapshot without data consists of the chunks that were staged for
-   * its index.
+   * The new snapshot, or null to keep the stored one. If its `data` is null, it consists of the chunks already staged
+   * for its index.
    */
   readonly snapshot: HeldSnapshot | null;
   /**
@@ -34,24 +34,27 @@ export interface WriteBatch {
    */
   readonly isSnapshotOptional?: true;
   /**
-   * The batch replaces the log and the snapshot with those of another history, so its snapshot may be older than the
-   * stored one. It needs a snapshot with data, and a `truncateFrom` of 1.
+   * True if the batch replaces the log and snapshot with those of a different history, so the new snapshot may have a
+   * lower index than the stored one. Such a batch must have inline snapshot data and a `truncateFrom` of 1.
    */
   readonly replacesHistory?: true;
-  /** Older snapshots in chunks that can still be read after this one has replaced them. Absent: none. */
+  /** The indexes of older chunked snapshots that must stay readable, because they are still being sent to members. */
   readonly inTransfer?: readonly number[];
-  /** The store may remove entries up to this one, which the snapshot covers, now or later. Null: it must keep all. */
+  /**
+   * Allows the store to delete the entries up to this index, now or later. The snapshot must cover them. Null allows no
+   * deletion.
+   */
   readonly compactTo: number | null;
   /** The store removes every entry from this index on, before it adds `entries`. Null: it removes none. */
   readonly truncateFrom: number | null;
   /**
-   * Contiguous. The first entry follows the last stored one that is left. If none is left, the log starts anew, no
-   * later than right after the snapshot. No entry after the snapshot may be missing.
+   * The entries to append, without gaps. They must continue the log that remains after `truncateFrom`. If that log is
+   * empty, they may overlap the snapshot or start right after it.
    */
   readonly entries: readonly LogEntry[];
-  /** Each replaces the stored register of its key. Absent: no register changes. */
+  /** The registers to store. Each replaces the stored register with the same key. */
   readonly registers?: readonly Register[];
-  /** Absent or null: unchanged. */
+  /** The new state of this node's register replica. If absent or null, the stored state is kept. */
   readonly replica?: ReplicaState | null;
 }
 
@@ -64,8 +67,8 @@ export const NO_CHANGES: WriteBatch = {
 };
 
 /**
- * Durable state of one node. After any method has failed, every later call fails too. The node must stop then,
- * because its log may not be what it believes.
+ * The durable state of one node. After any method has failed, every later call fails too. The node must then stop,
+ * because the stored log may differ from the one in memory.
  */
 export interface Storage {
   load(): Promise<StoredState>;
@@ -73,11 +76,11 @@ export interface Storage {
   loadRegisters(): Promise<StoredRegisters>;
   /** Resolves once `batch` would survive a crash of the machine. Calls take effect in call order. */
   write(batch: WriteBatch): Promise<void>;
-  /** Absent: snapshots are written and read only whole. */
+  /** Access to chunked snapshots. If absent, the storage reads and writes only whole snapshots. */
   readonly staging?: StagingStorage;
   /**
-   * Deletes the entries that the snapshot covers, and waits for the browser to free the space of deleted data. It takes
-   * about a second. Absent: space is free immediately.
+   * Deletes the entries that the snapshot covers, and waits about a second for the browser to free their space. A back
+   * end that frees space immediately omits this method.
    */
   reclaim?(): Promise<void>;
   /** Waits for writes in progress, then releases everything. Idempotent. */
@@ -87,10 +90,12 @@ export interface Storage {
 /** Stores large snapshots in chunks, alongside the current one. */
 export interface StagingStorage {
   /**
-   * Adds the chunk at `offset` to the snapshot at `index`. Offset 0 restarts that snapshot. It takes effect with the
-   * batch that names it, and is lost if the storage is closed earlier. Resolves once the chunk is durable, with its
-   * checksum (CRC-32). Null: there is no space, and the snapshot's earlier chunks are deleted. A chunk that `isNeeded`
-   * gets all the space that can be freed, and the storage fails if that is not enough.
+   * Stores a chunk at `offset` in the snapshot at `index`, and resolves with its CRC-32 once it is durable. Offset 0
+   * restarts that snapshot. A staged snapshot becomes current only when a `WriteBatch` refers to it, and is lost if the
+   * storage closes before that.
+   *
+   * If the disk is full, this deletes the snapshot's earlier chunks and resolves with null. If `isNeeded` is true, it
+   * instead frees as much space as possible, and the storage fails if the chunk still does not fit.
    */
   stage(
     index: number,
@@ -99,8 +104,8 @@ export interface StagingStorage {
     isNeeded?: boolean,
   ): Promise<number | null>;
   /**
-   * Stages chunks in a row, with no write in between. Resolves with their checksums. Null: there is no space for all of
-   * them. Absent: the storage has only `stage`.
+   * Stages consecutive chunks with no other write in between. Resolves with their checksums, or with null if they do
+   * not all fit. If this method is absent, callers use `stage`.
    */
   stageAll?(
     index: number,
@@ -108,21 +113,18 @@ export interface StagingStorage {
     chunks: readonly Uint8Array<ArrayBuffer>[],
   ): Promise<number[] | null>;
   /**
-   * Up to `length` bytes from `offset` on, of the stored snapshot or of one that is being staged. Null: the storage has
-   * no chunks of a snapshot at `index`.
+   * Reads up to `length` bytes at `offset` from the snapshot at `index`, which may be current or staged. Resolves with
+   * null if the storage has no chunks for that snapshot.
    */
   read(index: number, offset: number, length: number): Promise<Uint8Array | null>;
   /**
-   * Like `read`, but continues to the end of the last chunk, and does not join the chunks. A state can keep them
-   * without a copy. Absent: the storage has only `read`.
+   * Like `read`, but returns the chunks separately, so that the state machine can keep them without copying. The last
+   * chunk is not cut off at `length`. If this method is absent, callers use `read`.
    */
   readChunks?(index: number, offset: number, length: number): Promise<Uint8Array[] | null>;
 }
 
-/**
- * Called when a write finds no space, before the storage retries it. Resolves once the space that could be freed is
- * free.
- */
+/** Frees as much disk space as possible. The storage awaits it before retrying a write that ran out of space. */
 export type FreeSpace = () => Promise<void>;
 
 /**
@@ -161,7 +163,7 @@ export class StorageError extends Error {
     super(message, options);
   }
 
-  /** The package's `worker-opfs.js` has its own copy of this class. The worker must recognise the errors of both. */
+  /** Makes `instanceof` match by name, because the package's `worker-opfs.js` has its own copy of this class. */
   static override [Symbol.hasInstance](value: unknown): boolean {
     return value instanceof Error && value.name === 'StorageError';
   }

@@ -20,7 +20,7 @@ export interface StoredRun {
   readonly first: number;
   readonly last: number;
   readonly bytes: Uint8Array;
-  /** A commit index that is newer than the one in the stored hard state. Absent: the hard state has the newest. */
+  /** The commit index, if it was stored with this run to save a separate write of the hard state. */
   readonly commitIndex?: number;
 }
 
@@ -54,7 +54,7 @@ export function decodeRun({ first, last, bytes }: StoredRun): LogEntry[] {
   throw corrupt(what);
 }
 
-/** The stored hard state, with the highest commit index of the runs. Null: none is stored. */
+/** Returns the stored hard state, or null. Its commit index is raised if one of the runs stores a higher one. */
 export function hardStateOf(stored: HardState | undefined, runs: readonly StoredRun[]): HardState | null {
   if (stored === undefined) return null;
   let { commitIndex } = stored;

@@ -1,4 +1,4 @@
-/** Lets other tasks run before the caller continues. A timer would wait for at least a millisecond. */
+/** Yields to other tasks. It uses a `MessageChannel`, because a timer would wait for at least a millisecond. */
 export class Tasks {
   readonly #channel = new MessageChannel();
   #begin: () => void = () => undefined;

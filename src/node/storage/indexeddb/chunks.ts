@@ -22,7 +22,7 @@ type ChunkStore = IDBPObjectStore<ChunkSchema, ['pieces'], 'pieces'>;
 /** The chunks of large snapshots in a member's database. */
 export class DatabaseChunks {
   readonly known = new StoredChunks();
-  /** The chunk that was read last. The next read often begins in it. */
+  /** A cache of the last chunk read, because the next read often starts in the same chunk. */
   #newest: { readonly id: number; readonly bytes: Uint8Array } | null = null;
 
   /** Makes the chunk durable, unless the store has it already. Returns its checksum. */
@@ -39,7 +39,7 @@ export class DatabaseChunks {
     return stored.checksum;
   }
 
-  /** Deletes the chunks of the chosen unfinished snapshots, and any chunks that belong to no snapshot. */
+  /** Deletes the chunks of the unfinished snapshots that `isChosen` selects, and all unreferenced chunks. */
   async discard(db: ChunkDatabase, isChosen: (index: number) => boolean): Promise<void> {
     const ids = this.known.discard(isChosen);
     // Open no transaction unless needed, because a database of an earlier version has no store for chunks.

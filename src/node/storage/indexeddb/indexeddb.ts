@@ -55,9 +55,9 @@ export async function deleteStoredMember(identity: StoreIdentity): Promise<void>
 }
 
 /**
- * Opens a member's database, or creates it. A member that is known to exist (`mustExist`) is never recreated, because
- * it would have forgotten its vote. `onLost` reports at once that the browser has closed or deleted the database. Every
- * later call fails then.
+ * Opens or creates a member's database. With `mustExist`, a missing database is an error, because a recreated member
+ * would have forgotten its vote. `onLost` is called as soon as the browser closes or deletes the database, after which
+ * all storage calls fail.
  */
 export async function openIndexedDbStorage(
   identity: StoreIdentity,
@@ -77,7 +77,7 @@ class IndexedDbStorage implements Storage {
   #extent: LogExtent = { snapshotIndex: 0, firstIndex: 1, lastIndex: 0 };
   #hardState: HardState | null = null;
   #failure: StorageError | null = null;
-  /** A call has found no space, and no batch has been written since. */
+  /** True if a call has run out of disk space, and no batch has been written since. */
   #lacksSpace = false;
   #rejectRunningCall: ((error: StorageError) => void) | null = null;
   #isLoaded = false;
@@ -140,21 +140,24 @@ class IndexedDbStorage implements Storage {
   }
 
   lose(error: StorageError): void {
-    // Close it even after an earlier failure: another tab that wants to delete the database waits for this.
+    // Close the connection even after an earlier failure, because it would block other tabs from deleting the database.
     this.db.close();
     if (this.#failure !== null) return;
     this.#failure = this.#explain(error);
-    // Chromium never ends a transaction that began just before it closed the database.
+    // Reject the running call here. Chromium never settles a transaction started just before it closed the database.
     if (isTakenAway(error)) this.#rejectRunningCall?.(error);
     this.onLost(this.#failure);
   }
 
-  /** On a full disk, Chromium rejects a write and then closes the database without giving a reason. */
+  /**
+   * Converts an unexplained close into a quota error if the last write ran out of space. On a full disk, Chromium
+   * rejects a write and then closes the database without giving a reason.
+   */
   #explain(error: StorageError): StorageError {
     return this.#lacksSpace && isTakenAway(error) ? noSpace({ cause: error }) : error;
   }
 
-  /** Notes a lack of space, and rethrows any other error. */
+  /** An error handler that records a quota error and returns null. It rethrows any other error. */
   readonly #nullIfFull = (error: unknown): null => {
     if (databaseError(error).kind !== 'quota') throw error;
     this.#lacksSpace = true;
@@ -225,7 +228,8 @@ class IndexedDbStorage implements Storage {
   /** Tries to write the batch. Returns false, with nothing changed, if there is no space. */
   async #hasWritten(batch: WriteBatch): Promise<boolean> {
     const hardState = this.#hardState;
-    // Save the list in case the write fails. Only compaction needs a copy: an append is undone by restoring the length.
+    // Save `#runs` so that a failed write can be rolled back. Compaction removes items in place, so it needs a copy. An
+    // append is undone by restoring the length.
     const runs = batch.compactTo === null ? this.#runs : [...this.#runs];
     const { length } = runs;
     try {
@@ -250,8 +254,7 @@ class IndexedDbStorage implements Storage {
     const stores = storesOf(batch, state, this.db.version);
     if (stores.length === 0) return;
     if (storedVersion(batch) > FIRST_CLUSTER_VERSION) await this.#upgradeTo(UPGRADED_FORMAT_VERSION);
-    // Uses the browser's own interface. The promises that `idb` adds to each request cost more than a small write
-    // itself.
+    // Use the native IndexedDB API, because the promises that `idb` adds cost more than a small write itself.
     const transaction = unwrap(this.db).transaction(stores, 'readwrite', { durability: 'strict' });
     const done = ended(transaction);
     done.catch(() => undefined); // if something else fails first, that error is reported
@@ -271,14 +274,14 @@ class IndexedDbStorage implements Storage {
           batch.inTransfer,
         );
     } catch (error) {
-      // After an abort, only the transaction knows the reason, not its failed requests.
+      // Prefer the transaction's error, because the errors of its requests do not say why it was aborted.
       const cause = transaction.error ?? error;
       abort(transaction);
       throw cause;
     }
   }
 
-  /** Writes a large snapshot chunk by chunk, before the batch that names it. */
+  /** Stages a large inline snapshot as chunks, and returns a batch that refers to those chunks instead of the data. */
   async #inChunks(batch: WriteBatch): Promise<WriteBatch> {
     if (batch.snapshot === null) return batch;
     const { metadata, data } = batch.snapshot;
@@ -315,9 +318,9 @@ class IndexedDbStorage implements Storage {
   }
 
   /**
-   * The hard state to store. Null: the stored one stays. For most runs only the commit index is new, and it is stored
-   * in the run, which saves a request. A batch that removes runs stores the whole hard state, because the removed
-   * runs may hold the commit index.
+   * Returns the hard state to write to the `state` store, or null if no write is needed. If only the commit index has
+   * changed, it is stored with the batch's new entries instead, which saves a request. A batch that deletes entries
+   * always writes the hard state, because the deleted records may hold the newest commit index.
    */
   #stateToPut({ hardState, entries, truncateFrom, compactTo }: WriteBatch): HardState | null {
     const stored = this.#hardState;
@@ -368,7 +371,7 @@ class IndexedDbStorage implements Storage {
     if (state !== null) put('state', state, 'hardState');
   }
 
-  /** Removes the chunks that the snapshot makes obsolete. They may be thousands, so other tasks run in between. */
+  /** Deletes the chunks that the snapshot makes obsolete. There may be thousands, so it yields to other tasks. */
   async #removeChunks(
     transaction: IDBTransaction,
     snapshot: HeldSnapshot,
@@ -385,7 +388,7 @@ class IndexedDbStorage implements Storage {
     }
   }
 
-  /** Removes the runs whose entries are all covered. A run that is covered in part stays unchanged. */
+  /** Deletes the runs that end at or before index `upTo`. A run that extends beyond it is kept whole. */
   #compact(transaction: IDBTransaction, upTo: number): void {
     const kept = this.#runs.findIndex((run) => run.last > upTo);
     const [first] = this.#runs.splice(0, kept < 0 ? this.#runs.length : kept).slice(-1);
@@ -393,7 +396,7 @@ class IndexedDbStorage implements Storage {
     transaction.objectStore('log').delete(IDBKeyRange.upperBound(first.first));
   }
 
-  /** Removes whole runs after `from`. Rewrites the run that contains it, if there is one. */
+  /** Deletes all entries from index `from` on. If `from` is in the middle of a run, that run is rewritten. */
   async #truncate(transaction: IDBTransaction, from: number): Promise<void> {
     const log = wrap(transaction.objectStore('log')) as unknown as LogStore;
     const cut = this.#runs.find((run) => run.first < from && run.last >= from);
@@ -407,14 +410,19 @@ class IndexedDbStorage implements Storage {
     this.#runs.push({ first: cut.first, last: from - 1 });
   }
 
-  /** Runs the calls one after another: a load sets `#runs`, and a truncation reads before it writes. */
+  /**
+   * Serializes storage calls. They must not overlap, because loading sets `#runs`, and a truncation reads a record
+   * before rewriting it.
+   */
   async #inOrder<T>(call: () => Promise<T>): Promise<T> {
     const result = this.#lastCall.then(() => this.#guard(call));
     this.#lastCall = result.catch(() => undefined); // the caller gets the error through `result`
     return result;
   }
 
-  /** After any failure, all later calls fail too: the log may not be what the node believes. */
+  /**
+   * Runs `action` unless a call has failed before. Failures are permanent, because the stored log is then uncertain.
+   */
   async #guard<T>(action: () => Promise<T>): Promise<T> {
     if (this.#failure !== null) throw this.#failure;
     try {
@@ -454,11 +462,11 @@ async function ended(transaction: IDBTransaction): Promise<void> {
   });
 }
 
-/** Aborts the transaction. Otherwise the requests so far would become durable without the rest. */
+/** Aborts the transaction, which would otherwise commit automatically with only part of the batch. */
 function abort(transaction: IDBTransaction): void {
   try {
     transaction.abort();
   } catch {
-    // The browser has already aborted the transaction, which is the error that led here.
+    // The browser has already aborted the transaction. The caller reports the original error.
   }
 }

@@ -9,14 +9,17 @@ import type { StoredRun, StoredSnapshot } from '../common/stored.ts';
 /** The database of a member: its layout, its versions, and how it is opened. */
 
 /**
- * Increases whenever the layout changes. A database with a higher version is rejected. Version 1 is unreadable. Version
- * 2 has the snapshot and the envelopes around commands. Version 3 also has the registers. Version 4 has the same
- * layout, and the log or the snapshot is of a cluster version above the first. Release 0.0.1 would report that as
- * corrupt.
+ * The version of a new database. Every layout change needs a new version, and unknown versions are rejected.
+ *
+ * - 1: no longer readable.
+ * - 2: adds the snapshot and the envelopes around commands.
+ * - 3: adds the registers.
+ * - 4: the same layout as 3, used once the data has a cluster version above the first. Release 0.0.1 then rejects the
+ *   database as too new, instead of reporting it as corrupt.
  */
 export const DATABASE_VERSION = 3;
 export const UPGRADED_FORMAT_VERSION = 4;
-/** The version of a database that has, or has had, a snapshot in chunks. */
+/** The version to which a database is upgraded when it first stores a snapshot chunk. */
 export const CHUNKED_FORMAT_VERSION = 5;
 const VERSIONS = [DATABASE_VERSION, UPGRADED_FORMAT_VERSION, CHUNKED_FORMAT_VERSION];
 const OLDEST_VERSION = 2;
@@ -35,7 +38,7 @@ export interface NodeSchema extends DBSchema {
 }
 
 export type NodeDatabase = IDBPDatabase<NodeSchema>;
-/** Opens the database again, in a version that may be higher. */
+/** Reopens the database, upgrading it to `version` if necessary. */
 export type OpenVersion = (version: number) => Promise<NodeDatabase>;
 
 export const NAME_PREFIX = 'tabraft';
@@ -109,7 +112,7 @@ function upgrade(
   void transaction.objectStore('identity').put({ ...identity, createdAt: Date.now() }, 'identity');
 }
 
-/** Opens the database without an upgrade, so that earlier releases can read it for as long as possible. */
+/** Opens the database at the lowest possible version, so that earlier releases can read it for as long as possible. */
 async function openOldest(
   openVersion: OpenVersion,
   versions: readonly number[] = VERSIONS,

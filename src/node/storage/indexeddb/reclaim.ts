@@ -9,10 +9,10 @@ const PAUSE_MS = 400;
 const pause = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
 
 /**
- * Reclaims the space of deleted log entries. Chromium keeps small records in LevelDB, where deleted ones count towards
- * the quota until a compaction. Only further writes would cause one, and a full disk accepts none. So this causes it in
- * two steps: deleting a database moves the tombstones into a file, and reading absent keys makes LevelDB compact that
- * file. In other browsers, this only adds a delay.
+ * Makes Chromium free the space of deleted log entries. Chromium keeps small records in LevelDB, where deleted records
+ * count towards the quota until the next compaction. Normally writes trigger a compaction, but a full disk accepts
+ * none. This function forces one: deleting a scratch database flushes the tombstones to a file, and reading nonexistent
+ * keys makes LevelDB compact that file. In other browsers, it only adds a delay.
  */
 export async function reclaimSpace(db: NodeDatabase, lastIndex: number): Promise<void> {
   const scratch = `tabraft-scratch/${db.name}`;

@@ -8,8 +8,8 @@ export type LogFile = FileSystemSyncAccessHandle;
 const WINDOW_BYTES = 1_048_576;
 
 /**
- * Reads a file that does not change meanwhile. It reads a large window at once, because most records are small and
- * each call is slow.
+ * A buffered file reader. It reads large blocks, because most records are small and each read call is slow. The file
+ * must not change while the reader is in use.
  */
 export class FileReader implements ByteSource {
   readonly size: number;

@@ -15,9 +15,12 @@ import type { StoreIdentity } from '../common/storage.ts';
  */
 
 /**
- * Increases whenever the layout changes. The frame of the head never changes, so every version can reject every other.
- * Version 2 has the same layout, and entries or a snapshot of a cluster version above the first. Release 0.0.1 would
- * report them as corrupt. Version 3 has a snapshot in chunks, or has had one.
+ * The format version of a new log. Every layout change needs a new version. The fixed fields of the file's head never
+ * change, so any release can recognize a version that it cannot read.
+ *
+ * - 2: the same layout as 1, used once the data has a cluster version above the first. Release 0.0.1 then rejects the
+ *   log as too new, instead of reporting it as corrupt.
+ * - 3: used once the log has stored a snapshot chunk.
  */
 export const LOG_VERSION = 1;
 export const UPGRADED_FORMAT_VERSION = 2;
@@ -25,7 +28,7 @@ export const CHUNKED_FORMAT_VERSION = 3;
 
 export interface Head {
   readonly version: number;
-  /** If both files have a head, the one with the higher generation has replaced the other. */
+  /** Increases each time the log is rewritten. If both files have a valid head, the higher generation is current. */
   readonly generation: number;
   readonly identity: StoreIdentity;
 }
@@ -61,8 +64,8 @@ export function encodeHead({ version, generation, identity }: Head): Uint8Array<
 }
 
 /**
- * Reads the head, and tells where the records start. `missing`: the file is too short for a head, because it was just
- * created or emptied. The identity in a head of another version is not read.
+ * Reads the file's head, and returns it with the offset `end` at which the records start. Returns `missing` if the file
+ * is too short, as when it was just created or emptied. For an unsupported version, only `head.version` is valid.
  */
 export function readHead(source: ByteSource): { head: Head; end: number } | 'missing' | 'damaged' {
   if (source.size < HEAD_FRAME_BYTES) return 'missing';
@@ -96,7 +99,7 @@ function headChecksum(bytes: Uint8Array): number {
   return crc32(covered);
 }
 
-/** Fills the frame before a record's payload, which is the first `FRAME_BYTES` of `record`. */
+/** Writes the frame (marker, length and checksums) into the first `FRAME_BYTES` of `record`. */
 export function frameRecord(record: Uint8Array, generation: number, at: number): void {
   const length = record.length - FRAME_BYTES;
   const checksum = crc32(record.subarray(FRAME_BYTES));
@@ -108,8 +111,8 @@ export function frameRecord(record: Uint8Array, generation: number, at: number):
 }
 
 /**
- * Passes the payload of each record from `from` on to `onRecord`. Returns the end of the last complete record. Anything
- * after it is a torn write. Throws if a corrupt record has others after it.
+ * Calls `onRecord` with each record's payload, starting at offset `from`. Returns the end offset of the last complete
+ * record, after which there can only be a torn write. Throws if a record other than the last is corrupt.
  */
 export function readRecords(
   source: ByteSource,
@@ -153,8 +156,8 @@ function readFrame(source: ByteSource, at: number, generation: number): Frame | 
 }
 
 /**
- * The checksum also covers the record's position and the file's generation. So no bytes inside a value can be mistaken
- * for a record.
+ * Computes a frame's checksum. It includes the record's offset and the file's generation, so that bytes within a stored
+ * value cannot be mistaken for a record.
  */
 function frameChecksum({ length, checksum }: Frame, generation: number, at: number): number {
   const covered = new DataView(new ArrayBuffer(24));

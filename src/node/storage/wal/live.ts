@@ -17,7 +17,7 @@ export interface LiveRun {
   readonly first: number;
   /** The index of the last valid entry. It is lower than `written` if later entries were truncated. */
   readonly last: number;
-  /** The last entry in the bytes at `place`. */
+  /** The index of the last entry encoded at `place`, including entries that were later truncated. */
   readonly written: number;
   readonly place: FilePlace;
 }
@@ -25,7 +25,7 @@ export interface LiveRun {
 export interface LiveSnapshot {
   readonly index: number;
   readonly metadata: FilePlace;
-  /** Null: the data is in `chunks`. */
+  /** The location of the snapshot's data, or null if it is stored in `chunks`. */
   readonly data: FilePlace | null;
   readonly chunks: readonly StoredChunk[];
 }
@@ -35,7 +35,7 @@ export interface LiveChunk {
   readonly place: FilePlace;
 }
 
-/** The records of a file that are still valid, and their places. Only this is kept in memory. */
+/** An in-memory index of the data in a log file that is still valid. It holds file locations rather than the data. */
 export class Live {
   hardState: HardState | null = null;
   replica: ReplicaState = NO_REGISTERS.state;
@@ -47,7 +47,7 @@ export class Live {
   readonly chunks = new Map<number, LiveChunk>();
   #bytes = 0;
 
-  /** The total size of all places. */
+  /** The total size of the file ranges that are still valid. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -136,7 +136,7 @@ export class Live {
     }
   }
 
-  /** Removes the runs whose entries are all covered. A run that is covered in part stays unchanged. */
+  /** Removes the runs that end at or before index `upTo`. A run that extends beyond it is kept whole. */
   #compact(upTo: number): void {
     const kept = this.runs.findIndex((run) => run.last > upTo);
     const removed = this.runs.splice(0, kept < 0 ? this.runs.length : kept);

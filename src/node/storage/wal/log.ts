@@ -26,11 +26,11 @@ import { applyTo, entriesOf, Rewriting, writeRecord } from './rewriting.ts';
 
 export interface LogOptions {
   readonly identity: StoreIdentity;
-  /** Whether the member is known to exist. Then it is never recreated, because it would have forgotten its vote. */
+  /** If true, a missing log is an error. Recreating it would make an existing member forget its vote. */
   readonly mustExist: boolean;
-  /** The log is rewritten once it has more outdated bytes than this, and more than valid ones. */
+  /** The log is rewritten once its obsolete bytes exceed both this limit and its valid bytes. */
   readonly maxDeadBytes: number;
-  /** How many bytes of large snapshots each call copies during a rewrite, in addition to as many as it writes. */
+  /** During a rewrite, each write of n bytes also copies n + `copiedBytes` bytes of snapshot chunks to the new file. */
   readonly copiedBytes?: number;
 }
 
@@ -40,11 +40,12 @@ export type LogFiles = readonly [LogFile, LogFile];
 const COPIED_BYTES = 262_144;
 
 /**
- * A log in one of two files. The other file is empty, except while the log is rewritten into it. The new log is
- * complete and durable before its head is written. Then the old file is emptied before any other write is
- * acknowledged. So after a crash at any time, the file whose head has the higher generation holds the whole log.
+ * A write-ahead log that alternates between two files. The spare file is empty except during a rewrite, which copies
+ * the valid data into it. A rewrite flushes the data, then writes the new file's head, and then empties the old file
+ * before any other write is acknowledged. After a crash at any point, the file whose head has the higher generation
+ * therefore holds the whole log.
  *
- * Every call is synchronous and throws if it fails. The log must not be used after a failure.
+ * Every method is synchronous and throws if it fails. The log must not be used after a failure.
  */
 export class WriteAheadLog {
   #live = new Live();
@@ -55,9 +56,9 @@ export class WriteAheadLog {
   readonly #chunks = new StoredChunks();
   /** The rewrite of the log into the spare file, or null if none is in progress. */
   #rewriting: Rewriting | null = null;
-  /** The log is not rewritten until it reaches this position, because the last rewrite found no space. */
+  /** After a rewrite has run out of space, the next attempt waits until the file has grown to this size. */
   #rewriteFrom = 0;
-  /** The chunks at the end of the file, with the positions of their records. */
+  /** The consecutive chunk records at the end of the file, which `discard` can remove by truncating it. */
   #lastChunks: { readonly id: number; readonly at: number }[] = [];
 
   /** Opens the log, or creates it. */
@@ -162,8 +163,8 @@ export class WriteAheadLog {
   }
 
   /**
-   * Deletes the chunks of the chosen unfinished snapshots. Those at the end of the file free their space immediately,
-   * and the others at the next rewrite.
+   * Deletes the chunks of the unfinished snapshots that `isChosen` selects. Chunks at the end of the file are truncated
+   * immediately. The space of the others is freed by the next rewrite.
    */
   discard(isChosen: (index: number) => boolean): void {
     this.#live.removeChunks(this.#chunks.discard(isChosen));
@@ -191,13 +192,14 @@ export class WriteAheadLog {
     return data;
   }
 
-  /** Writes to the log. Null: there was no space, and nothing has changed. */
+  /** Runs `write` and returns its result. If the disk is full, removes any partial record and returns null. */
   withSpace<T>(write: () => T): T | null {
     const end = this.#end;
     try {
       return write();
     } catch (error) {
-      // If the end has moved, a complete record may already be in the file, so the write must not be retried.
+      // Rethrow even a quota error if `#end` has moved. A complete record may be in the file, so a retry would be
+      // unsafe.
       if (!isFull(error) || this.#end !== end) throw error;
       this.current.truncate(end);
       return null;
@@ -220,8 +222,9 @@ export class WriteAheadLog {
   }
 
   /**
-   * Moves the log to the other file once too much of it is outdated. Large snapshots are copied over several calls,
-   * each of which copies more than it was given to write. On a full disk the log stays in its file, and is moved later.
+   * Rewrites the log into the spare file once too much of it is obsolete. Snapshot chunks are copied incrementally.
+   * Each call copies more than the `written` bytes just appended, so the rewrite eventually finishes. If the disk is
+   * full, the rewrite is abandoned and retried later.
    */
   #tidy(written: number): void {
     const deadBytes = this.#end - this.headBytes - this.#live.bytes;

@@ -96,7 +96,7 @@ type Part = keyof typeof PARTS;
 /** Encodes a record: free space for the frame, then the payload. */
 export function encodeRecord(content: RecordContent): Uint8Array<ArrayBuffer> {
   const { hardState, replica, truncateFrom, run, snapshot, chunk, chunked, compactTo, registers } = content;
-  // Reserve space for a large snapshot, so that the writer does not copy it again and again.
+  // Size the buffer for the snapshot data in advance, so that it need not grow repeatedly.
   const writer = new Writer(SMALL_PARTS_BYTES + (snapshot?.data.length ?? chunk?.data.length ?? 0));
   for (let free = 0; free < FRAME_BYTES; free += 1) writer.byte(0);
   const parts = Object.keys(PARTS) as Part[];
@@ -135,7 +135,10 @@ export function encodeRecord(content: RecordContent): Uint8Array<ArrayBuffer> {
 
 const MAX_DIGEST_BYTES = 100;
 
-/** Throws `DecodeError`. The parts stay encoded, as views of `payload`. */
+/**
+ * Splits a record into its parts, or throws `DecodeError`. Entries, snapshots and registers are not decoded, but
+ * returned as views into `payload`.
+ */
 export function decodeRecord(payload: Uint8Array): RecordContent {
   const reader = new Reader(payload);
   const bits = reader.byte();

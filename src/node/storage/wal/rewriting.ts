@@ -32,7 +32,7 @@ export class Rewriting {
     target.truncate(0);
   }
 
-  /** Copies about `bytes` more of the chunks. Returns whether all are copied. */
+  /** Copies about `bytes` bytes of the remaining chunks. Returns true once all chunks have been copied. */
   copyChunks(live: Live, file: LogFile, bytes: number): boolean {
     let copied = 0;
     for (const [id, { chunk, place }] of live.chunks) {
@@ -44,7 +44,7 @@ export class Rewriting {
     return true;
   }
 
-  /** Copies the rest. The new log is complete and durable before its head is written. */
+  /** Copies the remaining data and flushes it. Only then does it write the head, which makes the new file valid. */
   finish(live: Live, file: LogFile, version: number): void {
     this.copyChunks(live, file, Number.POSITIVE_INFINITY);
     this.live.removeChunks([...this.live.chunks.keys()].filter((id) => !live.chunks.has(id)));
@@ -60,7 +60,7 @@ export class Rewriting {
   }
 }
 
-/** Returns the length of the record. */
+/** Writes a record at offset `at`, without flushing, and adds it to `live`. Returns the record's length. */
 export function writeRecord(
   content: RecordContent,
   file: LogFile,
@@ -94,7 +94,7 @@ export function entriesOf({ first, last, written, place }: LiveRun, source: File
   return last < written ? entries.slice(0, last - first + 1) : entries;
 }
 
-/** All valid content of a log but the chunks of snapshots. */
+/** Yields records for all of the log's valid data, except snapshot chunks. */
 function* liveContents(live: Live, source: FileReader): Generator<RecordContent> {
   const { runs, snapshot, registers, hardState, replica } = live;
   for (const group of inGroups(runs, ({ place }) => place.length)) {

@@ -18,7 +18,10 @@ export interface LogHost {
   /** Called when the storage is closed or fails. */
   readonly onEnd: () => void;
   readonly freeSpace: FreeSpace;
-  /** Why the storage has lost its files, or null. Called after a failure, because a deleted file reads as corrupt. */
+  /**
+   * Returns an error if the files are gone or inaccessible, and null otherwise. Called after a failure, so that a
+   * deleted file is not reported as corrupt.
+   */
   readonly findLoss: () => Promise<StorageError | null>;
 }
 
@@ -46,8 +49,8 @@ export class LogStorage implements Storage {
   #failure: StorageError | null = null;
   #lastCall: Promise<unknown> = Promise.resolve();
   /**
-   * Gives each call a task of its own. The log blocks its thread during a flush. Messages that came meanwhile are
-   * handled before the next task, so that their writes share the next flush.
+   * Runs each call in a new task. A flush blocks the worker, so messages queue up during it. Yielding lets the worker
+   * handle them first, so that their writes can share one flush.
    */
   readonly #tasks = new Tasks();
   readonly #space: SpaceSources = {
@@ -105,21 +108,21 @@ export class LogStorage implements Storage {
   }
 
   /**
-   * Ends the storage after its files were lost. It does not close them: in Chromium, closing such a file never returns.
-   * The files end with the worker.
+   * Marks the storage as failed after its files were lost. The handles stay open until the worker ends, because closing
+   * a lost file hangs in Chromium.
    */
   lose(error: StorageError): void {
     this.#end(error, []);
   }
 
-  /** Each call begins once the one before has ended, in a task of its own. */
+  /** Runs calls one at a time, each in a new task. */
   async #inOrder<T>(call: () => T | Promise<T>): Promise<T> {
     const result = this.#lastCall.then(() => this.#guard(call));
     this.#lastCall = result.catch(() => undefined); // the caller gets the error through `result`
     return result;
   }
 
-  /** After any failure, all later calls fail too: the log may not be what the node believes. */
+  /** Runs `call` unless a call has failed before. Failures are permanent, because the stored log is then uncertain. */
   async #guard<T>(call: () => T | Promise<T>): Promise<T> {
     if (this.#failure === null) await this.#tasks.next();
     if (this.#failure !== null) throw this.#failure;
@@ -145,7 +148,7 @@ export class LogStorage implements Storage {
     }
   }
 
-  /** Closes the files at once, so that they can be deleted. Returns the reason why the storage has ended. */
+  /** Marks the storage as failed, and closes the files so that they can be deleted. Returns the first failure. */
   #end(failure: StorageError, files: readonly LogFile[] = this.files): StorageError {
     if (this.#failure !== null) return this.#failure;
     this.#failure = failure;
