@@ -27,16 +27,19 @@ import type { Subscriptions } from './operations/subscriptions.ts';
 
 /** A visible page renders ten times a second, so more frequent reports would be wasted. */
 const REPORT_PERIOD_MS = 100;
-/** How often the worker of a hidden page checks for changes that the page must know. */
+/** The interval between non-urgent status reports while the page is hidden. */
 const HIDDEN_PERIOD_MS = 200;
-/** How long to wait for a former member's lock, which the stopped node may still hold while reading that replica. */
+/**
+ * How long `wipe` waits for a former member's lock. The node that was just stopped may still hold that lock, if it was
+ * reading the former member's replica.
+ */
 const FORMER_LOCK_MS = 1000;
 
-/** The interface of the node that a host runs. */
+/** The interface of the node that `WorkerMain` runs. */
 export interface HostedReplica<S extends NodeStatus> {
   readonly operations: OperationHandlers;
   readonly subscriptions: Subscriptions;
-  /** The host reports at once when this changes. */
+  /** A summary of the most important status fields. When it changes, the worker reports to the page immediately. */
   readonly urgentStatusKey: string;
   readonly stateBytes: number;
   status(): S;
@@ -53,7 +56,7 @@ export interface HostedParts<
   readonly platform: P;
   readonly config: C;
   readonly storage: Storage;
-  /** This start has created the cluster. */
+  /** True if the node was started with `bootstrap`, to create the cluster. */
   readonly isCreator?: boolean;
   readonly shownIndex?: number;
   readonly links: MessagePort;
@@ -69,7 +72,10 @@ export interface NodeKind<
   P extends WorkerPlatform = WorkerPlatform,
 > {
   start(parts: HostedParts<C, P>): Promise<N>;
-  /** The status fields whose changes trigger a report. A hidden page does not need ever-increasing counters. */
+  /**
+   * Selects the status fields whose changes trigger a report. For a hidden page, it can omit counters that change
+   * constantly.
+   */
   statusKey(status: S, isPageVisible: boolean): unknown;
   /** The entries that follow the first configuration in a new, empty cluster. */
   firstPayloads?(config: C): Payload[];
@@ -131,7 +137,7 @@ export class WorkerMain<
     return this.#node;
   }
 
-  /** Null: the worker has not claimed a member yet. */
+  /** The cluster and member ids, or null until the worker has claimed a member. */
   get identity(): StoredIdentity | null {
     return this.#identity;
   }
@@ -180,7 +186,7 @@ export class WorkerMain<
     }
   }
 
-  /** Returns the kind of storage that the member uses. */
+  /** Opens the storage and starts the node. Returns the kind of storage that the member uses. */
   async #start({
     bootstrap,
     initialState: given,
@@ -271,7 +277,7 @@ export class WorkerMain<
     this.#claim?.release();
   }
 
-  /** Waits for a pending start, because what it opens can be closed only afterwards. */
+  /** Closes the node. It first waits for a pending start, which could otherwise open resources after the close. */
   async #close(): Promise<void> {
     await this.#starting?.catch(() => undefined); // The page that called `start` gets the error.
     this.#space?.close();
@@ -319,7 +325,7 @@ export class WorkerMain<
   }
 }
 
-/** The parts of a status that every page acts on. */
+/** The status fields whose changes must be reported to every page, even a hidden one. */
 export function statusKeyOf(status: NodeStatus): unknown[] {
   const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
   const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving } = status;

@@ -10,7 +10,10 @@ export interface HeldWrite {
 
 /** Holds the result of a write until this node has applied it, so that the tab's local reads and views show the write. */
 export class AppliedWrites {
-  /** The index of the last write that the tab was told has succeeded. A node that was cut off or stopped may lack it. */
+  /**
+   * The log index of the last write reported to the tab as successful. It can exceed the applied index if this node was
+   * disconnected or stopped before it applied that write.
+   */
   acknowledgedIndex = 0;
   readonly #held: (readonly [HeldWrite, WriteResult])[] = [];
 
@@ -20,8 +23,8 @@ export class AppliedWrites {
   ) {}
 
   /**
-   * Responds once this node has applied the write, or at the deadline. The outcome is already decided, so a node that
-   * has just been cut off still reports it.
+   * Responds once this node has applied the write. If the deadline passes first, for example because the node was
+   * disconnected, it responds with the same result, because the cluster has already decided the outcome.
    */
   hold(write: HeldWrite, result: WriteResult): void {
     const { index = 0 } = result;

@@ -10,9 +10,9 @@ import {
 import type { Failure } from '../../shared/base/results.ts';
 
 export interface QueuedCall {
-  /** Infinity: the call waits until it starts or is cancelled. */
+  /** The call's timeout. With `Infinity`, the call stays queued until it starts or is cancelled. */
   readonly timeout: Timeout;
-  /** Starts the call with the time that it has left. False: it cannot start yet. */
+  /** Tries to start the call with its remaining timeout. Returns false if it cannot start yet. */
   start(left: Timeout): boolean;
   /** Called if the call ends without having started. */
   fail?(failure: Failure): void;
@@ -24,7 +24,10 @@ const OVERLOADED: Failure = {
   reason: 'Too many calls are pending in this tab.',
 };
 
-/** Starts calls in their order. A call that has to wait holds back all later ones, at most until their own deadlines. */
+/**
+ * Starts calls in first-in, first-out order. A call that cannot start yet blocks all later calls, which can time out
+ * while they are queued.
+ */
 export class CallQueue {
   readonly #waiting = new Map<
     QueuedCall,
@@ -32,7 +35,10 @@ export class CallQueue {
   >();
   #isStarting = false;
 
-  /** `maxWaiting` limits only calls with a timeout. The others release something, or have no error to end with. */
+  /**
+   * Once `maxWaiting` calls are queued, new calls fail as `overloaded`. Calls without a timeout are exempt, because
+   * they either release a resource or have no way to report that error.
+   */
   constructor(
     private readonly clock: Clock,
     private readonly maxWaiting: number,
@@ -56,7 +62,7 @@ export class CallQueue {
     this.#waiting.set(call, { deadline: deadlineOf(timeout, clock.now()), cancelTimer });
   }
 
-  /** Removes a call that still waits. Returns whether it did. */
+  /** Removes a call from the queue, and fails it if `failure` is given. Returns false if the call was not queued. */
   cancel(call: QueuedCall, failure?: Failure): boolean {
     if (!this.#remove(call)) return false;
     if (failure !== undefined) call.fail?.(failure);

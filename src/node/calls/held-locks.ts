@@ -15,11 +15,11 @@ const RETRY_MS = 1000;
 const lost = (reason: string): Failure => ({ outcome: 'failed', code: 'session-expired', reason });
 const STOLEN = lost('Somebody else has taken the lock.');
 
-/** Tests replace a rule by a mutant. */
+/** Lock rules, grouped in an object so that tests can replace one with a deliberately buggy version (a mutant). */
 export const LOCK_RULES = {
   /**
-   * Whether to release a queued request because no client of this node knows it. It was aborted in flight, or is the
-   * copy of a request that seemed lost.
+   * Whether a request in the replicated lock queue is a stray that must be released. A stray has no client on this
+   * node: it was aborted in flight, or it seemed lost and the client has made a new request.
    */
   isStray(id: number, known: ReadonlySet<number | null>): boolean {
     return !known.has(id);
@@ -27,12 +27,12 @@ export const LOCK_RULES = {
 };
 export type LockRules = typeof LOCK_RULES;
 
-/** The outcome of a lock request. Every message but `queued` and `granted` is the last one. */
+/** An update on a lock request. More messages can follow `queued` and `granted`. All other types are final. */
 export type LockMessage =
-  /** The request waits for another holder. */
+  /** The request is waiting for the current holder to release the lock. */
   | { readonly type: 'queued' }
   | { readonly type: 'granted'; readonly token: number }
-  /** Another request holds the lock, and this one has `ifAvailable`. */
+  /** The lock is already held, and the request does not wait because it has the `ifAvailable` option. */
   | { readonly type: 'unavailable' }
   /** The request has lost its place in the queue, or never reached it. The client may make a new one. */
   | { readonly type: 'interrupted'; readonly failure: Failure }
@@ -53,11 +53,14 @@ interface Request {
   readonly name: string;
   readonly wish: RequestOptions;
   readonly notify: (message: LockMessage) => void;
-  /** The index of the request's entry. Null: not known yet. */
+  /** The log index of the request's entry, or null if it is not known yet. */
   id: number | null;
-  /** `accepted`: the state machine has taken the request, so its absence from the queue shows that it has ended. */
+  /**
+   * The request's progress. It is `accepted` once the state machine has processed it. From then on, a request that is
+   * missing from the lock's queue has ended, rather than not arrived yet.
+   */
   stage: 'sent' | 'accepted' | 'granted';
-  /** The client knows that the request waits for another holder. */
+  /** True once the client has been sent the `queued` message. */
   isQueued: boolean;
 }
 
@@ -69,7 +72,7 @@ export interface HeldLocksDeps {
   readonly lease: Pick<Lease, 'id' | 'ttlMs'>;
   readonly progress: TransferProgress;
   readonly rules: LockRules;
-  /** The log has ended the session of the lease. */
+  /** Whether the lease's session has expired in the replicated state. */
   isLeaseExpired(): boolean;
 }
 
@@ -82,19 +85,24 @@ export class HeldLocks {
   /** The ids of the requests that are being released. */
   readonly #leaving = new Set<number>();
   /**
-   * The last lease that this node gave up. The cluster may keep it and its abandoned requests for a while. Locks that
-   * were granted are left to expire with it, because their holders may still be running.
+   * The last lease that this node gave up, and the ids of the requests granted under it. The cluster may keep that
+   * lease for a while, so `#releaseStrays` releases its waiting requests. The granted ones are left to expire with the
+   * lease, because their holders may still be running.
    */
   #former: { readonly owner: number; readonly granted: ReadonlySet<number | null> } | null = null;
 
   constructor(private readonly deps: HeldLocksDeps) {}
 
-  /** Whether the lease is needed. */
+  /** True if any lock is held or requested, in which case the lease must be renewed. */
   get isUsed(): boolean {
     return this.#requests.size > 0;
   }
 
-  /** `timeoutMs` applies only with `ifAvailable`, and after the release. Any other request waits for a leader. */
+  /**
+   * Requests a lock, and returns the function that releases it. With `ifAvailable`, the request times out after
+   * `timeoutMs`. Otherwise it waits indefinitely, and `timeoutMs` only limits how long an unsent request stays queued
+   * after its release.
+   */
   request(name: string, wish: RequestOptions, timeoutMs: number, notify: Request['notify']): Release {
     const { calls, clock, lease, progress } = this.deps;
     const request: Request = { name, wish, notify, id: null, stage: 'sent', isQueued: false };
@@ -123,28 +131,28 @@ export class HeldLocks {
   }
 
   /**
-   * Call this before the machine applies a command of this node. Then no grant is missed, however soon a steal follows
-   * it.
+   * Records a request's id just before the state machine applies its command. Knowing the id this early lets `onLock`
+   * notice the grant, even if the next entry steals the lock.
    */
   beforeCommand(sequence: number, revision: number): void {
     const request = this.#inFlight.get(sequence);
     if (request !== undefined) request.id = revision;
   }
 
-  /** The queue of this lock has changed. Null: any queue may have changed. */
+  /** Called when the queue of the lock `name` has changed. If `name` is null, any lock's queue may have changed. */
   onLock(name: string | null): void {
     const tokens = name === null || !this.isUsed ? undefined : this.#tokensOf(name);
     for (const request of this.#requests)
       if (name === null || request.name === name) this.#check(request, tokens);
     const { clock, values, lease } = this.deps;
-    // The driver accepts no request while it applies entries.
+    // Defer the releases, because this runs while the driver applies entries, when it accepts no requests.
     clock.soon(() => {
       for (const each of name === null ? values.locks.owners.namesOf([lease.id ?? 0]) : [name])
         this.#releaseStrays(each);
     });
   }
 
-  /** The session that owned all requests has ended. */
+  /** Ends all requests, because the lease session that owned them (`owner`) has ended. */
   onLeaseEnd(owner: number): void {
     const granted = [...this.#requests].filter(({ stage }) => stage === 'granted');
     this.#former = { owner, granted: new Set(granted.map(({ id }) => id)) };
@@ -162,7 +170,7 @@ export class HeldLocks {
       this.#releaseStrays(request.name);
       this.deps.calls.queue.resume();
     });
-    // A command that was rejected immediately is never applied.
+    // Do not track a command that was rejected immediately, because it will never be applied.
     if (session.lastSequence === before || !this.#requests.has(request)) return;
     sequence = session.lastSequence;
     this.#inFlight.set(sequence, request);
@@ -186,10 +194,10 @@ export class HeldLocks {
     else fail('overloaded', 'Too many tabs wait for locks.');
   }
 
-  /** Compares a request with the queue of its lock. */
+  /** Looks up the request in its lock's replicated queue, and tells the client if it was queued, granted or lost. */
   #check(request: Request, tokens = this.#tokensOf(request.name)): void {
     const { id, stage, wish } = request;
-    // The leader's response can arrive before this node applies the entry.
+    // Wait until this node has applied the request's entry. The leader's response can arrive before that.
     if (id === null || this.deps.values.revision < id) return;
     const token = tokens.get(id);
     if (token === null) {
@@ -215,7 +223,7 @@ export class HeldLocks {
     return true;
   }
 
-  /** Retries until the request has left the queue. */
+  /** Sends an `UNLOCK` command, and repeats it until the request has left the lock's queue. */
   #unlock(name: string, id: number, done?: () => void): void {
     const { clock, session, lease, progress } = this.deps;
     this.#leaving.add(id);

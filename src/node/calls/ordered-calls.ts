@@ -25,17 +25,17 @@ export interface OrderedCallsDeps {
 export interface WriteCall {
   /** The encoded transaction. */
   bytes: Uint8Array;
-  /** The transaction requests a lock or sets an ephemeral key. This node's lease becomes their owner. */
+  /** True if the transaction requests a lock or sets an ephemeral key, which this node's lease must own. */
   readonly needsOwner: boolean;
-  /** Infinity: the write waits until it starts or is cancelled. */
+  /** The write's deadline. With `Infinity`, the write stays queued until it starts or is cancelled. */
   readonly deadline: Deadline;
-  /** Gives the finished transaction to a session. */
+  /** Submits the transaction through a session. Called once `bytes` is final, with any owner filled in. */
   send(): void;
   fail(failure: Failure): void;
 }
 
 const RETRY_MS = 500;
-/** A new leader upgrades the cluster version within this time, if all members allow it. */
+/** How long to wait for a new leader to raise the cluster version, which it does if all members support that. */
 const UPGRADE_MS = 500;
 
 /**
@@ -94,7 +94,8 @@ export class OrderedCalls {
   }
 
   /**
-   * True while a new cluster has yet to enable revisions. Calls wait, because enabling them renumbers earlier writes.
+   * True if this node is the only member of a new cluster that has not enabled revisions yet. Calls wait until it has,
+   * because enabling revisions would renumber any earlier writes.
    */
   get #isCreating(): boolean {
     const { raft, values } = this.deps;
@@ -121,7 +122,7 @@ export class OrderedCalls {
     return false;
   }
 
-  /** The id of the lease. Null: it is being opened. */
+  /** Returns the lease's session id. If there is no lease yet, starts opening one and returns null. */
   #owner(call: QueuedCall, left: Timeout): number | null {
     const { clock, lease, session } = this.deps;
     if (lease.id === null && this.#opener === call) return null;

@@ -53,8 +53,9 @@ export class OrderedReads {
   }
 
   /**
-   * Responds to earlier reads just before this node's command is applied. They need no confirmation: the command was
-   * appended after they began, so the state includes everything committed before them.
+   * Completes the reads that were called before the command `sequence`, just before that command is applied. These
+   * reads need not wait for the leader's confirmation: the command was appended after they began, so the state already
+   * includes everything that was committed before them.
    */
   beforeCommand(sequence: number): void {
     for (const read of this.#reads) {
@@ -69,10 +70,11 @@ export class OrderedReads {
 
   #tryToRespond(read: Read): boolean {
     const { session, raft } = this.deps;
-    // A command that ended without a reply may never be applied.
+    // The read waits until the commands before it are applied. A command that failed or timed out may never be applied,
+    // so it is also enough that all of them have ended and the successful ones are applied.
     const areOver = session.lowestPending > read.after && raft.appliedIndex >= session.respondedIndex;
     if (this.#lastApplied < read.after && !areOver) return false;
-    // Earlier reads must not see a newer state than this one.
+    // Complete all earlier reads first, so that none of them sees a newer state than this one.
     for (const earlier of this.#reads) {
       this.#respond(earlier);
       if (earlier === read) break;
@@ -80,7 +82,10 @@ export class OrderedReads {
     return true;
   }
 
-  /** Ends the read. It fails if a later command has already been applied, which only a snapshot can cause. */
+  /**
+   * Completes the read, or fails it if the state already includes a command that was called after the read. That
+   * happens only when the node catches up by installing a snapshot.
+   */
   #respond(read: Read): void {
     this.#end(read, this.#lastApplied > read.after ? OVERTAKEN : null);
   }

@@ -7,8 +7,8 @@ import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import type { Failure } from '../../shared/base/results.ts';
 
 /**
- * Rejects a transaction that needs a higher cluster version than the cluster has. Null: it does not. A node checks this
- * before it hands the command over, so it is certain that nothing will happen.
+ * Returns a failure if the transaction needs a higher cluster version than the current one, and null otherwise. The
+ * check runs before the command is sent, so the outcome is `failed` rather than `unknown`.
  */
 export function rejectTooNew(raft: Pick<Raft, 'versions'>, command: Uint8Array): Failure | null {
   const clusterVersion = versionInForce(raft);

@@ -27,17 +27,18 @@ export interface ClaimOptions {
   readonly clusterId: string;
   /** The member that this tab ran before. The worker claims it if it is free. */
   readonly preferredMember: string | null;
-  /** The member of this browser that led last. The worker claims it next. */
+  /** The member of this browser that was most recently the leader. It is the second choice after `preferredMember`. */
   readonly lastLeader: string | null;
-  /** The worker claims only the preferred member. */
+  /** If true, the worker claims `preferredMember` or fails, instead of falling back to another member. */
   readonly isSameMember: boolean;
-  /** The worker claims the preferred member only if it is free now, and no other. */
+  /** True if the worker is a stand-in. It claims only `preferredMember`, and does not wait for it to become free. */
   readonly isStandIn?: boolean;
   /**
-   * Despite `isSameMember`, the worker claims another member if the preferred one was removed, or runs in another tab.
+   * Relaxes `isSameMember`: if true, the worker may claim another member when the preferred one was removed or is
+   * running in another tab.
    */
   readonly isReplaceable?: boolean;
-  /** The worker claims none of these stored members, which the cluster has removed. */
+  /** The stored members that the cluster has removed. The worker never claims them. */
   readonly removedMembers?: readonly string[];
   readonly storage: StorageKind;
 }
@@ -54,8 +55,8 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
   /** The initial state of the new cluster. Null: it is empty. */
   readonly initialState: BootstrapState | Backup | null;
   /**
-   * The tab has shown the log up to here, perhaps from another copy. Local reads wait until this copy has reached this
-   * index.
+   * The log index up to which the tab has already shown data, possibly from another replica. Local reads do not use
+   * this replica until it has reached that index.
    */
   readonly shownIndex?: number;
   readonly config: C;
@@ -63,8 +64,8 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
 
 export type StartResult =
   /**
-   * `storage`: where the member is stored, which may differ from the configuration. `isFirstStored`: the browser had no
-   * member of the cluster.
+   * The node is running. `storage` is the kind of storage in use, which may differ from the configured kind.
+   * `isFirstStored` is true if this browser had not stored any member of the cluster before.
    */
   | { readonly outcome: 'started'; readonly storage: StorageKind; readonly isFirstStored?: boolean }
   /** The node cannot run. `reason` is shown to the user. */
@@ -92,7 +93,7 @@ export interface MemberView {
   readonly reachable: boolean;
 }
 
-/** `observer`: the cluster is full, so this node follows it without being a member. */
+/** A node's role. An `observer` replicates the log without being a member, because the cluster is full. */
 export type Role = 'follower' | 'candidate' | 'leader' | 'learner' | 'observer' | 'joining' | 'stopped';
 
 /** The state of a node. `leader` and `name` are display names. */
@@ -102,7 +103,7 @@ export interface NodeStatus {
   readonly role: Role;
   readonly term: number;
   readonly leader: string | null;
-  /** For a leader: a majority has responded recently. For any other member: it knows a leader. */
+  /** On a leader, true if a majority has responded recently. On any other node, true if it knows a leader. */
   readonly hasQuorum: boolean;
   readonly commitIndex: number;
   readonly appliedIndex: number;
@@ -113,30 +114,31 @@ export interface NodeStatus {
   readonly paused: boolean;
   /** The cluster has removed this member. */
   readonly removed: boolean;
-  /** The cluster removed this member because it was away for longer than a learner may be. */
+  /** True if the cluster removed this member because it was absent for at least `timing.removeLearnerMs`. */
   readonly removedWhileAway: boolean;
-  /** Why the leader does not add this node. Null: it is a member, or has not been rejected. */
+  /** The reason why the leader refuses to add this node. Null if the node is a member or has not been refused. */
   readonly joinRefusal: string | null;
   /**
-   * The node is joining, or has lagged for a while, and gets data from its leader. `entries`: the amount is not known.
+   * The download progress of a node that is joining, or has lagged behind its leader for a while. The value `'entries'`
+   * means that the node is joining, but there are no progress figures.
    */
   readonly arriving?: 'entries' | DownloadProgress;
-  /** The cluster has as many members as it can have. */
+  /** True if the cluster has reached its member limit. */
   readonly isFull: boolean;
   /** The node from which an observer gets the log. Null: this node is not an observer. */
   readonly parent: string | null;
   readonly stoppedReason: string | null;
-  /** Absent: the node runs, or its reason to stop has no code. */
+  /** The code for `stoppedReason`. Absent if the node is running, or if the reason has no code. */
   readonly stopCode?: StopCode;
-  /** The node has stopped for a transient reason. The next node on the same storage has all durable data. */
+  /** True if the node stopped because of a transient error, and can be restarted without losing durable data. */
   readonly canRestart: boolean;
-  /** The space that the browser has left for this site. Absent: not known yet. */
+  /** How much of this site's storage quota is left. Absent until that is known. */
   readonly room?: QuotaState;
   /** The names of other members whose browsers have no space left. Absent: there are none. */
   readonly fullMembers?: readonly string[];
-  /** The cluster version in force. */
+  /** The current cluster version. */
   readonly level: number;
-  /** The size of the replicated state. Absent: the node is the lab's. */
+  /** The size of the replicated state. The lab's nodes omit it. */
   readonly stateBytes?: number;
   /** How many times the node has resent a command to a leader. Absent in the lab. */
   readonly resent?: number;
@@ -144,7 +146,7 @@ export interface NodeStatus {
   readonly counters: Readonly<Record<string, number>>;
 }
 
-/** The entry of the last write that a member has applied. Its page may have acknowledged or shown that write. */
+/** The log position of the last write that a member has applied, and that its page may therefore have shown. */
 export interface SeenWrite {
   readonly index: number;
   readonly term: number;
@@ -158,16 +160,19 @@ export interface NodeNotice {
 
 /** Sent after changes: the newest status, and the notices since the last report. */
 export interface NodeReport<S extends NodeStatus> {
-  /** A later report has a higher number. */
+  /** The report's sequence number. Later reports have higher numbers. */
   readonly number: number;
   readonly status: S;
   readonly notices: readonly NodeNotice[];
 }
 
 /**
- * A node's capabilities. It reads the log up to cluster version `level` (`core/common/cluster-version.ts`), and frames
- * up to version `frames`. `observers`: it supplies observers, so it reads their messages. Earlier releases omit
- * `observers`.
+ * The features that a node supports.
+ *
+ * - `level`: the highest cluster version that it can read (`core/common/cluster-version.ts`).
+ * - `frames`: the highest frame version that it can read.
+ * - `observers`: true if it can be the parent of observers, and so understands their messages. Earlier releases omit
+ *   this field.
  */
 export interface Capabilities {
   readonly level: number;
@@ -182,9 +187,9 @@ export interface Capabilities {
 }
 
 /**
- * Links have a separate port, for three reasons: a channel must be transferred in the task that created it, a failed
- * transfer must throw at once, and commands must keep their order. A message of any other type is a hint for the
- * node's extension.
+ * A command from the page about a peer link. These commands have their own port, for three reasons: a data channel must
+ * be transferred in the task that created it, a failed transfer must throw at once, and commands must keep their order.
+ * Any other message on that port is passed to the `onHint` hook of the node's extension.
  */
 export type LinkCommand =
   | { readonly type: 'add'; readonly link: string; readonly carrier: RTCDataChannel | MessagePort }
@@ -194,26 +199,30 @@ export type LinkCommand =
   | { readonly type: 'use'; readonly link: string }
   /** The page at the other end has announced its node's capabilities. */
   | { readonly type: 'reads'; readonly link: string; readonly reads: Capabilities }
-  /** Pings the member, because ICE gets no response from it. */
+  /** Asks the worker to ping the link's member, because WebRTC's connectivity checks (ICE) get no response. */
   | { readonly type: 'probe'; readonly link: string }
   | { readonly type: 'remove'; readonly link: string };
 
-/** The worker has taken over the link or has closed it, or a probe of the link brought no message in time. */
+/**
+ * An event that the worker reports to the page: it has taken over the link (`taken`), the link has closed (`closed`),
+ * or a probe has timed out (`silent`).
+ */
 export interface LinkEvent {
   readonly type: 'taken' | 'closed' | 'silent';
   readonly link: string;
 }
 
 /**
- * Operations have a separate port, because thousands may be in flight. One message carries many of them
- * (`operation-codec.ts`). Locks and watches start on the same port, so the node gets all calls in their order.
+ * A call from the page on the operation port. Operations have their own port, because thousands may be in flight, and
+ * one message carries many of them (`operation-codec.ts`). Lock and watch requests use the same port, so that the node
+ * receives all calls in order.
  */
 export type OperationCall =
   | {
       readonly method: 'items';
       readonly of: readonly string[] | KeyRange;
       readonly consistency: Consistency;
-      /** The read need not see this tab's writes in flight, so it does not wait for them. */
+      /** If true, the read does not wait for this tab's writes in flight, and so may not see them. */
       readonly isUnordered?: boolean;
     }
   | {
@@ -227,20 +236,21 @@ export type OperationCall =
       /** True if the transaction refers to a revision or a token. Only the page reads this field. */
       readonly comparesRevisions?: boolean;
     }
-  /** A read that captures the whole state. Its result names that state for `takeCapture`. */
+  /** Captures the whole state for a backup. The result is an id to pass to `takeCapture`. */
   | { readonly method: 'capture'; readonly consistency: Consistency }
   /** Reads the queues of all locks. */
   | { readonly method: 'locks' }
   /** Releases this tab's ephemeral keys and locks, so that other tabs need not wait for the end of its lease. */
   | { readonly method: 'leave' }
   /**
-   * Stops the node, because a new member replaces it. Earlier writes that no leader has received end as `failed` first.
+   * Stops the node so that a new member can replace it. Before this call returns, all pending writes that no leader has
+   * received end as `failed`.
    */
   | { readonly method: 'retire' }
   | { readonly method: 'readRegister'; readonly key: string }
   | { readonly method: 'writeRegister'; readonly key: string; readonly value: string | null };
 
-/** Keys that exist, all at one revision. */
+/** The result of a read: the requested keys that exist, all read at the same revision. */
 export type ItemsResult =
   | {
       readonly outcome: 'ok';
@@ -271,7 +281,10 @@ export type OperationResultOf<M extends OperationName> = Results[M];
 export type OperationResponse = Results[OperationName];
 /** Sends the result of the call with this id to the page. */
 export type Respond<R> = (id: number, result: R) => void;
-/** Each handler responds exactly once. A write gets no closure of its own, because thousands may be in flight. */
+/**
+ * The worker's handlers, one per operation. Each responds exactly once. `transact` takes a shared `respond` function
+ * and a call id, which avoids allocating a closure for each of thousands of writes.
+ */
 export type OperationHandlers = {
   readonly [M in Exclude<OperationName, 'transact'>]: (
     done: (result: OperationResultOf<M>) => void,
@@ -283,29 +296,38 @@ export type OperationHandlers = {
 };
 
 /**
- * How far a view can trust the node's replica (docs/decisions/views.md). `early`: the node is still waiting for a
- * majority, so a plain watch would have no message yet. `unconfirmed`: that wait timed out. `confirmed`: a majority has
- * responded. The standing only advances in this order.
+ * Whether the node's replica is known to be up to date (docs/decisions/views.md). A watch's standing only moves down
+ * this list:
+ *
+ * - `early`: the node is still waiting for a majority. Only watches that ask for this standing get messages.
+ * - `unconfirmed`: the wait for a majority has timed out.
+ * - `confirmed`: a majority has responded.
  */
 export type CopyStanding = 'early' | 'unconfirmed' | 'confirmed';
 
 /**
- * The keys that a watch covers: one key, or all that start with `prefix`. `from`: the revision of the first change that
- * it reports. Absent: it reports the state first.
+ * The keys that a watch covers, and its options. `from` is the first revision whose changes the watch reports. Without
+ * it, the watch starts with the current state. The consumer of a watch is called its reader.
  */
 export type WatchScope = KeyScope & {
   readonly from?: number;
-  /** The `mark` of the message before `from`. */
+  /** When a watch resumes, the `mark` of the last message that the reader received. */
   readonly mark?: number | undefined;
-  /** Additional scopes. The first message has their state. */
+  /** Additional scopes to watch. The first message includes their current keys and values. */
   readonly also?: readonly KeyScope[];
-  /** The watch leaves out the keys that its reader may not see. */
+  /** Restricts the watch to the keys that its reader is permitted to see. */
   readonly filter?: KeyFilter;
-  /** The lowest standing that the reader accepts. It is notified when the standing rises. Absent: not tracked. */
+  /**
+   * The lowest standing at which the reader accepts messages. If this is set, the reader also gets a message whenever
+   * the standing improves.
+   */
   readonly standing?: CopyStanding;
-  /** The reader can continue from a state at any time, so it gets no messages that only advance its revision. */
+  /**
+   * True if the reader accepts a full `state` message in place of missed changes. It then needs no recent revision to
+   * resume from, so the watch omits the progress messages that only update the revision.
+   */
   readonly takesState?: true;
-  /** The reader wants `changedKeys`. */
+  /** If true, messages include `changedKeys`. */
   readonly listsKeys?: true;
 };
 
@@ -317,29 +339,47 @@ export type WatchMessage =
     /** All changes since the last message and up to `revision`, in the order of the log. There may be none. */
     | { readonly type: 'changes'; readonly revision: number; readonly changes: readonly StoredChange[] }
   ) & {
-    /** Identifies the history up to `revision`. Absent: it has no marks, or the node runs 0.4.0 or older. */
+    /**
+     * Identifies the log history up to `revision`, so that a resumed watch can detect a different history. Absent if
+     * the log has no marks, or if the node runs 0.4.0 or older.
+     */
     readonly mark?: number;
-    /** The reader's earlier messages were from another history, so the revision may go back. */
+    /** True if earlier messages came from a different log history, so `revision` may be lower than before. */
     readonly isOtherHistory?: true;
-    /** Absent: the copy is confirmed, or the reader did not ask, or the node runs 0.4.0 or older. */
+    /**
+     * The replica's standing. Absent if it is `confirmed`, if the watch did not set `standing`, or if the node runs
+     * 0.4.0 or older.
+     */
     readonly standing?: CopyStanding;
-    /** All keys that have changed since the last message, also outside the scopes. Absent: they are not known. */
+    /** All keys that changed since the last message, including unwatched ones. Absent if unknown or not requested. */
     readonly changedKeys?: readonly string[];
-    /** `also` has the keys of all additional scopes, and `changes` may lack theirs. */
+    /**
+     * If true, the reader must replace its keys in the additional scopes with `also.items`, because `changes` may be
+     * incomplete for those scopes.
+     */
     readonly replacesAlso?: true;
-    /** The additional scopes from now on, if they have changed, and the keys of the new ones at `revision`. */
+    /**
+     * Present if the additional scopes have changed. `scopes` is the new list. In a `changes` message, `items` holds
+     * the contents of the newly added scopes at `revision`.
+     */
     readonly also?: { readonly scopes: readonly KeyScope[]; readonly items: readonly ItemView[] };
   };
 
-/** The other messages of the page on the operation port. */
+/** The messages that the page sends on the operation port, other than encoded calls. */
 export type PageRequest =
-  /** Keeps the node awake while the page waits for another page, which may be the leader's. */
+  /** Wakes the node from quiescence. Sent while the page is waiting for another tab, which may be the leader. */
   | { readonly type: 'wake' }
   /** Asks the node to send its committed entries to `member`, whose tab is waiting for them. */
   | { readonly type: 'supply'; readonly member: MemberId }
-  /** The worker commits this transaction unless another such request follows soon. Null cancels it. */
+  /**
+   * Arms the `PageWatchdog`: the worker commits `instructions` unless the page sends another `watchdog` message soon.
+   * Null disarms it.
+   */
   | { readonly type: 'watchdog'; readonly instructions: readonly Instruction[] | null }
-  /** `port` carries `WatchMessage` and `WatchResponse`. `isResumed`: an earlier node has already fed this watch. */
+  /**
+   * Starts a watch, whose `WatchMessage`s and `WatchResponse`s travel over `port`. `isResumed` is true if a previous
+   * node has already served this watch.
+   */
   | {
       readonly type: 'watch';
       readonly scope: WatchScope;
@@ -353,20 +393,20 @@ export type PageRequest =
       readonly wish: RequestOptions;
       readonly timeoutMs: number;
     }
-  /** Asks for the worker's date. `askedOn` is the page's date, which the response repeats. */
+  /** Asks for the worker's wall-clock time. `askedOn` is the page's own time, which the response echoes. */
   | { readonly type: 'date'; readonly askedOn: number }
-  /** The holder of the request with the id `lock` has read its signal for the first time. */
+  /** Reports that a lock holder has started polling its abort signal. `lock` is the id of its request. */
   | { readonly type: 'polled'; readonly lock: number; readonly name: string }
-  /** The page has received a lease term with `needsReceipt`, so it is not blocked. */
+  /** Acknowledges a `lease` event that had `needsReceipt`, which proves that the page is not blocked. */
   | { readonly type: 'receipt' }
-  /** The page sends this once for each `lock`, whatever its outcome was. */
+  /** Releases a lock or cancels its request. The page sends this once per `lock` request, whatever the outcome. */
   | { readonly type: 'release'; readonly id: number };
 
-/** The other messages of the worker on the operation port. */
+/** The messages that the worker sends on the operation port, other than encoded responses. */
 export type NodeEvent =
   | ((LockMessage | { readonly type: 'released' }) & { readonly id: number })
   | { readonly type: 'date'; readonly askedOn: number; readonly date: number }
-  /** A transfer that the tab's calls may be waiting for has advanced. */
+  /** A data transfer has made progress. The page extends its default timeouts, because calls may depend on it. */
   | { readonly type: 'progress' }
   | {
       readonly type: 'lease';
@@ -376,45 +416,51 @@ export type NodeEvent =
     };
 
 /**
- * The page's response: it is ready for the next message, or it ends the watch. `now` asks for a message even if no
- * watched key has changed. A number asks for that after that many milliseconds, and a list replaces the additional
- * scopes. `reach` means `now`, unless a message with that revision or a later one has been sent.
+ * A message from the page to a watch.
+ *
+ * - `'more'`: the page is ready for the next message.
+ * - `'end'`: ends the watch.
+ * - `'now'`: requests a message even if no watched key has changed.
+ * - A number: like `'now'`, after that many milliseconds.
+ * - `{ reach }`: like `'now'`, unless a message with at least that revision has already been sent.
+ * - A list of scopes: replaces the additional scopes (`also`).
  */
 export type WatchResponse =
   'more' | 'end' | 'now' | number | { readonly reach: number } | readonly KeyScope[];
 
-/** Only a snapshot has a size that is known in advance. */
+/**
+ * The progress of a download. A snapshot reports its total size and the percentage received. Log entries report only
+ * the bytes received, because their total size is unknown.
+ */
 export type DownloadProgress =
   { readonly bytes: number; readonly percent: number } | { readonly receivedBytes: number };
 
 /**
- * All other calls, through comlink. `S` and `C` are the types of status and configuration. The lab and the library
- * extend both.
+ * The worker methods that the page calls through Comlink. `S` and `C` are the status and configuration types, which the
+ * lab and the library extend.
  */
 export interface NodeApi<S extends NodeStatus = NodeStatus, C extends NodeConfig = NodeConfig> {
   /**
-   * Called first, and once. `links` carries `LinkCommand` and `LinkEvent`. Its messages wait until the node runs.
-   * `reports` carries `NodeReport`.
+   * Gives the worker its ports. Call this once, before `claim`. `links` carries `LinkCommand` and `LinkEvent`, and
+   * buffers commands until the node is running. `reports` carries `NodeReport`.
    */
   connect(links: MessagePort, operations: MessagePort, reports: MessagePort): void;
   /**
-   * Called second, and once. Claims a member for this worker and returns its id. Null: `start` reports why there is
-   * none.
+   * Claims a member for this worker and returns its id. Call this once, after `connect`. Returns null on failure, in
+   * which case `start` reports the reason.
    */
   claim(options: ClaimOptions): Promise<string | null>;
   /**
-   * Called last, and once. The caller need not wait for the other two. Loads what the member has stored and runs its
-   * node.
+   * Loads the member's stored state and starts its node. Call this once, after calling `connect` and `claim`. There is
+   * no need to await those two calls.
    */
   start(options: StartOptions<C>): Promise<StartResult>;
   /** The status now, without notices. Null: the node has not started. */
   report(): NodeReport<S> | null;
-  /** This node's data, as the initial state of a new cluster. Null: it has none. */
+  /** Exports this node's data as the initial state for a new cluster. Returns null if its log is empty. */
   bootstrapState(): BootstrapState | null;
   /** Releases the member: its storage, its links and its lock. */
   stop(): Promise<void>;
-  /**
-   * Stops the node and deletes the member's storage. It also deletes the `former` members, unless a worker runs them.
-   */
+  /** Stops the node and deletes its member's storage, and that of each `former` member that no worker is running. */
   wipe(former?: readonly string[]): Promise<void>;
 }

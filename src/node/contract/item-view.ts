@@ -23,7 +23,7 @@ export function itemView(key: string, item: Readonly<Item>, hasRevisions: boolea
   return { key, value, revision: modified, createdRevision: created, version };
 }
 
-/** Compares two items of one key. */
+/** Whether two items for the same key have the same revision, version and value. */
 export function isSameItem(one: ItemView, other: ItemView): boolean {
   return one.revision === other.revision && one.version === other.version && one.value === other.value;
 }
@@ -32,7 +32,7 @@ export function byKey(items: readonly ItemView[]): Map<string, ItemView> {
   return new Map(items.map((item) => [item.key, item]));
 }
 
-/** The condition that a key is still as `items` has it, or still absent. */
+/** Returns a transaction condition that `key` still has its revision in `items`, or is still absent. */
 export function unchangedIn(items: ReadonlyMap<string, ItemView>, key: string): Instruction {
   return { op: 'ASSERT_REVISION', key, revision: items.get(key)?.revision ?? 0 };
 }

@@ -1,8 +1,8 @@
-/** The keys that a reader may see under a prefix whose other keys are hidden from it. */
+/** An allowlist of keys, for a reader that watches a prefix but may see only some of the keys under it. */
 export interface KeyFilter {
-  /** All keys that start with one of these. */
+  /** Allows every key that starts with one of these prefixes. */
   readonly prefixes: readonly string[];
-  /** The keys directly under one of these, which all end with a slash. */
+  /** Allows the keys directly in one of these folders, but not in subfolders. Each folder ends with a slash. */
   readonly folders: readonly string[];
 }
 

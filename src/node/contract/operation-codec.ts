@@ -24,8 +24,8 @@ const RESPONSES = ['written', 'queues', 'value', 'failed', 'unknown', 'bug', 'it
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 
 /**
- * `idleMs`: as in `SlidingDeadline`, or 0 for a fixed timeout. Throws if a value has the wrong type. A part of the call
- * may be written by then.
+ * Encodes a call. `idleMs` is 0 for a fixed timeout. Otherwise, each time a transfer makes progress, the deadline is
+ * extended to `idleMs` later. Throws if a value has the wrong type, which may leave part of the call in `writer`.
  */
 export function writeCall(
   writer: Writer,
@@ -132,7 +132,7 @@ function writeOwners(writer: Writer, items: readonly ItemView[]): void {
   writeResponse(writer, OWNERS_ID, { outcome: 'ok', value });
 }
 
-/** Reads what follows `OWNERS_ID`: the owners, and the response to whose items they belong. */
+/** Reads the two responses that follow `OWNERS_ID`, a list of owners and a list of items, and merges them. */
 export function readOwnedItems(reader: Reader): { id: number; response: OperationResponse } {
   const { value } = readResponse(reader) as { value: string };
   const owners = JSON.parse(value) as number[];
@@ -241,7 +241,7 @@ function readTexts(reader: Reader): string[] {
 /** A reserved call id. In a batch of responses, it is followed by the index and term of a `SeenWrite`. */
 export const SEEN_ID = 0;
 /**
- * A reserved call id. Its response lists the owners of the next response's items, if any of them is ephemeral. A page
- * of 0.7.0 skips it like any response to a call that is not pending.
+ * A reserved call id, sent before a response that contains ephemeral keys. The response with this id lists the owners
+ * of those keys. A page of release 0.7.0 ignores it, because no pending call has this id.
  */
 export const OWNERS_ID = Number.MAX_SAFE_INTEGER;

@@ -2,7 +2,7 @@ import { findMember } from '../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import type { Role } from './contract.ts';
 
-/** The role that a running node reports. An observer is in no configuration, so it is `joining` here. */
+/** The role that a running node reports. Returns `joining` for an observer, which is not in the configuration. */
 export function roleOf(raft: Raft): Exclude<Role, 'observer'> {
   if (raft.membership.isRemoved) return 'stopped';
   if (raft.role === 'leader') return 'leader';

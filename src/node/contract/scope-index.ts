@@ -7,12 +7,12 @@ interface Place<T> {
 
 /** Indexes values by scope. A key lookup visits only matching scopes, so unrelated views do not slow down writes. */
 export class ScopeIndex<T> {
-  /** By `scopeId`. */
+  /** Each scope with its values, keyed by `scopeId`. */
   readonly #places = new Map<string, Place<T>>();
-  /** How many prefixes have each length. */
+  /** The number of indexed prefixes of each length. A lookup tries only prefixes of these lengths. */
   readonly #lengths = new Map<number, number>();
 
-  /** An index whose values are its scopes. */
+  /** Creates an index that maps each scope to itself. */
   static of(scopes: readonly KeyScope[]): ScopeIndex<KeyScope> {
     const index = new ScopeIndex<KeyScope>();
     for (const scope of scopes) index.add(scope, scope);
@@ -53,7 +53,7 @@ export class ScopeIndex<T> {
     return found;
   }
 
-  /** The values of the scopes that share a key with `other`. For a prefix, this compares all scopes. */
+  /** The values of the scopes that share a key with `other`. If `other` is a prefix, this scans the whole index. */
   overlapping(other: KeyScope): Set<T> {
     const found = this.containing(other);
     if ('key' in other) return found;

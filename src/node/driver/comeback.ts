@@ -6,14 +6,15 @@ import type { Driver } from './driver.ts';
 
 interface SteppedDown {
   readonly term: number;
-  /** The members that have responded in that term since the leader stepped down, and this one. */
+  /** This node, plus the members whose responses for `term` have arrived since it stepped down. */
   readonly responders: Set<MemberId>;
 }
 
 /**
- * Re-elects a leader that stepped down only because responses were late (docs/decisions/slow-networks.md). Responses
- * from a majority in its own term are as good as a pre-vote, so it campaigns immediately. The others have not timed out
- * yet, or have only just started their pre-votes, so the vote does not split.
+ * Re-elects a leader that stepped down only because responses were late (docs/decisions/slow-networks.md). Once late
+ * responses for its term have arrived from a majority, the node treats them as a successful pre-vote and campaigns
+ * immediately. The vote does not split, because the other voters have not timed out yet, or have only just started
+ * their pre-votes.
  */
 export class Comeback {
   #steppedDown: SteppedDown | null = null;

@@ -6,11 +6,12 @@ import type { Disk } from './disk.ts';
 const IDLE_MS = 250;
 
 /**
- * Stores the commit index of an idle node, so that the node applies the same entries after a restart, even without a
- * majority. A busy node needs no such write, because the index travels with its entries (docs/decisions/commits.md).
+ * Stores the commit index of an idle node, so that after a restart the node can reapply its committed entries without a
+ * majority. A busy node needs no separate write, because it stores the commit index along with new entries
+ * (docs/decisions/commits.md).
  */
 export class CommitIndexWriter {
-  /** The newest index that this class has written. The core knows only its own writes. */
+  /** The last commit index that this class queued for writing. The core's `writtenHardState` does not reflect it. */
   #writtenIndex = 0;
   /** The newest index that this class has made durable. */
   storedIndex = 0;

@@ -32,7 +32,7 @@ export class Disk {
     if (!this.#isWriting) this.#written = this.#writeAll();
   }
 
-  /** Resolves once no write waits, or one has failed. */
+  /** Resolves once all queued writes have finished, or one has failed. */
   async drained(): Promise<void> {
     await this.#written;
   }
@@ -77,8 +77,9 @@ export class Disk {
 }
 
 /**
- * Merges batches into one with the same effect: the newest hard state and snapshot, and the entries that no later batch
- * removes. The snapshot replaces the earlier ones, so it is optional only if all of them were.
+ * Merges batches into one with the same effect. It has the newest hard state, the newest snapshot, and the entries that
+ * no later batch truncates. Its snapshot is optional only if every snapshot in `batches` is, because it takes their
+ * place.
  */
 export function mergeBatches(batches: readonly WriteBatch[]): WriteBatch {
   const [only] = batches;
@@ -91,7 +92,7 @@ export function mergeBatches(batches: readonly WriteBatch[]): WriteBatch {
   let entries: WriteBatch['entries'] = [];
   const registers = new Map<string, Register>();
   let replica: WriteBatch['replica'] = null;
-  // From this index on, only these batches make up the log. The store has the entries before it.
+  // The lowest index that the batches so far have appended or truncated. No stored entry survives from this index on.
   let ownFrom = Number.POSITIVE_INFINITY;
   for (const batch of batches) {
     hardState = batch.hardState ?? hardState;
@@ -109,7 +110,7 @@ export function mergeBatches(batches: readonly WriteBatch[]): WriteBatch {
     const from = batch.truncateFrom;
     if (from !== null) {
       entries = entries.filter((entry) => entry.index < from);
-      // Entries that were only waiting are simply not written. Older ones must be removed from the store.
+      // The filter above drops unwritten entries. Truncate the store too if `from` reaches back into stored entries.
       if (from < ownFrom) truncateFrom = from;
     }
     ownFrom = Math.min(ownFrom, from ?? ownFrom, batch.entries[0]?.index ?? ownFrom);

@@ -22,13 +22,16 @@ import { Ticker } from './ticker.ts';
 
 export interface DriverOptions {
   readonly tickMs: number;
-  /** The first request's id. It is random, so that no late response to a request of an earlier run matches. */
+  /**
+   * The id of the first request. It is random, so that a late response from before a restart cannot be mistaken for the
+   * response to a new request.
+   */
   readonly firstRequest: RequestId;
-  /** Messages kept while the node is paused. More are dropped, as a full socket buffer would drop them. */
+  /** How many messages a paused node buffers. Further messages are dropped, as by a full socket buffer. */
   readonly maxPausedMessages: number;
-  /** The state machine has applied the entries up to this one before the node started. */
+  /** The index of the last entry that was applied while the state was loading. The driver skips entries up to it. */
   readonly appliedIndex?: number;
-  /** Sends each chunk of a snapshot as soon as it is read, even before an earlier one. */
+  /** If true, snapshot chunks are sent as soon as they are read, possibly out of order. Used to replay old seeds. */
   readonly reordersChunks?: boolean;
 }
 
@@ -36,13 +39,13 @@ export interface DriverDeps {
   readonly clock: Clock;
   readonly storage: Storage;
   readonly machine: StateMachine;
-  /** Absent: long work runs in one task. */
+  /** Splits long work into short tasks, so that it does not block the worker. If absent, the work runs in one task. */
   readonly inShortTasks?: InShortTasks | undefined;
-  /** Sends a message to a peer through the proxy. It may get lost. */
+  /** Sends a message to a peer, through the fault proxy if there is one. The message may be lost. */
   send(message: RaftMessage): void;
   /**
-   * Decides when the core gets a write, and calls `admit` then. If the write has to wait, it returns a function that
-   * withdraws it. Absent: the core gets each write at once.
+   * Applies flow control to writes, by calling `admit` when the core may receive the write. If the write is queued,
+   * returns a function that removes it from the queue. Without this hook, writes reach the core immediately.
    */
   readonly offerWrite?:
     ((origin: MemberId, operation: CommandOperation, admit: () => void) => (() => void) | null) | undefined;
@@ -73,13 +76,13 @@ const NOT_ADMITTED = {
 } as const;
 
 /**
- * Feeds the core, and carries out its effects under the conditions that `Effect` documents. Only the driver does so.
- * Inputs that come together form one turn.
+ * Passes inputs to the Raft core, and performs the resulting effects in the order that `Effect` requires. No other
+ * class does either. Inputs that arrive together are processed in one step, called a turn.
  */
 export class Driver {
   /** The write queue. The quorum registers share it, so that their writes are merged with Raft's. */
   readonly disk: Disk;
-  /** The core has installed a snapshot in this turn, and the state machine does not have it yet. */
+  /** True from the step in which the core installs a snapshot until the state machine has been restored from it. */
   isRestoring = false;
   readonly #commitIndexWriter: CommitIndexWriter;
   readonly #ticker: Ticker;
@@ -87,7 +90,7 @@ export class Driver {
   #lastChunkSent: Promise<void> = Promise.resolve();
   #isScheduled = false;
   #isPaused = false;
-  /** Ends quiescence. Null while the core receives ticks. */
+  /** The callback that ends quiescence, or null if the node is not quiescent. */
   #wake: (() => void) | null = null;
   #stopped: string | null = null;
   #canRestart = false;
@@ -96,7 +99,7 @@ export class Driver {
   #isDiskShort = false;
   readonly #outbox: Outbox<RaftMessage>;
   readonly #requests: PendingRequests<OperationResult>;
-  /** The requests that the core has not got yet, each with the function that withdraws it. */
+  /** The requests that `offerWrite` is still holding back from the core, each with a function that cancels it. */
   readonly #unadmitted = new Map<RequestId, () => void>();
   readonly #snapshots: SnapshotTaker;
   readonly #receiver: SnapshotReceiver;
@@ -137,7 +140,8 @@ export class Driver {
       onGap: (gapMs) => this.#onGap(gapMs),
     });
     this.#ticker.start();
-    // Applies what was committed before the restart. That turn precedes the first call, which comes in a later task.
+    // Run an initial turn to apply the entries committed before the restart. Client calls arrive in later tasks, so
+    // they see those entries.
     this.#schedule();
   }
 
@@ -164,7 +168,10 @@ export class Driver {
     this.#feed({ type: 'links', linked });
   }
 
-  /** `member` has announced its highest cluster version, whether it supplies observers, and whether it reads batches. */
+  /**
+   * Tells the core what `member` supports: its highest cluster version, whether it can be a parent of observers, and
+   * whether it can decode forwarded batches.
+   */
   setMemberVersion(member: MemberId, clusterVersion: number, observers: boolean, batches = false): void {
     this.#feed({ type: 'level', member, level: clusterVersion, observers, ...(batches && { batches }) });
   }
@@ -173,7 +180,7 @@ export class Driver {
     this.#feed({ type: 'supply', member });
   }
 
-  /** The longest typical round trip to a voter. */
+  /** Tells the core the round-trip time to the slowest voter, on which it bases its election timeouts. */
   setRoundTrip(ms: number): void {
     this.#feed({ type: 'roundTrip', ms });
   }
@@ -198,7 +205,7 @@ export class Driver {
     this.#onTicks(count);
   }
 
-  /** Requests an early election because `member` has left or, if it is null, because a voter has returned. */
+  /** Requests an early election. `member` is the member that has left, or null if a voter has returned instead. */
   hurry(member: MemberId | null): void {
     this.#feed({ type: 'hurry', member });
   }
@@ -209,8 +216,8 @@ export class Driver {
   }
 
   /**
-   * Runs one client operation, and calls `onResult` exactly once. A read must take its value from the state machine
-   * within that call. With `onLost`, the core leaves it to the caller to retry a command.
+   * Runs one client operation, and calls `onResult` exactly once. For a read, `onResult` must query the state machine
+   * synchronously. If `onLost` is given, the core calls it when a command seems lost, instead of retrying the command.
    */
   request(operation: Operation, timeout: Timeout, onResult: OnResult, onLost?: OnLost): void {
     const rejection = this.#stopped ?? (this.#isPaused ? 'This node is paused.' : null);
@@ -281,7 +288,7 @@ export class Driver {
     return this.#inputs.length === 0 && !this.#isPaused && this.#stopped === null;
   }
 
-  /** Stops the ticks. `wake` is called before the next input, and must call `noteQuiescence`. */
+  /** Stops delivering ticks. The driver calls `wake` before the next input, and `wake` must call `noteQuiescence`. */
   quiesce(wake: () => void): void {
     this.#wake = wake;
     this.#ticker.stop();
@@ -321,7 +328,7 @@ export class Driver {
     this.#schedule();
   }
 
-  /** Ticks that have passed without the core being told. They change nothing but tick counters. */
+  /** The number of elapsed ticks not yet delivered to the core. They would only advance its tick counters. */
   get deferredTicks(): number {
     return this.#ticker.deferred;
   }
@@ -348,7 +355,7 @@ export class Driver {
     return this.#canRestart;
   }
 
-  /** Null: the node runs, or its reason to stop has no code. */
+  /** The code for `stoppedReason`. Null if the node is running, or if the reason has no code. */
   get stopCode(): StopCode | null {
     return this.#stopCode;
   }
@@ -361,7 +368,7 @@ export class Driver {
     this.stop(messageOf(error));
   }
 
-  /** The requests in progress that no leader has got. */
+  /** The pending requests that no leader has received, and that therefore cannot have taken effect. */
   unsentRequests(): RequestId[] {
     const { requests, rules } = this.raft;
     const queued = requests.where(({ stage, attempts }) =>
@@ -370,7 +377,10 @@ export class Driver {
     return [...queued.map(([request]) => request), ...this.#unadmitted.keys()];
   }
 
-  /** Stops for good, at once. The `unsent` requests fail. Others end as `unknown`, because a leader may have them. */
+  /**
+   * Stops the node immediately and permanently. The `unsent` requests end as `failed`. All other pending requests end
+   * as `unknown`, because a leader may have received them.
+   */
   stop(reason: string, unsent: readonly RequestId[] = []): void {
     if (this.#stopped !== null) return;
     this.#stopped = reason;
@@ -389,7 +399,7 @@ export class Driver {
     this.deps.onStop(reason);
   }
 
-  /** Resolves once the disk has the entries and the commit index of this moment. */
+  /** Stores the current commit index, and resolves once all queued writes have finished. */
   async flush(): Promise<void> {
     if (this.#stopped !== null) return;
     this.#commitIndexWriter.store();
@@ -505,7 +515,8 @@ export class Driver {
       this.deps.storage.staging?.read(index, message.offset, bytes),
       this.options.reordersChunks ? null : this.#lastChunkSent,
     ]);
-    // The storage may have deleted a snapshot that no member needs. A paused node resends its chunks later.
+    // Send nothing if the storage has deleted the snapshot because no member needs it, or if the node is not running. A
+    // paused node resends its chunks after it resumes.
     if (chunk && this.#stopped === null && !this.#isPaused)
       this.#outbox.send({ ...message, part: chunk }, awaits);
   }

@@ -9,7 +9,7 @@ const VALID_MS = 3 * REPORT_MS;
 
 export interface FullDisksDeps {
   readonly clock: Clock;
-  /** Whether the member's release reads the report. */
+  /** Whether the member runs a release that can decode the `isDiskFull` flag. */
   readsReports(member: MemberId): boolean;
   /** Pings all linked members now. */
   pingAll(): void;
@@ -17,8 +17,8 @@ export interface FullDisksDeps {
 }
 
 /**
- * Knows which nodes have no space left. Every node must store every entry, so all of them reject writes that add data
- * (docs/decisions/storage.md). The reports travel in pings and pongs.
+ * Tracks which nodes have a full disk, which they report in pings and pongs. Every node must store every entry, so one
+ * full disk makes all nodes reject writes that add data (docs/decisions/storage.md).
  */
 export class FullDisks {
   /** The members that have reported a full disk, each with the function that cancels the report's expiry. */
@@ -45,7 +45,7 @@ export class FullDisks {
     this.deps.onChange();
   }
 
-  /** Adds this node's report to a message that it sends. */
+  /** Sets `isDiskFull` on an outgoing ping or pong if this node's disk is full and the receiver supports the flag. */
   marked(message: PingMessage): PingMessage {
     const isMarked = this.#reporting !== null && this.deps.readsReports(message.to);
     return isMarked ? { ...message, isDiskFull: true } : message;

@@ -22,7 +22,9 @@ export class Outbox<M> {
     if (!this.#isPaused) this.#release();
   }
 
-  /** A paused node sends nothing, but its writes continue. */
+  /**
+   * Stops or resumes the release of held messages. Writes still complete during a pause, but must not trigger sends.
+   */
   setPaused(isPaused: boolean): void {
     this.#isPaused = isPaused;
     if (!isPaused) this.#release();

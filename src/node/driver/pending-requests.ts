@@ -11,17 +11,17 @@ interface Pending<R> {
   readonly deadline: Deadline;
 }
 
-/** The requests that wait for a result, with their deadlines. Each gets exactly one. */
+/** Tracks pending requests and their deadlines, and ensures that each request gets exactly one result. */
 export class PendingRequests<R> {
   readonly #pending = new IntegerMap<Pending<R>>();
   #next: RequestId;
-  /**
-   * No deadline is earlier than this, so `due` can return early. It runs with every tick, and requests come by the
-   * thousand.
-   */
+  /** A lower bound on all deadlines. It saves `due` from scanning thousands of requests on every tick. */
   #earliest = Number.POSITIVE_INFINITY;
 
-  /** Ids increase from `first`. If that is random, no late response to a request of an earlier run matches. */
+  /**
+   * Request ids count up from `first`. Pass a random value, so that a late response from before a restart cannot match
+   * a new request.
+   */
   constructor(first: RequestId) {
     this.#next = first;
   }

@@ -20,8 +20,8 @@ import { Ticker } from './ticker.ts';
 export interface RegisterRouterOptions {
   readonly tickMs: number;
   /**
-   * The first request's id. It is random, so that no late response to a request of an earlier run matches, and no tag
-   * is used twice.
+   * The id of the first request. It is random, so that a restarted node neither reuses a write tag nor mistakes a late
+   * response for the response to a new request.
    */
   readonly firstRequest: RequestId;
   readonly maxPausedMessages: number;
@@ -29,19 +29,19 @@ export interface RegisterRouterOptions {
 
 export interface RegisterRouterDeps {
   readonly clock: Clock;
-  /** The disk that Raft writes to, so that writes of both are merged. */
+  /** Raft's write queue. Sharing it lets register writes and log writes be merged. */
   readonly disk: Disk;
-  /** Sends a message to a peer through the proxy. It may get lost. */
+  /** Sends a message to a peer through the fault proxy. The message may be lost. */
   send(message: RegisterMessage): void;
   /** Tries to put a command into the log. Calls `done` whether or not that succeeded. */
   propose(command: Uint8Array, done: () => void): void;
-  /** The epoch that the log names, as far as this node has applied it. */
+  /** The newest epoch (a numbered replica set for the registers) that this node has applied from the log. */
   epoch(): Epoch;
-  /** The voters, if this node leads and their configuration is committed; else null. */
+  /** The voters that the replica set should match. Null unless this node leads and its configuration is committed. */
   votersToFollow(): readonly MemberId[] | null;
   /** Called after each step of the core, before any of its effects is carried out. */
   onStep?(inputs: readonly RegisterInput[], effects: readonly RegisterEffect[]): void;
-  /** A message to the paused node was dropped, because too many wait. */
+  /** Called when a message is dropped because the paused node's buffer is full. */
   onOverflow(): void;
   /** The core threw an error, which is a bug. */
   onError(error: unknown): void;
@@ -49,10 +49,13 @@ export interface RegisterRouterDeps {
 
 type OnResult = (result: RegisterResult) => void;
 
-/** Ticks between two checks whether the replica set must follow the voters. Only a leader checks. */
+/** How often, in ticks, the leader checks whether the registers' replica set still matches the voters. */
 const MANAGE_TICKS = 10;
 
-/** Carries out the effects of the registers' core. It runs alongside Raft's driver and writes to the same disk. */
+/**
+ * The driver of the quorum registers (ABD): it passes inputs to their core and performs the effects. It runs alongside
+ * Raft's driver and writes to the same disk.
+ */
 export class RegisterRouter {
   readonly #outbox: Outbox<RegisterMessage>;
   readonly #ticker: Ticker;
@@ -100,7 +103,7 @@ export class RegisterRouter {
     this.#feed({ type: 'request', request, operation });
   }
 
-  /** Reports whether the disk has hardly any space left. */
+  /** Tells the registers' core whether disk space is almost exhausted. */
   setDiskShort(isShort: boolean): void {
     if (isShort === this.#isDiskShort) return;
     this.#isDiskShort = isShort;
@@ -153,7 +156,7 @@ export class RegisterRouter {
       if (this.#ticks % MANAGE_TICKS === 0) this.#followVoters();
     }
     for (const request of this.#requests.due(this.deps.clock.now())) this.#push({ type: 'expire', request });
-    // The ticks may cause no turn, and only a turn would set the timer again.
+    // Set the timer here. A turn normally does that, but ticks start no turn while the registers are idle.
     this.#ticker.scheduleWake();
   }
 
@@ -164,7 +167,7 @@ export class RegisterRouter {
   }
 
   #propose(command: Uint8Array): void {
-    // A later tick proposes the command again if it is still needed.
+    // Propose one command at a time. A skipped command is proposed again on a later tick if it is still needed.
     if (this.#isProposing) return;
     this.#isProposing = true;
     this.deps.propose(encodeEnvelope({ kind: 'epochs', command }), () => {
@@ -227,7 +230,7 @@ export class RegisterRouter {
     }
   }
 
-  /** A member also sends messages to itself, without a link. */
+  /** Sends a message, or delivers it locally if it is addressed to this member. */
   #deliver(message: RegisterMessage): void {
     if (message.to === this.registers.options.id) this.receive(message);
     else this.deps.send(message);

@@ -11,7 +11,7 @@ const MAX_JOINED_CHUNKS = 4;
 
 export interface SnapshotReceiverDeps {
   readonly machine: Pick<StateMachine, 'restoring'>;
-  /** Null: the storage has no chunks, so all snapshots are received whole. */
+  /** The storage for snapshot chunks. Null if the back end has none, in which case snapshots are received whole. */
   readonly staging: StagingStorage | null;
   /** The usual size of a stored chunk. */
   readonly chunkBytes: number;
@@ -19,15 +19,16 @@ export interface SnapshotReceiverDeps {
   readonly maxClusterVersion: number;
   /** Whether the core still waits for this snapshot. */
   readonly isComing: (metadata: SnapshotMetadata) => boolean;
-  /** Absent: long work runs in one task. */
+  /** Splits decoding into short tasks, so that it does not block the worker. If absent, it runs in one task. */
   readonly inShortTasks?: InShortTasks | undefined;
   readonly feed: (input: Input) => void;
   readonly fail: (error: unknown) => void;
 }
 
 /**
- * One attempt to receive a snapshot. A late chunk of another snapshot ends it, and the same snapshot may then start
- * again. Metadata therefore does not identify a transfer, and a transfer inherits nothing from the previous one.
+ * One attempt to receive a snapshot. A delayed chunk of another snapshot can abort the attempt, after which the same
+ * snapshot may start again from scratch. Two transfers can therefore have equal metadata, so they are compared by
+ * object identity and share no state.
  */
 interface Transfer {
   readonly metadata: SnapshotMetadata;
@@ -49,13 +50,13 @@ interface Batch {
  */
 export class SnapshotReceiver {
   #lastWrite: Promise<void> = Promise.resolve();
-  /** The newest batch, until its write starts. */
+  /** The batch that new chunks can still join. Null once its write has started. */
   #open: Batch | null = null;
   #transfer: Transfer | null = null;
 
   constructor(private readonly deps: SnapshotReceiverDeps) {}
 
-  /** The core passes on a snapshot's chunks without a gap. Offset 0 starts a transfer. */
+  /** Queues a chunk to be stored and decoded. The core supplies chunks in order, and offset 0 starts a new transfer. */
   stage(metadata: SnapshotMetadata, offset: number, chunk: Uint8Array): void {
     if (offset === 0)
       this.#transfer = {
@@ -72,8 +73,8 @@ export class SnapshotReceiver {
   }
 
   /**
-   * Resolves once no chunk is being stored. A chunk can still be in flight when entries have replaced the rest of its
-   * snapshot, and this node takes a snapshot of its own at the same index.
+   * Resolves once all queued chunk writes have finished. `SnapshotTaker` waits for this, because a chunk of an
+   * abandoned transfer could otherwise be written into this node's own snapshot at the same index.
    */
   async settled(): Promise<void> {
     await this.#lastWrite;
@@ -103,7 +104,7 @@ export class SnapshotReceiver {
     this.#transfer = null;
   }
 
-  /** The open batch if the chunk continues it and fits. Otherwise a new one, which is written after all others. */
+  /** Returns the open batch if the chunk continues it and fits. Otherwise, creates a batch and queues its write. */
   #batchFor(transfer: Transfer, offset: number, bytes: number): Batch {
     const open = this.#open;
     const isNext = open?.transfer === transfer && open.offset + open.bytes === offset;
@@ -121,7 +122,7 @@ export class SnapshotReceiver {
     const { staging, isComing, feed, inShortTasks } = this.deps;
     const { transfer, offset, chunks, bytes } = batch;
     const { metadata } = transfer;
-    // The storage may have discarded a snapshot that the core no longer waits for.
+    // Skip the write if the core no longer expects this snapshot. The storage may have deleted its earlier chunks.
     if (staging === null || !isComing(metadata)) return;
     if (transfer !== this.#transfer || transfer.storedBytes !== offset) return;
     // Acknowledge only after decoding, so that the leader's send window also bounds the decoder's backlog.

@@ -5,22 +5,23 @@ import type { StagingStorage } from '../storage/common/storage.ts';
 import type { StateMachine } from './state-machine.ts';
 
 /**
- * A snapshot advances this many times as fast as the log grows. Chunks and writes of the log take turns in the storage.
- * With one chunk in each turn, large writes would add several states to the log before the snapshot is complete.
+ * How many snapshot bytes to store for each byte that the log grows meanwhile. Snapshot writes alternate with log
+ * writes. If each stored only one chunk, large entries could grow the log to several times the size of the state before
+ * the snapshot was complete.
  */
 const PACE = 4;
-/** A write of the log waits for at most this many chunks. */
+/** The most chunks to store in one call, which limits how long a log write has to wait. */
 const MAX_CHUNKS_IN_TURN = 16;
 
 export interface SnapshotTakerDeps {
   readonly machine: Pick<StateMachine, 'capture' | 'snapshot'>;
-  /** Null: the storage has no chunks, so all snapshots are taken at once. */
+  /** The storage for snapshot chunks. Null if the back end has none, in which case snapshots are taken in one piece. */
   readonly staging: StagingStorage | null;
-  /** The size of a chunk. A snapshot that is no larger is taken at once. */
+  /** The size of a chunk. A snapshot up to this size is taken synchronously, in one piece. */
   readonly chunkBytes: number;
   /** The size of the entries that were applied since the snapshot began. */
   readonly logBytes: () => number;
-  /** Resolves once nothing else stores chunks. */
+  /** Resolves once all pending chunk writes of incoming snapshots have finished. */
   readonly settled: () => Promise<void>;
   readonly feed: (input: Input) => void;
   readonly fail: (error: unknown) => void;
@@ -60,7 +61,7 @@ export class SnapshotTaker {
     );
   }
 
-  /** Call this when the captured state has been replaced, or the node has stopped. */
+  /** Abandons the snapshot in progress. Call it when an incoming snapshot replaces the state, or the node stops. */
   cancel(): void {
     this.#current?.return();
     this.#current = null;

@@ -2,12 +2,12 @@ import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { Restoring } from '../../core/session/restoring.ts';
 
 /**
- * The deterministic machine that the log drives. The same commands in the same order give the same responses on every
- * node. So a malformed command must get a response too, never an exception. Only a command of a later release throws,
- * because this node must stop.
+ * The deterministic state machine to which the log is applied. The same commands in the same order give the same
+ * responses on every node. Even a malformed command must produce a response instead of throwing. The exception is a
+ * command from a newer release, which throws so that this node stops.
  */
 export interface StateMachine {
-  /** `index` is the entry's index, `timeMs` its log time. */
+  /** Applies a command and returns its response. `index` and `timeMs` are its entry's index and log time. */
   apply(command: Uint8Array, index: number, timeMs: number): Uint8Array;
   /** The approximate size of the state. */
   readonly bytes: number;
@@ -15,20 +15,20 @@ export interface StateMachine {
   growthBy(command: Uint8Array): number;
   /** Upgrades the state to a higher cluster version. */
   upgrade(clusterVersion: number, index: number): void;
-  /** The whole state, never empty. Equal states give equal bytes. */
+  /** Serializes the whole state. The result is never empty, and equal states produce identical bytes. */
   snapshot(): Uint8Array;
   /**
-   * A snapshot of the state as it is now, in chunks of about `chunkBytes`. The machine may change while they are taken.
-   * The caller takes at least one.
+   * Yields a snapshot of the current state in chunks of about `chunkBytes`. Commands applied during the iteration do
+   * not affect the snapshot. The caller must read at least one chunk.
    */
   capture(chunkBytes: number): Generator<Uint8Array<ArrayBuffer>, void>;
-  /** Throws if `data` is not a snapshot of such a machine. */
+  /** Replaces the state with a snapshot. Throws if `data` is not a valid snapshot. */
   restore(data: Uint8Array): void;
-  /** Reads a snapshot in chunks. The machine keeps its state until the end. */
+  /** Starts restoring a snapshot chunk by chunk. The current state is not replaced until `finish` is called. */
   restoring(): Restoring;
 }
 
-/** Returns the response to a command. Null: the entry is not a command. */
+/** Applies a log entry. Returns the command's response, or null if the entry is not a command. */
 export function applyEntry(machine: StateMachine, { index, payload }: LogEntry): Uint8Array | null {
   if (payload.kind === 'level') machine.upgrade(payload.level, index);
   return payload.kind === 'command' ? machine.apply(payload.command, index, payload.timeMs) : null;

@@ -16,7 +16,7 @@ const STORAGE_CODES: Partial<Record<StorageError['kind'], StopCode>> = {
   quota: 'no-space',
 };
 
-/** Null: the error has no code. */
+/** Returns the stop code for an error, or null if there is none. */
 export function stopCodeOf(error: unknown): StopCode | null {
   if (error instanceof StorageError) return STORAGE_CODES[error.kind] ?? null;
   return error instanceof NewerVersionError ? 'newer-version' : null;

@@ -1,24 +1,27 @@
 import type { Clock } from '../../shared/base/clock.ts';
 
 export interface TickerDeps {
-  /** How many of the next ticks may be delivered late, before the next input. */
+  /** How many upcoming ticks would trigger nothing, so that they can be deferred and delivered in one batch. */
   uneventful(): number;
   /** Delivers `count` ticks. The receiver must call `scheduleWake` after it has handled them. */
   onTicks(count: number): void;
-  /** The tab slept: a timer came `gapMs` late. A tick follows. */
+  /**
+   * Called when the timer is `gapMs` late, which means that the tab was suspended. One tick is delivered afterwards.
+   */
   onGap(gapMs: number): void;
 }
 
-/** The ticker wakes at least this often. Otherwise it would notice a sleep of the tab too late. */
+/** The longest timer delay, in ticks. With longer delays, the ticker would be slow to notice a suspended tab. */
 const MAX_SLEEP_TICKS = 5;
-/** A timer that is later than this shows that the tab slept. */
+/** If a timer is more than this many ticks late, the tab is assumed to have been suspended. */
 const LATE_TICKS = 9;
-/** A timer may fire this much too early. */
+/** The tolerance for timers that fire slightly early. */
 const EARLY_MS = 0.5;
 
 /**
- * Tells a core how time passes, in ticks. It wakes only for the ticks that matter, and delivers the others before the
- * next input. Ticks that a sleeping tab missed are never delivered: the tab would wake to a burst of elections.
+ * Delivers ticks to a core. Ticks that would trigger nothing are deferred, and delivered in one batch with the next
+ * eventful tick or before the next input. Ticks missed while the tab was suspended are dropped, because they would
+ * cause a burst of elections.
  */
 export class Ticker {
   #isRunning = false;
@@ -67,13 +70,14 @@ export class Ticker {
     this.deps.onTicks(count);
   }
 
-  /** Sets the timer for the next tick that matters. Call it after each turn, which may have changed that tick. */
+  /** Sets the timer for the next tick that cannot be deferred. Call it after each turn, which may change that tick. */
   scheduleWake(): void {
     if (!this.#isRunning) return;
     this.#uneventful = this.deps.uneventful();
     const longest = this.clock.now() + MAX_SLEEP_TICKS * this.tickMs;
     const wakesAt = Math.min(this.#toldAt + (this.#uneventful + 1) * this.tickMs, longest);
-    // The current timer fires earlier and then sets itself again. That is cheaper than a new timer after each turn.
+    // Keep a timer that fires earlier than needed. It reschedules itself, which is cheaper than replacing it every
+    // turn.
     if (wakesAt >= this.#wakesAt) return;
     this.#cancel();
     this.#wakeAt(wakesAt);
@@ -100,7 +104,7 @@ export class Ticker {
     this.deps.onTicks(due);
   }
 
-  /** Skips the ticks since the timer should have fired: nothing ran in that time. */
+  /** Drops the ticks that elapsed while the timer was overdue, because the node was not running then. */
   #forgetMissed(): void {
     const missed = Math.floor((this.clock.now() - this.#wakesAt) / this.tickMs);
     if (missed <= 0) return;

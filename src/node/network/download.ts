@@ -3,7 +3,7 @@ import type { Message } from '../../core/message.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { DownloadProgress } from '../contract/contract.ts';
 
-/** A member that has caught up within this time reports nothing. */
+/** Progress is reported only for a member that has been catching up for longer than this. */
 const LONG_MS = 1500;
 
 /** Tracks how far a node has caught up with what its leader has committed. */
@@ -17,7 +17,7 @@ export class Download {
     private readonly raft: Raft,
   ) {}
 
-  /** Call this before the core gets the message. */
+  /** Updates the index that this node must reach to catch up. Call it before the core receives the message. */
   onMessage(message: Message): void {
     if (message.type !== 'appendRequest' && message.type !== 'snapshotRequest') return;
     if (this.raft.log.lastIndex >= this.#targetIndex) {

@@ -13,31 +13,35 @@ import type { LinkGuard, LinkTable } from './links.ts';
 // The two ways in which higher layers plug into a `NetworkedReplica`. A node can have both.
 
 /**
- * Adds faults, traces and registers, for the lab and the test kits. An app's node has none, so nothing outside it
- * can disturb or read it. `S` is the type of the stamp on each message.
+ * Adds fault injection, traces and registers to a node, for the lab and the test kits. An app's node has no
+ * instrumentation, so these tools cannot disturb or inspect it. `S` is the type of the stamp, the trace data attached
+ * to each message.
  */
 export interface Instrumentation<S> extends Pick<NodeParts, 'registers' | 'rules'> {
   readonly createMachine?: CreateMachine;
   /** The seed of the core's randomness. Each member mixes its own id into it. */
   readonly seed: number;
   readonly createStamps: () => LinkStamps<S>;
-  /** Called once the core exists. `deliver` puts a message on its link. It returns false if it cannot. */
+  /**
+   * Returns the hooks that observe the node. Called once the core exists. `deliver` sends a message over its link, and
+   * returns false if that fails.
+   */
   observe(raft: Raft, deliver: (message: Message, stamp: S | null) => boolean): NodeHooks;
   readonly follow: Follow | null;
   /** Receives every message that the node sends, and is responsible for its delivery. */
   send(message: Message): void;
   onReceived(message: Message, stamp: S | null): void;
   onLinks(linked: readonly MemberId[]): void;
-  /** A frame or message from another tab was dropped. `isFirst`: it is the first of its kind. */
+  /** Called when an incoming frame or message is rejected. `isFirst` is true for the first rejection of each kind. */
   onRejected(what: 'frames' | 'messages', reason: string, isFirst: boolean): void;
 }
 
 /** Changes how a node manages its members and links. The library uses it to make a cluster a room. */
 export interface NodeExtension {
   readonly profile: Profile;
-  /** The node stores its commit index before it closes. */
+  /** If true, the node stores its commit index before it closes. */
   readonly flushesOnClose: boolean;
-  /** Replaces rules of the core. `run` is a random number that identifies this start of the node. */
+  /** Returns overrides for the core's rules. `run` is a random number that changes each time the node starts. */
   rules(raft: () => Raft, run: number): Partial<Rules>;
   /** Called once, before the first link opens. */
   attach(node: ExtendedNode): ExtensionHooks;
@@ -54,7 +58,7 @@ export interface ExtendedNode {
   readonly isBusy: () => boolean;
 }
 
-/** The node's calls to its extension. */
+/** The interface through which a node notifies and queries its extension. */
 export interface ExtensionHooks {
   readonly guard: LinkGuard;
   /** True if the extension has withdrawn the node from Raft. The node then reports the role `joining`. */
@@ -64,8 +68,8 @@ export interface ExtensionHooks {
   /** Identifies the node's history up to a revision, for resumed watches. */
   markAt(revision: number): number | null | undefined;
   /**
-   * Returns the newest applied write, unless it was returned before. The page must learn of a write no later than it
-   * sees the write's effects.
+   * Returns the newest applied write, or null if it has already been returned. The node reports it to the page, which
+   * must know the write's log position by the time it sees the write's effects.
    */
   takeNewWrite(): SeenWrite | null;
   /** Inspects each incoming message before the node does. Return true to consume the message. */

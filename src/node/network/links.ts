@@ -8,15 +8,18 @@ import type { LinkStamps } from '../transport/stamps.ts';
 import type { LinkCommand, LinkEvent, LinkView, Capabilities } from '../contract/contract.ts';
 import type { LocalLinks, WorkerPlatform } from '../platform/platform.ts';
 
-/** Decides which links may carry messages. The guards at both ends exchange summaries, which the link does not read. */
+/**
+ * Decides which links may carry messages. To decide, the guards at the two ends of a link exchange summaries of their
+ * replicas. The link treats those summaries as opaque bytes.
+ */
 export interface LinkGuard {
   onOpen(link: string, member: MemberId, send: (summary: Uint8Array) => boolean): void;
   /** Records whether the node at the other end has a guard too. */
   setCompares(link: string, compares: boolean): void;
   onSummary(link: string, summary: Uint8Array): void;
-  /** Whether the link carries only summaries. */
+  /** Whether the guard has blocked the link, so that it carries summaries but no messages. */
   isApart(link: string): boolean;
-  /** Called before each outgoing message. False: the message is dropped. */
+  /** Called before each outgoing message. Return false to drop the message. */
   maySend(link: string): boolean;
   /** Called for each incoming message. It calls `deliver` now, later or never. */
   receive(link: string, message: Message, deliver: () => void): void;
@@ -31,11 +34,11 @@ export interface LinkTableHandlers<S> {
   onLinks(linked: readonly MemberId[]): void;
   /** The member's page has announced its node's capabilities. */
   onCapabilities(member: MemberId, capabilities: Capabilities): void;
-  /** The member must be pinged now. */
+  /** Called when the page requests a probe of the member's link. The handler must ping the member immediately. */
   onProbe(member: MemberId): void;
   /** The typical round trip to the member. */
   roundTripMs?(member: MemberId): number;
-  /** Bulk data has been queued, received in part, or acknowledged. */
+  /** Called when bulk data is queued, partly received or acknowledged. */
   onTransfer?(): void;
   onFrame?(bytes: number): void;
   onHint?(hint: unknown): void;
@@ -43,11 +46,11 @@ export interface LinkTableHandlers<S> {
 }
 
 /**
- * How long to wait for the other page's fault rules. It normally sends them at once, but a page that has just loaded
- * may be busy for a second. After this time, the link is used without them.
+ * How long a new link waits for the other page's fault injection rules before it is used without them. They normally
+ * arrive at once, but a page that has just loaded may be busy for a second.
  */
 const RULES_TIMEOUT_MS = 3000;
-/** How long a probed link may stay silent. A response takes a round trip, unless the other worker is busy. */
+/** The minimum timeout of a probe. It allows for one round trip, plus a delay if the other worker is busy. */
 const PROBE_TIMEOUT_MS = 1000;
 const PROBE_ROUND_TRIPS = 4;
 /** How many messages to keep while a link is not in use yet. More are dropped. */
@@ -56,24 +59,25 @@ const MAX_WITHHELD = 1000;
 type Received<S> = readonly [Message, S | null];
 
 /**
- * The links of this worker, by id and by member. A link is used only once this node follows the fault rules that the
- * other page knows. Otherwise a tab that returns behind a partition would be heard across it.
+ * This worker's peer links, by link id and by member. A new link is not used until this node has adopted the other
+ * page's fault injection rules. Otherwise, the messages of a reconnecting tab could cross a simulated partition.
  */
 export class LinkTable<S = never> {
-  /** Set before the first link opens. Null: all links carry messages. */
+  /** The guard, which must be set before the first link opens. If null, no link is blocked. */
   guard: LinkGuard | null = null;
   readonly #sessions = new Map<string, MemberLink<S>>();
   /** Messages that arrived over links that are not in use yet. */
   readonly #withheld = new Map<string, Received<S>[]>();
   readonly #byMember = new Map<MemberId, string>();
-  /** The capabilities of the nodes at the other ends, by link. A page may learn them before it hands over the link. */
+  /** The peers' capabilities, by link id. They can arrive before the page has passed the link to this worker. */
   readonly #capabilities = new Map<string, Capabilities>();
   /**
-   * Join requests held until their link's capabilities arrive, which takes longer because they pass through both pages.
-   * The leader would drop such a request, delaying the join by half a second.
+   * Join requests that arrived before the sender's capabilities, which are slower because they pass through both pages.
+   * The leader ignores such a request, so it is delivered again once the capabilities are known. That saves waiting
+   * half a second for the sender's retry.
    */
   readonly #earlyJoins = new Map<string, Received<S>>();
-  /** The links that have been silent since they were probed. Each has the function that cancels its report. */
+  /** The links with an unanswered probe, each with a function that cancels the probe's timeout. */
   readonly #probed = new Map<string, () => void>();
   #local: LocalLinks | null = null;
 
@@ -107,7 +111,7 @@ export class LinkTable<S = never> {
     return this.guard?.isApart(link) === true;
   }
 
-  /** What the node at the other end has announced. Undefined: it has not, or there is no link. */
+  /** The capabilities that the member has announced. Undefined if it has no link, or has not announced them yet. */
   capabilitiesOf(member: MemberId): Capabilities | undefined {
     return this.#capabilities.get(this.#byMember.get(member) ?? '');
   }
@@ -225,7 +229,7 @@ export class LinkTable<S = never> {
     const capabilities = this.#capabilities.get(link);
     if (capabilities !== undefined) this.#onCapabilities(link, capabilities);
     if (this.#isApart(link)) return;
-    // The newest link to a member carries its messages. An older one is about to close.
+    // Always switch to the newest link, because any older link to this member is about to close.
     this.#byMember.set(member, link);
     this.#changed();
   }

@@ -43,14 +43,14 @@ export interface RunningParts {
   readonly config: NodeConfig;
   readonly storage: Storage;
   readonly links: MessagePort;
-  /** The log index up to which the tab has shown data. Local reads wait until this replica reaches it. */
+  /** The log index up to which the tab has shown data. Local reads do not use this replica until it reaches it. */
   readonly shownIndex?: number;
   /** Something in `status` may have changed. */
   onChange(): void;
   onNotice?(notice: NodeNotice): void;
 }
 
-/** A node with real links, and its status. */
+/** Connects a `Replica` to other nodes through peer links, and reports its status. */
 export class NetworkedReplica<S = never> {
   readonly core: Replica;
   readonly operations: NodeOperations;
@@ -64,7 +64,7 @@ export class NetworkedReplica<S = never> {
   readonly #comeback: Comeback;
   readonly #hooks: ExtensionHooks | null = null;
   readonly #counters = new Map<string, number>();
-  /** When a leader was last heard from (`deviceNow`). */
+  /** The device time (`deviceNow`) of the last heartbeat or append from a leader. */
   #ledAt: number;
   #wasAway = false;
   /** The commit index when a parent first sent entries. An observer has joined once it has applied that index. */
@@ -173,7 +173,7 @@ export class NetworkedReplica<S = never> {
   #createLinks(): LinkTable<S> {
     const { instruments } = this;
     const { platform, clusterId, memberId, links } = this.parts;
-    // A stamp of type `never` cannot exist, so a node without instruments never writes or reads one.
+    // Without instruments, `S` is `never`: messages have no stamps, so `WITHOUT_STAMPS` is sufficient.
     const createStamps = instruments?.createStamps ?? ((): LinkStamps<S> => WITHOUT_STAMPS);
     return new LinkTable<S>(platform, clusterId, memberId, links, createStamps, {
       onMessage: (message, stamp) => this.#onMessage(message, stamp),
@@ -202,8 +202,8 @@ export class NetworkedReplica<S = never> {
   }
 
   /**
-   * Changes when the role, leader, members, links or state of the node change. The page hears of such a change at
-   * once.
+   * A string that changes with the node's role, leader, members, links or running state. When it changes, the worker
+   * reports the status to the page immediately.
    */
   get urgentStatusKey(): string {
     const { raft, driver } = this.core;
@@ -280,7 +280,10 @@ export class NetworkedReplica<S = never> {
     this.core.driver.fail(error);
   }
 
-  /** Called repeatedly while the quota is short. A snapshot then frees the space of deleted keys. */
+  /**
+   * Records the state of the storage quota. While it is `short`, this is called repeatedly, and each call requests a
+   * snapshot to free the space of deleted keys.
+   */
   setQuota(quota: QuotaState): void {
     this.#quota = quota;
     this.#fullDisks.setOwn(quota === 'short');
@@ -313,7 +316,7 @@ export class NetworkedReplica<S = never> {
     if (this.#hooks?.intercept(message) === true) return;
     if (message.type === 'ping' || message.type === 'pong') {
       this.pinger.receive(message);
-      // The full disk of an observer, or of a tab that waits to be added, blocks no writes.
+      // Accept full-disk reports only from members, so that an observer or a joining tab cannot block writes.
       if (this.nameOf(message.from) !== null) this.#fullDisks.receive(message);
       return;
     }

@@ -8,8 +8,8 @@ import type { MemberLink } from '../transport/member-link.ts';
 
 const PERIOD_MS = 200;
 /**
- * A transfer survives a silence this long. After that, its member is probably frozen or gone, and the room may become
- * idle.
+ * A transfer is no longer monitored once its member has been silent for this long. The member is probably frozen or
+ * gone, and must not prevent the room from becoming idle.
  */
 const MAX_SILENCE_MS = 10_000;
 
@@ -19,14 +19,15 @@ export interface MonitorDeps {
   readonly driver: Pick<Driver, 'noteDelivering'>;
   readonly pinger: Pick<Pinger, 'silentMs' | 'isReachable'>;
   linkTo(member: MemberId): Pick<MemberLink, 'isTransferring' | 'isDelivering' | 'isPaused'> | undefined;
-  /** Whether writes wait for their admission to this node's log. */
+  /** Whether `WriteAdmission` has queued writes that have not entered the log yet. */
   isAdmitting(): boolean;
-  /** This tab's calls may be waiting for a transfer that is making progress. */
+  /** Called when a transfer that this tab's calls may depend on is making progress. */
   onProgress(): void;
 }
 
 /**
- * Reports slow transfers, so that neither Raft nor a call mistakes one for a failure. It has a timer only during one.
+ * Periodically reports the bulk transfers in progress, so that Raft and pending calls do not mistake a slow transfer
+ * for a failure. The timer runs only during transfers.
  */
 export class TransferMonitor {
   #cancel: (() => void) | null = null;

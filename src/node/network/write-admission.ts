@@ -11,11 +11,14 @@ import type { Pinger } from '../round-trips/pinger.ts';
 import type { MemberLink } from '../transport/member-link.ts';
 import { Preload } from '../transport/preloads.ts';
 
-/** The log may be this many windows ahead of a link. On a slow line, that is a little less than a second. */
+/** The limit on a link's backlog, in flow control windows. A slow link takes just under a second to send that much. */
 const MAX_BACKLOG_WINDOWS = 3;
-/** Beyond this, forwarded writes are dropped, and their senders retry. Each sender has a window, so that is rare. */
+/**
+ * The limit on queued bytes. Beyond it, forwarded writes are dropped, and their senders retry. That is rare, because
+ * each sender limits its own bytes in flight.
+ */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
-/** Roughly what a log entry adds to its command. */
+/** The approximate overhead of a log entry, in addition to its command. */
 const ENTRY_BYTES = 16;
 
 type Link = Pick<MemberLink, 'hasFlowControl' | 'windowBytes' | 'backlogBytes' | 'preloads'>;
@@ -40,14 +43,15 @@ interface Distribution {
   readonly preload: Preload;
   readonly links: Set<Link>;
   readonly startedAt: number;
-  /** When a quorum first had the commands. */
+  /** The time at which the preload had been sent in full to a quorum, or null until then. */
   quorumAt: number | null;
 }
 
 /**
- * Admits writes to the leader's log no faster than its links carry them. An entry blocks all later ones until a quorum
- * has it, including lease renewals. A write that would take long is therefore preloaded first, while other writes pass
- * it. The writes of one node keep their order. To Raft, all this is only a delay of the request.
+ * Admits writes to the leader's log no faster than its links can replicate them. A large entry would block all later
+ * entries, including lease renewals, until a quorum had it. Such a write is therefore preloaded: its commands are sent
+ * to the members before it enters the log, and other nodes' writes can overtake it meanwhile. Writes from the same node
+ * keep their order. Raft sees only a delayed request.
  */
 export class WriteAdmission {
   /** The waiting writes, by originating member. Only the first write in each queue is preloaded. */
@@ -132,14 +136,14 @@ export class WriteAdmission {
    */
   #needsNoPreload({ bytes }: WaitingWrite): boolean {
     if (bytes > MAX_COMMAND_BYTES || isSpaceScarce(this.deps.raft)) return true;
-    // While another origin's write is distributed, the log has only a share of each link.
+    // Always preload if another node's write is queued too, because that write takes part of each link's bandwidth.
     return this.#queues.size === 1 && this.#hasQuorum((link) => hasRoom(link, this.#admittedBytes + bytes));
   }
 
   /**
-   * Starts the preload on each link that is ready for it, and returns whether the write may be admitted. Once a quorum
-   * has it, the other members get as much time again, so that they do not fall behind where all share the leader's
-   * uplink.
+   * Starts the preload on each link that is ready, and returns whether the write may be admitted. If it took time T to
+   * reach a quorum, the write waits up to another T for the remaining members. Otherwise they would fall behind when
+   * the leader's uplink is the bottleneck.
    */
   #distribute(write: WaitingWrite): boolean {
     const { raft, clock, pinger } = this.deps;
@@ -156,8 +160,8 @@ export class WriteAdmission {
       const link = this.deps.linkTo(id);
       if (link?.hasFlowControl !== true || !pinger.isReachable(id)) continue;
       const isOrigin = id === write.origin;
-      // Skip lagging members until they catch up. Always include the origin, for which the preload confirms receipt of
-      // its write.
+      // Skip members with a long backlog until they catch up. Never skip the member that forwarded the write, because
+      // the preload tells it that the leader has received the write.
       if (link.preloads.leftBytesOf(preload) === null && (isOrigin || hasRoom(link, 0))) {
         link.preloads.start(preload, isOrigin);
         links.add(link);

@@ -12,9 +12,9 @@ interface BlockedHoldersDeps {
 }
 
 /**
- * Passes lease terms to the page, and hands over the contended locks of a blocked page whose holders poll their
- * signals. Such a holder aborts as soon as it runs again, so keeping its lock would only delay the other tabs
- * (docs/decisions/leases.md).
+ * Forwards lease terms (the periods for which the lease is guaranteed) to the page, and revokes locks if the page is
+ * blocked. A lock is revoked only if another tab is waiting for it and its holder polls its abort signal. Such a holder
+ * aborts as soon as it runs again, so keeping its lock would only delay the other tabs (docs/decisions/leases.md).
  */
 export class BlockedHolders {
   /** The names of the locks whose holders poll their signals, by request id. */
@@ -23,7 +23,7 @@ export class BlockedHolders {
   #promisedUntil = -Infinity;
   /** Cancels the scheduled revocation. Null unless the worker is waiting for the page to acknowledge a lease term. */
   #cancelRevocation: (() => void) | null = null;
-  /** The newest term that was confirmed while a receipt was outstanding. */
+  /** The newest lease term, held back because the page has not acknowledged the previous one. */
   #withheld: { readonly term: LeaseTerm; readonly session: number; readonly at: number } | null = null;
 
   constructor(private readonly deps: BlockedHoldersDeps) {}
@@ -46,7 +46,7 @@ export class BlockedHolders {
     this.deps.post({ type: 'lease', session, term, ...(needsReceipt && { needsReceipt }) });
   }
 
-  /** Stops waiting for a receipt, and posts the term that was withheld. */
+  /** Cancels the scheduled revocation, and sends the page any lease term that was held back. */
   resume(): void {
     const withheld = this.#withheld;
     this.cancel();

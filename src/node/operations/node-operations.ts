@@ -22,7 +22,7 @@ export interface NodeOperationDeps extends Replica {
   readonly clock: Clock;
   /** Traces each operation from its start to its response. Null: this node keeps no trace. */
   readonly follow: Follow | null;
-  /** The tab has shown newer data than this replica has. Local reads would be stale, so they go through the leader. */
+  /** Whether the tab has shown newer data than this replica has. If so, local reads go through the leader. */
   readonly isBehind?: () => boolean;
 }
 
@@ -70,8 +70,8 @@ export class NodeOperations implements OperationHandlers {
   }
 
   /**
-   * Captures the state for a backup. Only the capture is ordered with the tab's other calls, because writing the backup
-   * may outlast any timeout.
+   * Captures the state for a backup, in order with the tab's other calls. The backup is written separately from the
+   * capture, because that can take longer than any call timeout.
    */
   capture(
     done: Done<OperationResultOf<'capture'>>,
@@ -112,7 +112,7 @@ export class NodeOperations implements OperationHandlers {
     const { driver, calls, clock } = this.deps;
     driver.stop(RETIRED.reason, driver.unsentRequests());
     calls.queue.expire(RETIRED);
-    // Respond later, because the session sends this task's writes only after the task ends.
+    // Defer the response, so that writes called earlier in this task fail first. The session defers sending them.
     clock.soon(() => done(LEFT));
   }
 
@@ -169,8 +169,8 @@ export class NodeOperations implements OperationHandlers {
   }
 
   /**
-   * Starts to trace an operation. The returned function takes the result and calls `done` with the response made from
-   * it.
+   * Returns a callback that converts an operation's result with `responseOf`, and passes it to `done`. If this node
+   * keeps a trace, the operation is also recorded there.
    */
   #traced<T, R extends { readonly outcome: string }>(
     f: string,
@@ -179,7 +179,7 @@ export class NodeOperations implements OperationHandlers {
     done: Done<R>,
   ): Done<T> {
     const { follow } = this.deps;
-    // Creates only one closure, because thousands of them may wait for their responses.
+    // Allocate only one closure per operation, because thousands of operations may be pending.
     return follow?.(f, about, responseOf, done) ?? ((result) => done(responseOf(result)));
   }
 }

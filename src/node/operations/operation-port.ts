@@ -40,7 +40,7 @@ export function serveOperations(
           handlers.transact(respond, id, call, timeout);
         } else {
           const done = respond.bind(null, id);
-          // The handler's name is the call's method, so the types match.
+          // The cast is safe, because the handler is looked up by this call's own method.
           const handle: (onDone: typeof done, call: never, timeout: Timeout) => void = handlers[call.method];
           handle.call(handlers, done, call as never, timeout);
         }

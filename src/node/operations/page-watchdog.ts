@@ -3,15 +3,15 @@ import { encodeTransaction, type Instruction } from '../../core/kv/instruction.t
 import type { Replica } from '../replica/replica.ts';
 
 /**
- * How long a page may be silent before it counts as blocked. This is longer than a hidden page's timer throttling, and
- * shorter than the wait before another executor takes over.
+ * How long a page may be silent before it counts as blocked. This must exceed the timer delays of a hidden page, but be
+ * shorter than the time after which another tab takes over as the executor of actions.
  */
 const SILENCE_MS = 2000;
 const COMMIT_TIMEOUT_MS = 30_000;
 
 /**
- * Commits a transaction on behalf of a blocked page. The page supplies it in advance, and renews it while it is
- * responsive.
+ * Commits a transaction on behalf of a page that has become blocked. The page supplies the transaction in advance, and
+ * keeps postponing it for as long as the page is responsive.
  */
 export class PageWatchdog {
   #instructions: readonly Instruction[] | null = null;
@@ -27,7 +27,7 @@ export class PageWatchdog {
   set(instructions: readonly Instruction[] | null): void {
     this.#instructions = instructions;
     this.#expiresAt = this.clock.now() + SILENCE_MS;
-    // This runs for every action, so a pending timer is reused.
+    // Reuse a pending timer instead of resetting it, because this method runs for every action.
     if (!this.#hasTimer) this.#check();
   }
 
@@ -40,7 +40,7 @@ export class PageWatchdog {
       this.clock.after(Math.ceil(leftMs), () => this.#check());
       return;
     }
-    // The page is blocked, so it cannot act on the result.
+    // Ignore the result, because the blocked page could not act on it.
     this.replica.session.command(encodeTransaction(this.#instructions), COMMIT_TIMEOUT_MS, () => undefined);
   }
 }

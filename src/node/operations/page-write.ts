@@ -19,13 +19,13 @@ export type Follow = <T, R extends { readonly outcome: string }>(
 ) => (result: T) => void;
 
 /**
- * The worker's one record of a write, from the page's call to the response. Thousands are in flight, so it has methods
- * instead of closures.
+ * Tracks a write from the page's call until the response. Thousands of writes may be in flight, so this one object
+ * serves all stages, which avoids allocating closures.
  */
 export class PageWrite implements WriteCall, Command, HeldWrite {
   bytes: Uint8Array;
   readonly needsOwner: boolean;
-  /** Null: the write runs in the node's own session. */
+  /** The write's position in a client's session, or null to use the node's own session. */
   readonly #place: CallOf<'transact'>['session'];
   #onTraced: ((result: CommandResult) => void) | undefined;
 

@@ -10,7 +10,7 @@ import { Watches, type MarkAt, type ServedWatch } from './watches.ts';
 /** How long the first state of a watch may wait for a majority to confirm it. */
 const WATCH_READ_MS = 1000;
 const WATCH_RETRY_MS = 100;
-/** A watch that needs a majority gives each read up to this long, which suits the slowest network. */
+/** The longest timeout for a read that confirms a watch. It is long enough for the slowest networks. */
 const CONFIRM_MS = 30_000;
 
 const BLOCKED = {
@@ -22,7 +22,7 @@ const BLOCKED = {
 /** A watch that waits for its first read. */
 interface StartingWatch {
   readonly request: PageRequest & { type: 'watch' };
-  /** Null: its reader gets no early messages yet. */
+  /** The running watch, or null if nothing has been sent to the reader yet. */
   watch: ServedWatch | null;
 }
 
@@ -30,15 +30,17 @@ interface StartingWatch {
 export class Subscriptions {
   /** Sends an event to the page. */
   post: (event: NodeEvent) => void = () => undefined;
-  /** Tells the page of a write, in one message with the responses of this task. */
+  /** Tells the page the log position of the newest applied write. It is batched with this task's responses. */
   postSeen: (write: SeenWrite) => void = () => undefined;
   readonly watches: Watches;
   readonly #watchdog: PageWatchdog;
   readonly #holders: BlockedHolders;
   readonly #releases = new Map<number, Release>();
-  /** Watches that accept an early state, while this node has none to show. */
+  /** Watches that accept an unconfirmed (`early`) state, and are waiting for this node to have any state to show. */
   readonly #withoutCopy = new Set<StartingWatch>();
-  /** Watches awaiting confirmation. They share a single read in flight, however long the outage lasts. */
+  /**
+   * Watches waiting for a majority to confirm the replica. They share one read, so reads do not pile up in an outage.
+   */
   readonly #unconfirmed = new Set<ServedWatch>();
 
   constructor(
@@ -81,8 +83,8 @@ export class Subscriptions {
         this.#holders.resume();
         return;
       case 'date':
-        // Send any withheld lease term first. It may predate a device sleep, and the page trusts all terms that follow
-        // this response.
+        // Send any withheld lease term before the response. The page trusts every term that arrives after the response,
+        // but a withheld term may date from before the device slept.
         this.#holders.resume();
         this.post({ ...request, date: this.replica.lease.date() });
         return;
@@ -104,13 +106,13 @@ export class Subscriptions {
     }
   }
 
-  /** A transfer has advanced, which extends the default timeouts here and in the page. */
+  /** Called when a transfer has made progress. Extends the default timeouts, both in the worker and in the page. */
   onProgress(): void {
     this.replica.progress.onAdvanced();
     this.post({ type: 'progress' });
   }
 
-  /** The timeout for a call from the page. It is fixed if `idleMs` is 0. */
+  /** Creates the timeout for a call from the page. Transfer progress extends it, unless `idleMs` is 0. */
   timeoutOf(leftMs: number, idleMs: number): Timeout {
     return idleMs === 0 ? leftMs : this.replica.progress.timeout(idleMs, leftMs);
   }
@@ -138,15 +140,15 @@ export class Subscriptions {
 
   #onLock(id: number, message: LockMessage): void {
     const { driver, raft } = this.replica;
-    // A stopped or removed node stays silent. The page learns of that from the status, and moves its requests to the
-    // next node.
+    // Send no lock updates from a stopped or removed node. The page sees that state in the status, and repeats its
+    // requests on the node that replaces this one.
     if (driver.stoppedReason === null && !raft.membership.isRemoved) this.post({ ...message, id });
   }
 
   /**
-   * A new watch starts with the newest state if a majority confirms it soon, and otherwise with this node's copy. A
-   * view gets that copy meanwhile. A reader that has seen a state never gets an older one: it continues from its
-   * revision, or waits for the majority.
+   * Starts a watch. A new watch waits up to `WATCH_READ_MS` for a linearizable read, and then falls back to the local
+   * replica. With `standing: 'early'`, it gets the local state during that wait too. A resumed watch must never go back
+   * to an older state, so it either continues from its last revision or waits until the read succeeds.
    */
   #watch(request: StartingWatch['request']): void {
     const { scope, port } = request;

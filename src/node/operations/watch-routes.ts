@@ -3,8 +3,9 @@ import type { KeyScope } from '../contract/key-scope.ts';
 import { ScopeIndex } from '../contract/scope-index.ts';
 
 /**
- * After this amount of unrelated changes (a quarter of the change history), a watch sends the current revision. The
- * page can then resume from the history after a restart, even if its keys rarely change.
+ * After this many characters of changes to other keys (a quarter of the change history), a watch sends the current
+ * revision. That keeps the page's revision within the history, so that the watch can resume after a restart even if its
+ * own keys rarely change.
  */
 const PROGRESS_SIZE = 64 * 1024;
 
@@ -18,7 +19,7 @@ export class WatchRoutes<W> {
   readonly #scopes = new Map<W, readonly KeyScope[]>();
   /** The size of all changes so far. */
   #size = 0;
-  /** The watches that report progress, each with `#size` at its last message. The oldest comes first. */
+  /** The watches that send progress messages, each with the value of `#size` at its last message, oldest first. */
   readonly #quietSince = new Map<W, number>();
 
   setScopes(watch: W, scopes: readonly KeyScope[]): void {
@@ -27,7 +28,7 @@ export class WatchRoutes<W> {
     this.#scopes.set(watch, scopes);
   }
 
-  /** The watch is `overdue` once the keys have changed by `PROGRESS_SIZE` from now on. */
+  /** Restarts the watch's count of changes. `route` returns it as `overdue` once the count exceeds `PROGRESS_SIZE`. */
   countProgress(watch: W): void {
     this.#quietSince.delete(watch);
     this.#quietSince.set(watch, this.#size);

@@ -12,14 +12,17 @@ import { sizeOf, WatchRoutes } from './watch-routes.ts';
 /** The node's end of the port to a reader. */
 export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
 
-/** Identifies the node's history up to a revision. Undefined: it cannot. Null: the history skips that revision. */
+/**
+ * Returns the mark that identifies the node's log history up to `revision`. Returns undefined if the node cannot tell,
+ * and null if its history skips that revision.
+ */
 export type MarkAt = (revision: number) => number | null | undefined;
 
-/** The size of the changes that may wait for a busy reader. The largest transaction has half this size. */
+/** The limit on the size of the changes buffered for a busy reader. It is twice the size of the largest transaction. */
 export const MAX_BACKLOG = 32 * 1024 * 1024;
-/** The most changed keys that a message lists. An action writes at most half as many. */
+/** The limit on `changedKeys` in one message. It is twice the number of keys that an action can write. */
 const MAX_LISTED_KEYS = 8192;
-/** How often a node that is behind its reader checks whether it has caught up. */
+/** How often a watch checks whether this node has caught up with the revision that the reader has already seen. */
 const BEHIND_MS = 100;
 
 export type ServedWatch = Pick<Watch, 'needsConfirmation' | 'setStanding' | 'tell'>;
@@ -37,7 +40,7 @@ export class Watches implements KeyValueListener {
     private readonly markAt: MarkAt = () => undefined,
   ) {}
 
-  /** Starts a watch. `standing` says how far the replica has been confirmed since the reader requested the watch. */
+  /** Starts a watch. `standing` says whether a majority has confirmed the replica since the watch was requested. */
   add(scope: WatchScope, port: WatchPort, standing?: CopyStanding): ServedWatch {
     const watch = new Watch(scope, port, this.values, this.clock, this.markAt, this.#routes, () => {
       this.#watches.delete(watch);
@@ -75,12 +78,15 @@ export class Watches implements KeyValueListener {
   }
 }
 
-/** Keeps the changes of its own keys until the reader takes them, so writes to other keys cannot displace them. */
+/**
+ * Serves one reader. Each watch buffers the changes to its keys until the reader is ready, so that it loses none when
+ * writes to other keys fill the shared change history.
+ */
 class Watch {
   /** The changes that have not been sent yet. If null, the next message has the full state instead. */
   #backlog: StoredChange[] | null = [];
   #backlogSize = 0;
-  /** See `WatchMessage.changedKeys`. Null: they are not known, or not wanted. */
+  /** The keys for the next message's `changedKeys`. Null if they are unknown, too many or not requested. */
   #changedKeys: Set<string> | null = null;
   /** Whether to send the node's revision even if no watched key has changed. */
   #isAsked = false;
@@ -90,14 +96,14 @@ class Watch {
   #isReady = true;
   #also: readonly KeyScope[];
   /**
-   * The additional scopes as of the last message, or null before the first. The reader keeps their keys until the next
-   * message, so the backlog follows these scopes rather than `#also`.
+   * The value of `#also` when the last message was sent, or null before the first. The backlog collects changes for
+   * these scopes, because the reader keeps using them until the next message.
    */
   #told: readonly KeyScope[] | null = null;
-  /** The additional scopes whose keys the reader lacks. Null: it knows the current list. */
+  /** The scopes added to `#also` since the last message. Null if the reader already has the current list. */
   #added: readonly KeyScope[] | null;
   #cancelAlarm: (() => void) | null = null;
-  /** The reader resumes from a revision that this node has yet to reach and compare with its own history. */
+  /** True for a resumed watch, until this node has reached the reader's revision and compared their histories. */
   #isUnverified: boolean;
   #isOtherHistory = false;
   /** How far the replica has been confirmed. Always `confirmed` if the reader does not track that. */
@@ -147,7 +153,7 @@ class Watch {
     this.#also = scopes;
   }
 
-  /** Takes a change within the watch's scopes. Returns whether the caller should schedule a message. */
+  /** Buffers a change to a watched key. Returns true if the caller should schedule a message. */
   notice(change: StoredChange): boolean {
     if (change.revision < (this.scope.from ?? 0)) return false;
     if (this.scope.filter !== undefined && !this.#shows(change.key)) return false;
@@ -158,7 +164,7 @@ class Watch {
     return !wasDue;
   }
 
-  /** Plans a message with the node's revision. Returns whether the caller should schedule it. */
+  /** Requests a message even if no watched key has changed. Returns true if the caller should schedule it. */
   ask(): boolean {
     const wasDue = this.#isDue;
     this.#isAsked = true;
@@ -169,13 +175,13 @@ class Watch {
     if ((this.#changedKeys?.add(key).size ?? 0) > MAX_LISTED_KEYS) this.#changedKeys = null;
   }
 
-  /** A snapshot has replaced the state at revision `before`. */
+  /** Catches up after a snapshot was installed. `before` is the revision that the state had until then. */
   onRestored(before: number): void {
     this.#changedKeys = null;
     this.#catchUp(before + 1);
   }
 
-  /** The reader has seen a later revision than this node has. */
+  /** True if the reader has seen a revision that this node has not reached. */
   get #isAhead(): boolean {
     return this.#isUnverified && this.values.revision + 1 < (this.scope.from ?? 0);
   }
@@ -184,7 +190,10 @@ class Watch {
     return this.#isAhead || this.#standing !== 'confirmed';
   }
 
-  /** `confirmed`: this node has applied all that was committed when the watch began. */
+  /**
+   * Updates the standing, and notifies the reader. `confirmed` means that this node has applied everything that was
+   * committed when the watch began, so a reader that is still ahead must have seen a different history.
+   */
   setStanding(standing: CopyStanding): void {
     if (standing === 'confirmed' && this.#isAhead) this.#startOver();
     if (this.#standing !== 'confirmed' && this.#standing !== standing) {
@@ -196,7 +205,7 @@ class Watch {
 
   #compareHistory(): void {
     if (!this.#isUnverified || this.#isAhead) return;
-    // A revision that the app has saved comes without a mark.
+    // `mark` is undefined if the app supplied `from` itself. The marks are then not compared.
     const { from = 0, mark } = this.scope;
     const own = this.markAt(from - 1);
     if (own === null || (own !== undefined && mark !== undefined && own !== mark)) this.#startOver();
@@ -214,7 +223,8 @@ class Watch {
   tell(): void {
     this.#compareHistory();
     if (!this.#isReady || !this.#isDue) return;
-    // A node that has restarted may be behind its reader. Sending the additional scopes now would revert their keys.
+    // After a restart, this node may be behind the reader. Wait until it has caught up, because sending the additional
+    // scopes now would replace the reader's values with older ones.
     if (this.#added !== null && this.values.revision + 1 < (this.scope.from ?? 0)) {
       this.#setAlarm(BEHIND_MS);
       return;
@@ -245,8 +255,8 @@ class Watch {
   }
 
   /**
-   * Takes changes from the cluster's history. The history never reaches back to revision 0, so a new reader gets the
-   * state.
+   * Fills the backlog from the change history. If the history does not reach back far enough, the reader gets the full
+   * state instead. That always applies to a new reader, which starts at revision 0.
    */
   #catchUp(from: number): void {
     const { values, scope } = this;
@@ -273,13 +283,14 @@ class Watch {
     if (this.#added === null) return message;
     return {
       ...message,
-      // The reader may still have keys of a scope that it had dropped when this watch began.
+      // The first message of a resumed watch replaces the additional scopes' keys, because the reader may still hold
+      // stale keys from a scope that it had stopped watching.
       ...(changes !== null && this.#told === null && { replacesAlso: true }),
       also: { scopes: this.#also, items: changes === null ? [] : this.#itemsOf(this.#added) },
     };
   }
 
-  /** The scopes whose keys the reader has. */
+  /** The main scope, plus the additional scopes that the reader is currently using. */
   get #scopes(): KeyScope[] {
     return [this.scope, ...(this.#told ?? this.scope.also ?? [])];
   }
@@ -292,13 +303,13 @@ class Watch {
     });
   }
 
-  /** Null: the reader may see all keys of the scope. */
+  /** Returns the filter that applies to the scope, or null if the reader may see all of its keys. */
   #filterOf(scope: KeyScope): KeyFilter | null {
     const { filter } = this.scope;
     return filter !== undefined && 'prefix' in scope && hidesKeysUnder(filter, scope.prefix) ? filter : null;
   }
 
-  /** The parts of a scope that the reader may see. Finding them reads no hidden value. */
+  /** Splits a scope into the keys and prefixes that the reader may see, without reading the values of hidden keys. */
   #visibleParts(scope: KeyScope): KeyScope[] {
     const filter = this.#filterOf(scope);
     if (filter === null) return [scope];

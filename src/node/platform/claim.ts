@@ -7,14 +7,14 @@ import type { WorkerPlatform } from './platform.ts';
 export interface MemberClaim {
   readonly memberId: MemberId;
   readonly isNew: boolean;
-  /** The member is new, and the browser has no other. */
+  /** True if the member is new, and this browser had stored no other member of the cluster. */
   readonly isFirstStored?: boolean;
   release(): void;
 }
 
 /**
- * How long to wait for the lock of the preferred member. After a reload, the tab's previous worker may still hold it
- * for a moment. A stand-in releases it when it sees this request.
+ * How long to wait for a member's lock. After a reload, the tab's previous worker may hold the lock a moment longer. A
+ * stand-in also needs time to notice the request and release the lock.
  */
 const PREDECESSOR_TIMEOUT_MS = 3000;
 
@@ -23,9 +23,10 @@ export function memberLock(clusterId: string, memberId: string): string {
 }
 
 /**
- * A page holds this lock while it runs the member as its own. A duplicated tab inherits the original's preferred
- * member, and this lock tells it not to wait. Unlike its worker, a page releases its locks before a reload starts the
- * next page.
+ * The name of the lock that a page holds while its tab runs the member. It distinguishes a duplicated tab from a
+ * reloaded one, which both inherit a preferred member. If the lock is held, the original tab is still open, so there is
+ * no point in waiting for its member. After a reload it is free, because a page, unlike its worker, releases its locks
+ * before the next page starts.
  */
 export function openTabLock(clusterId: string, memberId: string): string {
   return `open-tab/${memberLock(clusterId, memberId)}`;
@@ -35,12 +36,13 @@ export function openTabLock(clusterId: string, memberId: string): string {
 const standInLock = (lock: string): string => `stand-in/${lock}`;
 
 /**
- * Claims a member by a Web Lock: the preferred one if it is free, else the last leader, else any free one, else one
- * that a stand-in runs, else a new one. The worker holds the lock, as it holds the database connection, so that two
- * workers never run the same member. Throws if the member must be the same as before and cannot be claimed.
+ * Claims a member by taking its Web Lock. The order of preference is: the preferred member, the last leader, any free
+ * member, a member run by a stand-in, and a new member. The lock is held by the worker, which also holds the database
+ * connection, so that two workers never run the same member. Throws if only the preferred member is allowed and it
+ * cannot be claimed.
  *
- * `list` names the stored members. It is called again under the lock, because the previous holder may have wiped the
- * member. A voter that starts with empty storage would have forgotten its vote.
+ * `list` returns the stored members. It is called again once the lock is held, because the previous holder may have
+ * wiped the member. Restarting a wiped voter would be unsafe, because it has forgotten its vote.
  */
 export async function claimMember(
   platform: Pick<WorkerPlatform, 'acquireLock' | 'queryLocks' | 'createId'>,

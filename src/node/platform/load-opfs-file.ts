@@ -3,8 +3,9 @@ import type * as Opfs from '../storage/opfs-storage.ts';
 import { StorageError } from '../storage/common/storage.ts';
 
 /**
- * Replaces `load-opfs.ts` in the package's worker (scripts/package/build-library.mjs). The file that it loads imports
- * nothing, because an app's bundler renames and rewrites the worker.
+ * Loads the OPFS back end from `worker-opfs.js`. The package build uses this module in place of `load-opfs.ts`
+ * (scripts/package/build-library.mjs). `worker-opfs.js` is self-contained: it cannot import from the worker script,
+ * which an app's bundler renames and rewrites.
  */
 export async function loadOpfs(): Promise<typeof Opfs> {
   try {
@@ -23,11 +24,11 @@ export async function loadOpfs(): Promise<typeof Opfs> {
 
 function fileUrl(): URL {
   try {
-    // Bundlers copy a file that is named in this form. A plain `import()` would make them split the worker, which the
-    // default worker format of Vite does not allow.
+    // Bundlers recognize this `new URL` pattern and copy the file as an asset. A plain `import()` would need code
+    // splitting, which Vite's default worker format does not support.
     return new URL('./worker-opfs.js', import.meta.url);
   } catch {
-    // In a classic script, bundlers leave `import.meta.url` undefined.
+    // Fall back to the worker's URL, because `import.meta.url` is undefined in a worker bundled as a classic script.
     return new URL('./worker-opfs.js', location.href);
   }
 }

@@ -1,6 +1,9 @@
 import type * as Opfs from '../storage/opfs-storage.ts';
 
-/** Most members use IndexedDB, so the code for OPFS loads on demand. The package has `load-opfs-file.ts` instead. */
+/**
+ * Loads the OPFS back end on demand, because most members use IndexedDB. The package build replaces this module with
+ * `load-opfs-file.ts`.
+ */
 export function loadOpfs(): Promise<typeof Opfs> {
   return import('../storage/opfs-storage.ts');
 }

@@ -1,4 +1,4 @@
-// The package's `worker-opfs.js`.
+// The entry point from which the package's `worker-opfs.js` is built.
 
 import * as opfs from '../storage/opfs-storage.ts';
 

@@ -26,7 +26,7 @@ export interface WorkerPlatform {
   readonly openMember: typeof openMember;
   readonly deleteMember: typeof deleteMember;
   watchSpace(...deps: ConstructorParameters<typeof SharedSpace>): WatchedSpace;
-  /** Links to other workers that need no data channel. */
+  /** Opens the `BroadcastChannel` transport, which links workers of the same browser without WebRTC. */
   openLocalLinks(name: string): LocalLinks;
   readonly inShortTasks: InShortTasks;
 }

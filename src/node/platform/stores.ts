@@ -12,9 +12,8 @@ import type { StorageKind } from '../contract/contract.ts';
 import { loadOpfs } from './load-opfs.ts';
 
 /**
- * Chooses the storage of a member. A member keeps the kind of storage that it was created with, even if the
- * configuration changes. With another, empty storage it would have forgotten its vote. The place where its data is
- * found shows the kind.
+ * Chooses a member's storage back end. A new member uses the configured back end. An existing member uses the one that
+ * holds its data, even if the configuration has changed, because with an empty store it would forget its vote.
  */
 
 export interface StoredIdentity {
@@ -25,7 +24,7 @@ export interface StoredIdentity {
 export interface StoreHandlers {
   /** The browser has closed or deleted the storage. */
   onLost(error: StorageError): void;
-  /** A write has found no space. */
+  /** Called to free disk space when a write fails because the disk is full. */
   readonly freeSpace: FreeSpace;
   /** Reports the kind of storage that the member uses. */
   onKind?(kind: StorageKind): void;

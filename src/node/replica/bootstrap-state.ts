@@ -8,23 +8,25 @@ import { applyEntry } from '../driver/state-machine.ts';
 import type { WriteBatch } from '../storage/common/storage.ts';
 import type { Replica } from './replica.ts';
 
-/** The data of one node, as the initial state of a new cluster (docs/decisions/recovery.md). It is plain data. */
+/**
+ * A serializable export of one node's data, used as the initial state of a new cluster (docs/decisions/recovery.md).
+ */
 export interface BootstrapState {
-  /** The node's last log entry, and the log time of its last command. */
+  /** `index` and `term` identify the node's last log entry. `timeMs` is the log time of its last command. */
   readonly index: number;
   readonly term: number;
   readonly timeMs: number;
-  /** A snapshot of the state machine after that entry. */
+  /** A snapshot of the state machine with all entries up to `index` applied. */
   readonly data: Uint8Array;
-  /** The machine's `lastWrite`, which the snapshot only approximates. Absent: it is unknown. */
+  /** The exact `KeyValueMachine.lastWrite`, if known. Restoring `data` would only approximate it. */
   readonly lastWrite?: number | undefined;
   /** The quorum registers that the node holds as a replica. */
   readonly registers: readonly Register[];
 }
 
 /**
- * Takes the whole log, including entries that this node does not know to be committed. After a restart without a
- * majority, those may be acknowledged writes. Null: the node holds nothing yet.
+ * Exports the state with the whole log applied, or returns null if the log is empty. Entries not known to be committed
+ * are included, because after a restart without a majority they may be writes that were already acknowledged.
  */
 export function takeBootstrapState({
   raft,
@@ -55,10 +57,7 @@ export function takeBootstrapState({
   };
 }
 
-/**
- * The first write of a cluster that starts with `initialState`: it is one batch, so a crash leaves all of it or
- * nothing.
- */
+/** Builds the batch that initializes a new cluster's store from `initialState`. One batch is atomic across a crash. */
 export function firstWrite(
   initialState: BootstrapState,
   memberId: MemberId,
@@ -89,5 +88,5 @@ export function firstWrite(
   };
 }
 
-/** A backup cannot become a cluster's initial state. The message says what is wrong with the file. */
+/** Thrown if a backup cannot be restored. The message says what is wrong with the file. */
 export class BackupError extends Error {}

@@ -19,8 +19,9 @@ const READ_BYTES = 32 * CHUNK_BYTES;
 export type Loaded = Pick<NodeParts, 'stored' | 'ahead'> & { readonly state: NodeState };
 
 /**
- * Loads a node's stored state. A large state has a long log, too, which the node's first turn would apply in one task.
- * So this restores the state and applies its committed entries, in many short tasks.
+ * Loads a node's stored state. If the snapshot is large enough to be stored in chunks, this also restores it and
+ * applies the committed entries, in short tasks. Such a state has a long log, which would block the worker if the
+ * node's first turn applied all of it.
  */
 export async function loadState(
   storage: Storage,
@@ -54,8 +55,8 @@ export async function loadState(
 }
 
 /**
- * Reads the state of a snapshot in the storage, about `bytesAtOnce` for each call of `add`. Returns the snapshot's
- * cluster version. It ends early when the state is no longer wanted.
+ * Streams a stored snapshot to `add`, about `bytesAtOnce` bytes per call, and returns its cluster version. Stops early
+ * if `isWanted` returns false.
  */
 export async function readState(
   staging: StagingStorage | null | undefined,

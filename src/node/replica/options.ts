@@ -11,7 +11,7 @@ import { CHUNK_BYTES } from '../storage/common/chunks.ts';
 import type { Storage } from '../storage/common/storage.ts';
 import { firstWrite, type BootstrapState } from './bootstrap-state.ts';
 
-/** How often a member without a cluster asks to join. */
+/** How often a node repeats its join request until it is added to the cluster. */
 const JOIN_PERIOD_MS = 500;
 
 export function raftOptions(
@@ -50,9 +50,9 @@ export function raftOptions(
 }
 
 /**
- * Creates a cluster, with this member as the only voter. Writes the first configuration into an empty store, and with
- * an `initialState` also the state that the cluster starts from. All of it is committed, because the only voter is a
- * quorum. Without an `initialState`, the `firstPayloads` follow the configuration.
+ * Creates a cluster with this member as its only voter, by writing the first configuration to an empty store. The
+ * configuration is stored together with `initialState` if there is one, and is otherwise followed by `firstPayloads` in
+ * the log. This data is committed once it is stored, because a sole voter is a quorum.
  */
 export async function bootstrapCluster(
   storage: Storage,

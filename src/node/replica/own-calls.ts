@@ -33,11 +33,11 @@ export interface OwnCalls {
   readonly progress: TransferProgress;
 }
 
-/** Call `onTurn` after each turn of the driver. */
+/** Creates the components that serve this tab's calls. Call the returned `onTurn` after each turn of the driver. */
 export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn: () => void } {
   const { clock, raft, values, machine, request, session } = deps;
   const lease: Lease = new Lease(clock, request, {
-    // Keep the lease while acknowledged writes are not yet applied here, because they may have given it keys.
+    // Also keep the lease until this node has applied all acknowledged writes, which may have created ephemeral keys.
     isUsed: (id) => locks.isUsed || values.isOwner(id) || raft.appliedIndex < session.respondedIndex,
     onEnd: (id) => locks.onLeaseEnd(id),
     roundTripMs: deps.roundTripMs,

@@ -29,7 +29,7 @@ export function withRegisters(parts: RegisterParts): RegisterPart {
         clock,
         disk: driver.disk,
         send,
-        // The command needs no session: the leader proposes the epoch again, and a duplicate is harmless.
+        // Epoch commands need no session for deduplication, because applying one twice is harmless.
         propose: (command, done) =>
           driver.request({ kind: 'command', command, repeatable: true }, proposeMs, done),
         epoch: () => machine.epochs.epoch,

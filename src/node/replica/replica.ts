@@ -38,40 +38,41 @@ export interface NodeParts extends Pick<DriverDeps, 'offerWrite'> {
   readonly storage: Storage;
   readonly clock: Clock;
   readonly random: Random;
-  /** Absent: long work runs in one task. */
+  /** Splits long work into short tasks, so that it does not block the worker. If absent, the work runs in one task. */
   readonly inShortTasks?: InShortTasks;
   /** How many messages a paused node keeps. Further messages are dropped, as by a full socket buffer. */
   readonly maxPausedMessages: number;
   /** Sends a message to another member. The message may be lost, delayed or duplicated. */
   readonly send: (message: Message) => void;
-  /** The round-trip time for this node's writes. A write takes up to two round trips. Absent: the network is fast. */
+  /** The round-trip time on which write timeouts are based. A write takes up to two round trips. Defaults to 0. */
   readonly roundTripMs?: () => number;
-  /** Like `roundTripMs`, but a link counts only once several pings have measured it. */
+  /** Like `roundTripMs`, but ignores links that have too few ping samples for a reliable estimate. */
   readonly provenRoundTripMs?: () => number;
   /** Adds the quorum registers (`withRegisters`). Absent: this node has no registers. */
   readonly registers?: RegisterPart;
   /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
-  /** Sends each chunk of a snapshot as soon as it is read, even before an earlier one. */
+  /** If true, snapshot chunks are sent as soon as they are read, possibly out of order. Used to replay old seeds. */
   readonly reordersChunks?: boolean;
-  /** Schedules a lease renewal from the previous response, as releases before 0.7.0 did. */
+  /**
+   * If true, each lease renewal is timed from the previous response instead of the previous request, as in releases
+   * before 0.7.0. Used to replay old seeds.
+   */
   readonly renewsFromResponse?: boolean;
   readonly lockRules?: LockRules;
   readonly limits?: SessionLimits;
-  /** A state that is already restored from the stored snapshot, if that is in chunks. Absent: a new state. */
+  /** The state machine to use, by default a new one. If the stored snapshot is chunked, it must already be restored. */
   readonly state?: NodeState;
   /**
-   * `state` has also applied the committed entries up to `appliedIndex`, which may have upgraded its cluster version.
+   * Set if `loadState` has already applied the entries up to `appliedIndex` to `state`. `snapshotVersion` is the stored
+   * snapshot's cluster version, which those entries may since have raised in `state`.
    */
   readonly ahead?: { readonly appliedIndex: number; readonly snapshotVersion: number };
-  /** Called once the core exists, before anything runs. */
+  /** Returns the hooks that observe the node. Called after the core is created, before its first step. */
   readonly observe?: (raft: Raft) => NodeHooks;
 }
 
-/**
- * Observes a node. The lab records traces with these hooks, and the simulator checks invariants. An app's node has no
- * hooks.
- */
+/** Hooks that observe a node. The lab uses them to record traces, and the simulator to check invariants. */
 export interface NodeHooks {
   /** Returns a wrapper that observes the storage. */
   storage?(storage: Storage): Storage;
@@ -120,7 +121,7 @@ export function createState(createMachine?: CreateMachine, historyChanges?: numb
   return { values, machine: createMachine?.(values) ?? new SessionMachine(values) };
 }
 
-/** Only a storage that can stage chunks gets its snapshots in chunks. */
+/** Returns the core's options, without `chunkBytes` if the storage does not support chunked snapshots. */
 function optionsOf({ options: { chunkBytes, ...others }, storage }: NodeParts): RaftOptions {
   return storage.staging === undefined || chunkBytes === undefined ? others : { ...others, chunkBytes };
 }
@@ -175,7 +176,7 @@ export function createReplica(parts: NodeParts): Replica {
   const registers = parts.registers?.({ ...surroundings, onStep: hooks.onRegisterStep }) ?? null;
   const request: Request = (operation, timeout, onResult, onLost) =>
     driver.request(proposalOf(operation, machine.clusterVersion), timeout, onResult, onLost);
-  // Pass requests straight to the driver, because observers have already compressed their commands.
+  // Bypass `request`, which compresses commands, because observers have already compressed theirs.
   const proxy = new ObserverProxy(
     raft,
     (operation, timeout, onResult) => driver.request(operation, timeout, onResult),

@@ -10,12 +10,12 @@ export interface PingerOptions {
   readonly silenceMs: number;
 }
 
-/** How many pings without a response are remembered for each member. Those that a caller waits for are kept as well. */
+/** How many unanswered pings are tracked per member. Beyond that, the oldest one that no caller awaits is forgotten. */
 const MAX_PINGS_IN_FLIGHT = 64;
 
-/** A member needs no ping if it sent another message within this fraction of a period. */
+/** The periodic ping is skipped if the member has sent other traffic within this fraction of the ping period. */
 const RECENT = 0.75;
-/** Every member is still pinged once in this many periods, to measure the round trip. */
+/** Even a member that sends other traffic is pinged once in this many periods, to measure the round trip. */
 const MEASURED_PERIODS = 10;
 /**
  * How many recent round trips are kept. Their minimum is the typical round trip, because retransmissions and busy
@@ -29,14 +29,12 @@ const SURPRISE_MS = 100;
  * latency has jumped.
  */
 const QUIET_PERIODS = 1.8;
-/** After a latency jump, the first pong is expected within this multiple of the silence. */
+/** A suspected latency jump is dismissed if no pong arrives within this multiple of the silence that suggested it. */
 const RISE_SILENCES = 3;
-/** On a slow link, a member may be silent for this many round trips. */
+/** A member stays reachable through a silence of this many round trips, if that is longer than `silenceMs`. */
 const SILENT_ROUND_TRIPS = 12;
 
-/**
- * With more members than this, one ping in a period is enough for a pair. The other member of each pair keeps pinging.
- */
+/** A node with more peers than this skips its periodic ping to any peer that has recently pinged it. */
 const FEW_PEERS = 8;
 
 interface Peer {
@@ -47,8 +45,8 @@ interface Peer {
   samples: number[];
   sampledAt: number;
   /**
-   * A suspected latency jump, set when a long silence ends. The round trip may be as long as `ms` until newer samples
-   * replace the old ones.
+   * A suspected latency jump, set when a long silence ends. `ms` is the suspected round-trip time. The suspicion ends
+   * after `SAMPLES` pongs, or at the time `until` if no pong has arrived.
    */
   rise: { ms: number; until: number; pongs: number } | null;
   /**
@@ -57,15 +55,16 @@ interface Peer {
    */
   heardAt: number;
   /**
-   * When the last message came that was neither a ping nor a pong. If those counted, two members would skip too many
-   * pings. Only a member with many peers counts their pings, too.
+   * When the last message other than a ping or pong arrived. A recent one lets this node skip its periodic ping. Pings
+   * and pongs are excluded so that two members do not suppress each other's pings, except that incoming pings do count
+   * when there are more than `FEW_PEERS` peers.
    */
   talkedAt: number;
 }
 
 /**
- * Pings every linked member and measures the round trips. The pings pass the proxies, so a member counts as reachable
- * only if the protocol can reach it.
+ * Pings every linked member and measures round-trip times. Pings go through the fault proxy like Raft's messages, so an
+ * injected partition also makes a member unreachable.
  */
 export class Pinger {
   /** Called when a round trip may have changed. */
@@ -116,7 +115,7 @@ export class Pinger {
 
   receive(message: PingMessage): void {
     const peer = this.#peers.get(message.from);
-    // Read this first: `#hear` may send a ping, which evicts the oldest one.
+    // Look up the send time first, because `#hear` may send a new ping, which can evict this one from `sentAt`.
     const sentAt = peer?.sentAt.get(message.nonce);
     if (peer !== undefined) this.#hear(message.from, peer);
     if (message.type === 'ping') {
@@ -206,18 +205,21 @@ export class Pinger {
     return samples.length === 0 ? 0 : Math.min(...samples);
   }
 
-  /** The typical round trip, or 0 while it is based on so few pings that one stall may explain it. */
+  /** The typical round trip, or 0 until there are `SAMPLES` samples. With fewer, a single stall could distort it. */
   provenMs(id: MemberId): number {
     return this.#peers.get(id)?.samples.length === SAMPLES ? this.typicalMs(id) : 0;
   }
 
-  /** The typical round trip, or a longer one that a silence suggests and no ping has refuted yet. */
+  /** A pessimistic round-trip time: the typical one, or that of a suspected latency jump (`rise`) if it is longer. */
   cautiousMs(id: MemberId): number {
     const rise = this.#peers.get(id)?.rise ?? null;
     return Math.max(this.typicalMs(id), rise !== null && this.clock.now() < rise.until ? rise.ms : 0);
   }
 
-  /** Sends no pings until `wake`. The rounds of the quiescent room show that the members are still there. */
+  /**
+   * Stops the periodic pings until `wake`. Members that are reachable now stay so, because a quiescent room checks them
+   * with its own occasional pings.
+   */
   quiesce(): void {
     this.#cancel();
     for (const [id, peer] of this.#peers) if (this.isReachable(id)) peer.heardAt = Infinity;

@@ -3,7 +3,7 @@ import { voters } from '../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import type { Pinger } from './pinger.ts';
 
-/** The round trips that a node's durations follow (docs/internals/time-and-limits.md). */
+/** The round-trip estimates on which a node's timeouts are based (docs/internals/time-and-limits.md). */
 
 type Measured = Pick<Pinger, 'typicalMs' | 'provenMs' | 'cautiousMs' | 'isReachable'>;
 
@@ -20,8 +20,9 @@ export function slowestRoundTripMs(raft: Raft, pinger: Measured): number {
 }
 
 /**
- * The round trip on which write timeouts are based. A write takes up to two: one to the leader, and one to a majority,
- * which this node estimates from its own latencies. Slow voters count only if the majority needs them.
+ * The round-trip time on which write timeouts are based. A write takes one round trip to the leader, and one from the
+ * leader to a majority. This returns the longer of the two, estimating the second from this node's own latency to the
+ * fastest majority.
  */
 export function writeRoundTripMs(
   raft: Raft,

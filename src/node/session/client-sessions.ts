@@ -7,8 +7,8 @@ import type { Command } from './command-queue.ts';
 import { rejection, resultOf, SESSION_TTL_MS, type Request } from './session.ts';
 
 /**
- * Sessions of clients outside this node. Such a client may repeat a write at another node. It numbers its writes
- * itself, so the state machine recognises the repeated ones (dissertation §6.3).
+ * Runs the sessions of external clients, which may retry a write on another node. Each client numbers its own writes,
+ * so that the state machine can detect duplicates (dissertation §6.3).
  */
 export class ClientSessions {
   readonly #replies = new ReplyDecoder();
@@ -18,7 +18,7 @@ export class ClientSessions {
     private readonly request: Request,
   ) {}
 
-  /** `done` gets the session's id. A client that got no response may open another session: the unused one expires. */
+  /** Opens a session and passes its id to `done`. Retrying is safe, because an unused session simply expires. */
   open(timeoutMs: number, done: (result: SessionResult) => void): void {
     this.request(openingRequest(SESSION_TTL_MS), timeoutMs, (result) => {
       if (result.outcome !== 'ok') {
@@ -31,7 +31,9 @@ export class ClientSessions {
     });
   }
 
-  /** Like `NodeSession.add`, but the command keeps no order with others, and the core retries it. */
+  /**
+   * Submits a client's command. Unlike `NodeSession.add`, this does not order commands, and the core does the retries.
+   */
   add(place: SessionPlace, command: Command): void {
     const timeout = timeoutUntil(command.deadline, this.clock.now());
     this.request(requestInSession(place, command.bytes), timeout, (result) => {

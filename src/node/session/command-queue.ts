@@ -20,17 +20,20 @@ export class Batch {
   readonly commands: [Command, ...Command[]];
   /** The size of the commands. */
   bytes: number;
-  /** How often the batch was given to the driver. */
+  /** How many times the batch has been submitted to the driver. */
   attempts = 0;
   /** The batch was sent, possibly as part of a larger one that was split. It occupies the send window until it ends. */
   isAdmitted = false;
-  /** How many of its requests have no result and are not reported as lost. */
+  /** The number of attempts that are still awaiting a result, excluding those reported as lost. */
   inFlight = 0;
-  /** The round of the `SendWindow` in which it was last sent. */
+  /** The value of `SendWindow.round` when the batch was last sent. */
   round = 0;
-  /** Each cancels a request that was reported as lost. Such a request may only be slow, so its reply still counts. */
+  /**
+   * The cancel functions of the attempts reported as lost. These attempts stay pending, because they may only be slow
+   * and a late reply can still complete the batch.
+   */
   readonly lost: (() => void)[] = [];
-  /** Cancels the timer for its deadline. Null: there is none, because the driver watches the deadline. */
+  /** Cancels the batch's deadline timer. Null while a request is in flight, because the driver then times it out. */
   cancelTimer: (() => void) | null = null;
   isEnded = false;
   previous: Batch | null = null;
@@ -62,11 +65,11 @@ export class CommandQueue {
   cursor: Batch | null = null;
   /** The number of commands. */
   size = 0;
-  /** The size of the admitted batches. */
+  /** The total size of the batches that have been sent and have not ended. */
   sentBytes = 0;
   lastSequence = 0;
 
-  /** Sequence numbers continue from one session to the next. The state machine accepts gaps between them. */
+  /** Allocates the next sequence number. Numbers do not restart in a new session, and the state machine allows gaps. */
   takeSequence(): number {
     this.lastSequence += 1;
     return this.lastSequence;
@@ -80,13 +83,16 @@ export class CommandQueue {
     return batch;
   }
 
-  /** The batch that the next command may join: it is unsent, and the next sequence number continues it. */
+  /**
+   * Returns the last batch if another command can join it, and null otherwise. The batch must be unsent and end with
+   * the latest sequence number, so that its numbers stay consecutive.
+   */
   openBatch(): Batch | null {
     const { last } = this;
     return last?.lastSequence === this.lastSequence && !last.isAdmitted ? last : null;
   }
 
-  /** Adds to the open batch. */
+  /** Appends a command to the batch that `openBatch` returned. */
   extend(batch: Batch, command: Command): void {
     this.takeSequence();
     batch.commands.push(command);
@@ -94,7 +100,7 @@ export class CommandQueue {
     this.size += 1;
   }
 
-  /** Replaces a batch by one for each of its commands. `attempts`: how many earlier attempts may still take effect. */
+  /** Splits a batch into single-command batches. `attempts` counts the earlier attempts that may still take effect. */
   split(batch: Batch, attempts: number): Batch[] {
     let { previous } = batch;
     this.remove(batch);
@@ -130,7 +136,7 @@ export class CommandQueue {
     for (const cancel of batch.lost) cancel();
   }
 
-  /** Whether the cursor has yet to pass the batch. */
+  /** Whether the batch is at or after the cursor, and so is due to be sent or resent. */
   isToBeSent({ sequence }: Batch): boolean {
     return this.cursor !== null && this.cursor.sequence <= sequence;
   }

@@ -5,27 +5,25 @@ import type { Clock } from '../../shared/base/clock.ts';
 import { LEASE_TTL_MS, RENEW_MS } from './lease.ts';
 import type { Request } from './session.ts';
 
-/** The timeout for applying the entry. */
+/** The timeout for the empty command that advances the log time. */
 const LIMIT_MS = 5000;
-/**
- * The core learns of the newest ticks only with its next input, so log time may be this much later than the core
- * reports.
- */
+/** How far the core's `logTimeMs` may lag behind, because ticks can be deferred until its next input. */
 const DEFERRED_MS = 500;
 const MIN_DELAY_MS = 100;
-/** A live tab renews its session before it has less time left than this. */
+/** A session with less time left than this is overdue: a running tab would already have renewed it. */
 const OVERDUE_MS = LEASE_TTL_MS - 1.5 * RENEW_MS;
 /**
- * While a session is overdue, the leader writes the log time at this interval. A new leader resumes from the time in
- * the log, so at most this much is lost.
+ * While a session is overdue, the leader appends an entry at this interval to record the log time. A new leader resumes
+ * from the last recorded time, so a leader change sets the log time back by at most this much.
  */
 const MAX_UNWRITTEN_MS = 1000;
 
 const NOTHING = encodeEnvelope({ kind: 'plain', command: encodeTransaction([]) });
 
 /**
- * Sessions expire by log time, which only entries carry. In an idle cluster, the leader appends an entry when a session
- * that owns something is due. So all nodes end the session at the same index.
+ * Makes sessions expire in a cluster without writes. Sessions expire by the timestamps in log entries, so that all
+ * nodes end a session at the same index. The leader therefore appends an empty command when a session that owns keys or
+ * locks is due to expire.
  */
 export class Expiry {
   #isPlanned = false;
@@ -33,12 +31,12 @@ export class Expiry {
   constructor(
     private readonly clock: Clock,
     private readonly raft: Pick<Raft, 'leadership' | 'logTimeMs'>,
-    /** `timeMs`: the log time of the newest entry. */
+    /** `nextEndMs` is the next expiry of a session that owns keys or locks. `timeMs` is the newest entry's log time. */
     private readonly machine: { readonly nextEndMs: number | null; readonly timeMs: number },
     private readonly request: Request,
   ) {}
 
-  /** Call it after each turn of the node. */
+  /** Schedules the next check, if one is needed. Call it after each turn of the driver. */
   onTurn(): void {
     if (this.#isPlanned) return;
     const waitMs = this.#waitMs();
@@ -50,7 +48,7 @@ export class Expiry {
   #check(): void {
     this.#isPlanned = false;
     const waitMs = this.#waitMs();
-    // The session has been renewed meanwhile, or another node leads.
+    // Append nothing if the session has been renewed in the meantime, or this node is no longer the leader.
     if (waitMs === null || waitMs > DEFERRED_MS) {
       this.onTurn();
       return;
@@ -62,7 +60,9 @@ export class Expiry {
     });
   }
 
-  /** The time until an entry is needed. Null: none will be, or this node does not lead. */
+  /**
+   * The time until the leader must append an entry. Null if no session is due to expire, or this node does not lead.
+   */
   #waitMs(): number | null {
     const { leadership, logTimeMs } = this.raft;
     if (leadership === null) return null;

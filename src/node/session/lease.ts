@@ -6,7 +6,7 @@ import { dateLeadOf, PARTED_MS, type Clock, type DeviceClock } from '../../share
 import type { Failure, SessionResult } from '../../shared/base/results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type Request } from './session.ts';
 
-/** How long a silent tab keeps its keys and locks, unless its link is slow. */
+/** How long a tab keeps its ephemeral keys and locks without renewing its lease. A slow link gets longer. */
 export const LEASE_TTL_MS = 10_000;
 /** How often a tab renews its session. */
 export const RENEW_MS = LEASE_TTL_MS / 4;
@@ -14,23 +14,26 @@ const RETRY_MS = 500;
 /** After quiescence, a due renewal waits this long, so that the call that woke the room goes first. */
 const AFTER_REST_MS = 100;
 /**
- * A lease lasts at least this many round trips. It must outlast two writes of two round trips each, and the pause
- * between them.
+ * The minimum lease duration, in round trips. It must cover two consecutive renewals, which take two round trips each,
+ * and the pause between them.
  */
 const TTL_ROUND_TRIPS = 10;
-/** A slower tab gets no lease, because it would keep its locks for too long after a crash. */
+/** A tab with a longer round trip is refused a lease, which would keep its locks for too long after a crash. */
 const MAX_ROUND_TRIP_MS = 8000;
 /**
- * Opening a session may take this many round trips, or else `RENEW_MS`. The rest of its lifetime must suffice for a
- * renewal.
+ * The timeout for opening the session, in round trips (but at least `RENEW_MS`). It must leave enough of the lease for
+ * the first renewal.
  */
 const OPEN_ROUND_TRIPS = 5;
-/** The node gives up its lease after this share of its time, because no two clocks run equally fast. */
+/** The node relies on only this fraction of the lease's duration, to allow for clock drift between nodes. */
 const CERTAIN_SHARE = 19 / 20;
 
 const NOTHING = encodeTransaction([]);
 
-/** How long the lease is certain to last, by two clocks. The monotonic one may stop while the device sleeps. */
+/**
+ * The period for which the lease is guaranteed (unrelated to Raft terms). It is given both as a duration and as a
+ * device time, because the monotonic clock may stop while the device sleeps.
+ */
 export interface LeaseTerm {
   readonly leftMs: number;
   /** The end of the lease by the device's clock (`deviceNow`). */
@@ -55,8 +58,8 @@ type Done = (result: SessionResult) => void;
 export type ConfirmTerm = (lastsMs: number) => void;
 
 /**
- * The session to which this tab's keys and locks belong. They are released when it ends. The node renews it for as long
- * as it owns something.
+ * Manages the session that owns this tab's ephemeral keys and locks, which are released when the session ends. The node
+ * keeps renewing the session while it owns any.
  */
 export class Lease {
   /** Called when the lease opens, and after each renewal. */
@@ -66,7 +69,7 @@ export class Lease {
   /** The lease stays open until this time, even if it owns nothing. */
   #wantedUntil = 0;
   #isOpening = false;
-  /** Called once, when the lease has next been renewed or has ended. */
+  /** The callback of `renewNow`. It is called once, after the next renewal or when the lease ends. */
   #onRenewed: (() => void) | null = null;
   /** The callers that wait for a session, each with the function that cancels its timeout. */
   readonly #waiting = new Map<Done, () => void>();
@@ -77,12 +80,12 @@ export class Lease {
     private readonly deps: {
       /** Whether the session owns anything. */
       isUsed(id: number): boolean;
-      /** The session has ended, or may end any moment. */
+      /** Called when the node gives up the session, which has expired or may do so at any moment. */
       onEnd(id: number): void;
       roundTripMs(): number;
-      /** Like `roundTripMs`, but a link counts only once several pings have measured it. */
+      /** Like `roundTripMs`, but ignores links that have too few ping samples for a reliable estimate. */
       provenRoundTripMs(): number;
-      /** Schedules each renewal from the previous response, as releases before 0.7.0 did. */
+      /** If true, each renewal is timed from the previous response instead of its request, as before 0.7.0. */
       readonly renewsFromResponse?: boolean;
     },
   ) {}
@@ -92,12 +95,18 @@ export class Lease {
     return this.#held?.session.id ?? null;
   }
 
-  /** How long the lease lasts without a renewal, or else how long a new one would. A write of this tab ends well within it. */
+  /**
+   * The time to live of the current lease or, if there is none, of a lease opened now. It is much longer than a write
+   * from this tab takes, so it also serves as a timeout.
+   */
   get ttlMs(): number {
     return this.#held?.ttlMs ?? leaseTtlOf(this.deps.roundTripMs());
   }
 
-  /** `done` gets the id of the session, which is opened if there is none. The caller has `timeoutMs` to use it. */
+  /**
+   * Passes the session's id to `done`, opening a session first if necessary. Fails after `timeoutMs`. The lease is
+   * renewed for at least that long even if it owns nothing, so that the caller has time to use it.
+   */
   open(timeoutMs: number, done: Done): void {
     const { id } = this;
     this.#wantedUntil = Math.max(this.#wantedUntil, this.clock.now() + timeoutMs + this.ttlMs);
@@ -114,7 +123,10 @@ export class Lease {
     this.#open();
   }
 
-  /** The log has ended the session. That happens before the local deadline only if this device has slept. */
+  /**
+   * Ends the lease because its session has expired in the replicated state. The local deadline normally passes first,
+   * unless this device has slept.
+   */
   onExpired(): void {
     if (this.#held !== null) this.#end(this.#held);
   }
@@ -125,7 +137,10 @@ export class Lease {
     this.#held = null;
   }
 
-  /** Calls `done` once the log has a new renewal, or there is no lease. A later call replaces this one. */
+  /**
+   * Renews the lease now, unless a renewal is in flight. Calls `done` once a renewal succeeds or there is no lease.
+   * Only the most recent caller's `done` is called.
+   */
   renewNow(done: () => void): void {
     const held = this.#held;
     this.#onRenewed = done;
@@ -134,8 +149,8 @@ export class Lease {
   }
 
   /**
-   * Writes no renewal until `wake`. No renewal may be in flight. The rounds of the quiescent room confirm the lease
-   * terms.
+   * Suspends renewals until `wake`. Meanwhile, the quiescent room's pings extend the lease. Do not call this while a
+   * renewal is in flight.
    */
   quiesce(): void {
     this.#held?.cancel?.();
@@ -169,7 +184,7 @@ export class Lease {
     }
     this.#isOpening = true;
     if (roundTripMs > MAX_ROUND_TRIP_MS) {
-      // The next pings show whether the link is slow, or has only stalled.
+      // Try again after more pings, which will show whether the link is really slow or has only stalled.
       this.clock.after(RETRY_MS, () => {
         this.#isOpening = false;
         if (this.#waiting.size > 0) this.#open();
@@ -184,13 +199,13 @@ export class Lease {
       const { id } = this;
       if (id !== null) this.#respond({ outcome: 'ok', session: id });
       else if (failure !== null && !isWorthTrying(result)) this.#respond(failure);
-      // If the tab was frozen during the request, the new session may be about to expire, so open another one.
+      // Retry after a transient failure, or if the new lease has already run out because the tab was frozen.
       else if (this.#waiting.size > 0) this.#open();
     });
   }
 
   #opened(result: OperationResult, ttlMs: number, confirm: ConfirmTerm): Failure | null {
-    // Even an unknown outcome counts as `failed`, because the session would own nothing yet.
+    // Report even an unknown outcome as `failed`. If a session was opened, it owns nothing and has no effect.
     if (result.outcome !== 'ok') return { ...result, outcome: 'failed' };
     const reply = this.#replies.decode(result.value);
     if (reply.kind !== 'opened') {
@@ -220,8 +235,8 @@ export class Lease {
   }
 
   /**
-   * Call this before a request, and call the returned function after the response. If the device may have slept in
-   * between, the lease term is not reported to the page.
+   * Records the start time of a lease term. Call it before sending a request that extends the lease, and call the
+   * returned function on success. If the device may have slept in between, the term is not reported to the page.
    */
   startTerm(): ConfirmTerm {
     const askedAt = this.clock.now();

@@ -17,13 +17,14 @@ const RELAY_TIMEOUTS = 3;
 const MIN_RELAY_MS = 3000;
 
 /**
- * Runs the requests of observers like those of this node's own clients, and returns the responses
- * (docs/decisions/large-clusters.md). This node confirms nothing itself: its parent or its leader does.
+ * Runs observers' requests as if they came from this node's own clients, and sends back the responses
+ * (docs/decisions/large-clusters.md). The proxy never confirms a request by itself: like any other request, it goes to
+ * this node's parent or leader.
  */
 export class ObserverProxy {
   /** The newest attempt of each operation in progress, by observer and request. */
   readonly #attempts = new Map<string, number>();
-  /** The configuration changes and transfers received so far. Duplicates must not run again. */
+  /** The configuration changes and leadership transfers received so far, kept so that duplicates are ignored. */
   readonly #once = new Set<string>();
 
   constructor(

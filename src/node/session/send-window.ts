@@ -1,23 +1,30 @@
 import { MAX_REPLIES } from '../../core/session/machine.ts';
 import type { Batch } from './command-queue.ts';
 
-/** How many commands are sent right after a gap. Each success adds one, so the window doubles every round trip. */
+/** The window size, in commands, after a gap. Each applied command adds one, so the window doubles every round trip. */
 const SIZE_AFTER_GAP = 8;
-/** Limits on the copies of one batch in flight. A large batch is more likely to be slow than lost. */
+/**
+ * Limits on the number and total size of one batch's attempts in flight. The size limit avoids resending large batches,
+ * which are more likely to be slow than lost.
+ */
 export const MAX_COPIES = 8;
 const MAX_COPIED_BYTES = 16 * 1024;
 /**
- * The limit on command bytes in flight. If a disk fills up, they must fit into half of its smallest regular reserve
- * (`node/space/space.ts`).
+ * The limit on command bytes in flight. These commands must still be stored if a disk fills up, so the limit is half of
+ * `MIN_RESERVE_BYTES` (`node/space/space.ts`).
  */
 const MAX_SENT_BYTES = 2 * 1024 * 1024;
 
 /**
- * Limits how far a node sends ahead of what the cluster has applied. Every command behind a gap wastes a log entry.
- * Without a limit, a link that loses or reorders messages would make that waste quadratic.
+ * Limits how many commands a node sends beyond the last applied one. A lost or reordered command leaves a gap in the
+ * sequence. Every command after the gap is rejected and must be resent, which wastes a log entry. Without a limit, that
+ * waste would grow quadratically on an unreliable link.
  */
 export class SendWindow {
-  /** Counts the gaps. All commands behind one gap report it, and only the first report counts. */
+  /**
+   * The number of gaps so far. Each batch records the round in which it was sent, so that a gap is handled only once,
+   * although every batch after it reports it.
+   */
   round = 0;
   #size = Number.POSITIVE_INFINITY;
   #lastApplied = 0;
@@ -39,8 +46,8 @@ export class SendWindow {
   }
 
   /**
-   * Whether a request in flight is expected to bring the batch's reply, because the batch was applied or no gap has
-   * occurred since it was sent.
+   * Whether resending the batch is unnecessary, because an attempt in flight should succeed. That is the case if the
+   * batch is known to be applied, or if no gap has occurred since it was sent.
    */
   awaitsReply({ lastSequence, inFlight, round }: Batch): boolean {
     return inFlight > 0 && (lastSequence <= this.#lastApplied || round === this.round);

@@ -21,7 +21,7 @@ import { MAX_COPIES, SendWindow } from './send-window.ts';
 
 export type { CommandResult, OnResult };
 
-/** What a session needs from the driver. */
+/** Submits an operation to the driver. See `Driver.request`. */
 export type Request = (
   operation: Operation,
   timeout: Timeout,
@@ -30,19 +30,19 @@ export type Request = (
 ) => void;
 
 /**
- * How much log time an unused session lives. While there is a leader, log time passes no faster than this node's
- * clock.
+ * How long an unused session lasts, in log time. While there is a leader, log time advances no faster than this node's
+ * clock, so the node can use that clock to tell whether the session may have expired.
  */
 export const SESSION_TTL_MS = 3_600_000;
-/** A session that was idle for this share of its life may have expired, so the node probes it before the next command. */
+/** After being idle for this fraction of its TTL, a session is checked for expiry before the next command uses it. */
 const IDLE_SHARE = 1 / 4;
-/** How long the node waits before it sends a command again that found the node or the leader overloaded. */
+/** How long to wait before resending a command that was rejected as `overloaded`. */
 const BACKOFF_MS = 50;
 const MAX_ENVELOPE_BYTES = 32;
 
 export const SESSION_LIMITS = {
   sessionTtlMs: SESSION_TTL_MS,
-  /** With its envelopes, a batch fits into one frame. */
+  /** The size limit of a batch, including its session envelopes. It lets a batch fit into one frame. */
   commandBatchBytes: 60 * 1024,
 };
 
@@ -54,7 +54,7 @@ export interface SessionDeps {
   readonly limits: SessionLimits;
   /** How many commands may be pending. Further ones fail as `overloaded`. */
   readonly maxPending: number;
-  /** The cluster version at the last entry that this node has applied. No later leader has a lower one. */
+  /** The cluster version as of the last applied entry. No future leader can have a lower version. */
   clusterVersion(): number;
   /** Whether the current leader takes several commands as one request. */
   takesBatches(): boolean;
@@ -63,10 +63,10 @@ export interface SessionDeps {
 }
 
 /**
- * Runs this node's commands in a session, which the first command opens. Each takes effect at most once, and in the
- * order of the calls (docs/decisions/writes.md). A command that ends as `unknown` takes effect in its place or never.
+ * Runs this node's commands in a session, which is opened on first use. Commands take effect at most once, in call
+ * order (docs/decisions/writes.md). Even a command that ends as `unknown` never takes effect after a later one.
  *
- * Only this class sends such a command again. The core reports a lost request, and does not retry it.
+ * This class does all the retries. The core only reports that a request seems lost.
  */
 export class NodeSession {
   /**
@@ -85,12 +85,12 @@ export class NodeSession {
   #isBackingOff = false;
   #isReading = false;
   readonly #queue = new CommandQueue();
-  /** Batches that may have nothing in flight. They get a timer if they cannot be sent. */
+  /** Batches that may need a deadline timer. `#sendQueued` sets one for each that has no request in flight. */
   readonly #untimed: Batch[] = [];
   readonly #window = new SendWindow();
   readonly #replies = new ReplyDecoder();
 
-  /** The highest log index in the result of a command. */
+  /** The highest log index among the results of successful commands. */
   respondedIndex = 0;
   /** How many commands were reported as lost, and sent again. */
   resent = 0;
@@ -99,7 +99,7 @@ export class NodeSession {
     deps.clock.watchCounters?.(() => ({ queuedCommands: this.#queue.size }));
   }
 
-  /** Null: no session is open. */
+  /** The session's id, or null if no session is open. */
   get id(): number | null {
     return this.#id;
   }
@@ -120,14 +120,16 @@ export class NodeSession {
   }
 
   /**
-   * Like `Driver.request`, but the value of an `ok` is the state machine's own reply. Results may arrive in another
-   * order than the commands took effect.
+   * Runs a command in the session. On success, the result's `value` is the key-value machine's reply, without the
+   * session's wrapper. Commands take effect in call order, but their results may arrive in any order.
    */
   command(bytes: Uint8Array, timeout: Timeout, onResult: OnResult): void {
     this.add({ bytes, deadline: deadlineOf(timeout, this.deps.clock.now()), onResult });
   }
 
-  /** Like `command`. The commands of one task with one deadline form a batch. */
+  /**
+   * Like `command`, but takes a `Command` object. Commands added in the same task with the same deadline are batched.
+   */
   add(command: Command): void {
     const { clock, maxPending, limits } = this.deps;
     const { size } = this.#queue;
@@ -190,7 +192,7 @@ export class NodeSession {
     for (const batch of this.#untimed.splice(0)) this.#watchDeadline(batch);
   }
 
-  /** Takes the next step for the batch at the cursor. False: there is none, or it has to wait. */
+  /** Takes the next step for the batch at the cursor. Returns false if there is no such batch, or if it must wait. */
   #advance(): boolean {
     const { first, cursor: batch } = this.#queue;
     if (first === null || batch === null) return false;
@@ -201,7 +203,7 @@ export class NodeSession {
     if (dueAt(batch.deadline) <= now) this.#timeOut(batch);
     else if (this.#id === null || this.#probe !== null) this.#open(timeout);
     else if (this.#window.awaitsReply(batch)) this.#queue.cursor = batch.next;
-    // An older state machine keeps no order, so it gets one command at a time.
+    // Before `ORDER_VERSION`, the state machine does not enforce command order, so send one command at a time.
     else if (batch !== first && clusterVersion < ORDER_VERSION) return false;
     else if (clusterVersion < JSON_VERSION && hasJsonConditions(batch.commands[0].bytes))
       this.#replaceJsonConditions(batch, timeout);
@@ -211,8 +213,9 @@ export class NodeSession {
   }
 
   /**
-   * Rewrites JSON conditions for a cluster older than `JSON_VERSION`, where each batch has one command. A linearizable
-   * read first updates this replica, and may show that the cluster has been upgraded.
+   * Converts JSON conditions to string comparisons for a cluster older than `JSON_VERSION`, where each batch has one
+   * command. The conversion uses this replica's values, so a linearizable read first brings it up to date. If the
+   * cluster turns out to have been upgraded, the command stays unchanged.
    */
   #replaceJsonConditions(batch: Batch, timeout: Timeout): void {
     const [command] = batch.commands;
@@ -296,7 +299,10 @@ export class NodeSession {
     );
   }
 
-  /** The failure of a second attempt is never definite: the network may still hold a copy of the first. */
+  /**
+   * Handles a failed attempt. After a retry, the outcome is `unknown` rather than `failed`, because an earlier attempt
+   * may still be in the network and take effect.
+   */
   #onFailure(batch: Batch, failure: Exclude<OperationResult, { outcome: 'ok' }>): void {
     if (batch.attempts === 1) this.#onRejected(batch, failure);
     // This session's earlier attempts may have caused the overload, so back off instead of failing.
@@ -305,7 +311,10 @@ export class NodeSession {
       this.#onRejected(batch, failure.code === 'no-leader' ? TIMED_OUT : { ...failure, outcome: 'unknown' });
   }
 
-  /** One command may be the reason why a batch was rejected. The others must not fail with it, so each is sent alone. */
+  /**
+   * Ends a rejected batch. If it was too large or unreadable, a single command may be the cause, so its commands are
+   * instead resent one by one.
+   */
   #onRejected(batch: Batch, failure: OperationResult): void {
     const isAboutContent = failure.outcome !== 'ok' && ['too-large', 'unreadable'].includes(failure.code);
     if (batch.commands.length === 1 || !isAboutContent) this.#end([batch], failure);
@@ -342,13 +351,15 @@ export class NodeSession {
     this.#end([batch], batch.attempts === 0 ? NOT_HANDED_OVER : TIMED_OUT);
   }
 
-  /** Removes all batches before the first callback runs, because a callback may start the next command. */
+  /**
+   * Ends the batches with `result`. All are dequeued before any callback runs, because a callback may add a command.
+   */
   #end(batches: readonly Batch[], result: CommandResult): void {
     for (const batch of batches) this.#queue.remove(batch);
     for (const { commands } of batches) for (const command of commands) command.onResult(result);
   }
 
-  /** Opens a session, or probes the idle one. */
+  /** Opens a session or, if a probe is due, sends an empty command to check whether the current one has expired. */
   #open(timeout: Timeout): void {
     this.#isOpening = true;
     const id = this.#id;
@@ -360,7 +371,7 @@ export class NodeSession {
     this.deps.request(operation, timeout, (result) => {
       this.#isOpening = false;
       if (result.outcome === 'ok') this.#onOpened(this.#replies.decode(result.value));
-      // Whatever happened to the session, the commands themselves were never handed to a leader.
+      // Report `failed` even if this request's outcome is unknown, because the queued commands were never sent.
       else if (!isWorthTrying(result)) this.#end(this.#queue.all(), { ...result, outcome: 'failed' });
       this.#sendQueued();
     });
@@ -382,8 +393,9 @@ function fits({ bytes, deadline }: Command, batch: Batch, maxBytes: number): boo
 }
 
 /**
- * Wraps a batch's commands in session envelopes. The oldest pending command names no predecessor: its `lowestPending`
- * already prevents earlier commands from being applied after it.
+ * Wraps a batch's commands in session envelopes. Each names its predecessor in `after`, which enforces their order. The
+ * oldest pending command needs none, because `lowestPending` already prevents earlier commands from being applied after
+ * it.
  */
 function operationOf(batch: Batch, session: number, lowestPending: number): CommandOperation {
   const envelopeOf = ({ bytes: command }: Command, sequence: number, after?: number): Uint8Array =>
@@ -406,8 +418,8 @@ const TIMED_OUT = {
 } as const;
 
 /**
- * Whether opening a session should be retried. These failures are not rejections, and waiting commands may have later
- * deadlines than the attempt that failed.
+ * Whether a failure to open a session is transient, so that it should be retried. That includes timeouts, because the
+ * waiting commands may have later deadlines than the failed attempt.
  */
 export function isWorthTrying(opened: OperationResult | Failure): boolean {
   return opened.outcome !== 'ok' && ['timed-out', 'no-leader', 'lost-leadership'].includes(opened.code);
