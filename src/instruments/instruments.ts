@@ -18,18 +18,18 @@ import { RegisterWatch } from './register-watch.ts';
 export interface InstrumentParts {
   readonly clock: Clock;
   readonly proxy: ProxyOptions;
-  /** Null: this node keeps no trace. */
+  /** Null if tracing is disabled for this node. */
   readonly tracer: Tracer | null;
   /** Milliseconds since the epoch. */
   now(): number;
   nameOf(id: MemberId): string | null;
-  /** Puts a message on its link. False: there is none, or it is full. */
+  /** Sends a message on its peer link. Returns false if the link is missing or its buffer is full. */
   deliver(message: Message, stamp: Stamp | null): boolean;
   onFault?(what: FaultCount, to: MemberId): void;
   readonly onHit?: ((rule: FaultRule) => void) | undefined;
 }
 
-/** A message on its way through the proxy. `stamp`: null if this node keeps no trace. */
+/** An outgoing message in the fault proxy. `stamp` holds its trace metadata, or null if tracing is disabled. */
 interface Outgoing extends Pick<Message, 'from' | 'to' | 'type'> {
   readonly message: Message;
   readonly stamp: Stamp | null;
@@ -63,7 +63,10 @@ export class Instruments implements NodeHooks {
     });
   }
 
-  /** Records the inputs of the cores from now on. Call it once all cores exist, and before any of them runs. */
+  /**
+   * Starts recording the inputs of the Raft core and the quorum registers. Call this after creating them, and before
+   * either one runs.
+   */
   record(registers: Registers | null, maxBytes: number): void {
     this.#recording = new Recording(this.raft, registers, maxBytes, this.parts.now());
   }
@@ -85,7 +88,10 @@ export class Instruments implements NodeHooks {
     return timed(storage, this.trace);
   }
 
-  /** Reading the clock is expensive, so the trace and the recording share one timestamp. */
+  /**
+   * Passes a step to both the trace and the recording. They share one timestamp, because reading the clock is
+   * expensive.
+   */
   onStep(inputs: readonly Input[], effects: readonly Effect[]): void {
     if (this.trace === null && this.#recording === null) return;
     const time = this.parts.now();

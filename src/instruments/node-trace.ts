@@ -59,8 +59,8 @@ export class NodeTrace {
   }
 
   /**
-   * Records the entries that this step appended and hands to the disk. It makes their digests now, while the
-   * processor's caches still hold the entries.
+   * Records the entries that a step has appended for storage. Their digests are computed immediately, while the entries
+   * are still in the CPU cache.
    */
   #onAppended(entries: readonly LogEntry[], time: number): void {
     for (let told = 0; told < entries.length; told += MAX_EVENT_ENTRIES) {
@@ -74,7 +74,7 @@ export class NodeTrace {
     }
   }
 
-  /** Records events of the driver. Events of Raft itself are recorded with its steps. */
+  /** Records the driver's own events. Raft events are ignored here, because `onStep` records them. */
   onDriverEvent(event: DriverEvent): void {
     switch (event.kind) {
       case 'gap':
@@ -175,7 +175,7 @@ export class NodeTrace {
     const [head] = entries;
     const last = entries.at(-1);
     if (head === undefined || last === undefined) return;
-    // An applied entry must first be recorded as committed.
+    // Record the commit first, so that the trace never shows an entry as applied before it is committed.
     this.#onCommit(time);
     this.tracer.record({ kind: 'apply', from: head.index, to: last.index }, time);
   }
@@ -197,7 +197,7 @@ function namesIn(configuration: Configuration): {
   return { voters: names('voter'), learners: names('learner'), outgoing: leaving };
 }
 
-/** Returns the same storage, and records its writes in `trace`. */
+/** Wraps `storage` so that each write and its duration are recorded in `trace`. */
 export function timed(storage: Storage, trace: NodeTrace | null): Storage {
   if (trace === null) return storage;
   return {

@@ -14,12 +14,12 @@ const MAX_DELAYED_MESSAGES = 10_000;
 const MAX_HELD_MESSAGES = 1000;
 
 export interface PlugParts extends Omit<InstrumentParts, 'proxy' | 'deliver'> {
-  /** The seed of the core's randomness. */
+  /** The seed for the Raft core's random number generator. */
   readonly seed: number;
   readonly proxySeed: number;
 }
 
-/** Plugs the instruments into a node that has real links. */
+/** Adapts `Instruments` to the `Instrumentation` interface that a networked node uses. */
 export class InstrumentPlug implements Instrumentation<Stamp> {
   readonly seed: number;
   readonly rules = raftRules;

@@ -9,28 +9,31 @@ interface Watched {
   readonly request: RequestId;
   readonly kind: 'read' | 'write';
   readonly key: string;
-  /** The replicas that have answered in the first phase, and in the second. */
+  /** `queried` holds the replicas that responded in the query phase, and `stored` those in the store phase. */
   readonly queried: Set<MemberId>;
   readonly stored: Set<MemberId>;
-  /** Null: the second phase has not begun. */
+  /** The value being written in the store phase, or null before that phase starts. */
   storing: Found | null;
   outcome: RegisterResult['outcome'] | null;
 }
 
 export interface RegisterObserver {
-  /** The registers that were written last, the newest last. */
+  /** The most recently written registers, oldest first. */
   readonly held: readonly Register[];
   readonly hasMore: boolean;
   readonly operation: Readonly<Watched> | null;
 }
 
-/** Follows a replica's newest registers, and the phases of its newest operation. */
+/** Tracks a replica's most recently written quorum registers, and the progress of its latest register operation. */
 export class RegisterWatch implements RegisterObserver {
   held: Register[] = [];
   hasMore = false;
   operation: Watched | null = null;
 
-  /** Adds stored registers, skipping those of tests and finished lessons so that they do not evict the user's. */
+  /**
+   * Adds stored registers to `held`. It omits those written by tests and those that a lesson has cleared, so that they
+   * do not displace the user's registers.
+   */
   add(stored: readonly Register[]): this {
     const registers = stored.filter(({ key }) => scriptOf(key) !== 'test');
     this.hasMore ||= registers.length > MAX_HELD;

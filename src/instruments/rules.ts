@@ -4,8 +4,8 @@ import type { Raft } from '../core/raft/state.ts';
 import { SessionMachine, type InnerMachine } from '../core/session/machine.ts';
 
 /**
- * The safety rules of instrumented nodes, in a module of their own. To prove that the checks can fail, tests build
- * the workers with another module in its place (tests/e2e/support/mutant-build.ts).
+ * The safety rules that instrumented nodes use. They have their own module so that tests can substitute a buggy version
+ * at build time, and verify that the checks catch it (tests/e2e/support/mutant-build.ts).
  */
 export const raftRules: (raft: () => Raft) => Partial<Rules> = () => ({});
 export const createMachine = (inner: InnerMachine): SessionMachine => new SessionMachine(inner);

@@ -6,7 +6,10 @@ import { checkOperations, type CheckOptions, type CheckResult } from './lineariz
 export interface FileVerdict {
   readonly ok: true;
   readonly result: CheckResult;
-  /** Describes the initial value that the check used. Absent for JSON's default, a missing key. */
+  /**
+   * Describes the initial value that the check used. Absent if the history is JSON and its keys start out missing,
+   * which is the default.
+   */
   readonly chosen?: string;
   /** Names a convention that the violation depends on, such as the initial value. */
   readonly hint?: string;
@@ -14,14 +17,18 @@ export interface FileVerdict {
 
 export type CheckedFile = FileVerdict | HistoryProblem;
 
-/** Jepsen's registers start as nil, but Knossos's tests start them as 0, and both use the same format. */
+/**
+ * The initial register value in Knossos's tests. Jepsen uses nil instead, and the file format does not show which
+ * convention applies.
+ */
 const KNOSSOS_INITIAL = '0';
 const NIL_HINT =
   'a read of nil means that the key was missing, whereas Knossos accepts it in any state; if its result is unknown, record it as :info';
 
 /**
- * Checks a parsed file. `initial` is the initial value of every key, if the user has stated one. Otherwise the format's
- * convention applies. A value that is inferred from the history can explain a failure, but never makes the check pass.
+ * Checks a parsed file. `initial` is the initial value of every key, if the user specified one. Otherwise the format's
+ * default applies. If the check fails but would pass with another initial value, the result suggests that value instead
+ * of assuming it.
  */
 export function checkFile(
   history: ValidHistory,
@@ -59,7 +66,10 @@ function failsAtNil({ keys }: CheckResult): boolean {
   return keys.some(({ failure }) => failure?.error.f === 'get' && failure.error.output === null);
 }
 
-/** If the file's times or indexes contradict its order, both orders must give the same verdict. */
+/**
+ * Checks the events in file order, and again in time and index order if that differs. Returns an error if the two
+ * verdicts contradict each other.
+ */
 function checkBothOrders(
   { operations, reordered }: ValidHistory,
   initial: string | null,

@@ -9,8 +9,8 @@ import { casParts } from './history/models.ts';
 import type { RequestedChange, StoreCondition } from './history/store-request.ts';
 
 /**
- * Describes an operation for people. The text omits `key`, which the reader already knows, and names other keys and
- * locks.
+ * Returns a human-readable description of an operation. A register operation's key is omitted if it equals `key`, which
+ * the caller already displays.
  */
 export function describeOperation(operation: HistoryOperation, key: string): string {
   if (!isOfRegister(operation)) return describeOfStore(operation);

@@ -3,12 +3,15 @@ import { casParts } from './history/models.ts';
 import { keyOf, type StoreItem } from './history/store-request.ts';
 import type { CheckResult } from './linearizability.ts';
 
-/** A violation in which an operation saw a key's value before any write had replaced it. */
+/**
+ * A violation that a wrong initial value might explain: an operation observed a key before any write had definitely
+ * overwritten it.
+ */
 export interface EarlyRead {
   readonly operation: HistoryOperation;
   /** The initial value that might explain the violation. Only another check can confirm it. */
   readonly value: string;
-  /** A client had already tried to write this value, so the read may have seen a failed write. */
+  /** True if a client had already tried to write this value, so the read may have seen a failed write. */
   readonly mayBeDirty: boolean;
 }
 
@@ -48,7 +51,8 @@ function asEarlyRead(operation: HistoryOperation, seen: string, writes: readonly
     by.f === 'append' && by.outcome !== 'fail' ? (value ?? []) : [],
   );
   const value = withoutSuffixes(seen, suffixes);
-  // An append treats a missing key as an empty string, so that initial value would explain nothing.
+  // The appends account for the whole value. An initial value of "" would not help, because appends already treat a
+  // missing key as an empty string.
   if (value === '' && seen !== '') return null;
   return { operation, value, mayBeDirty: writes.some((write) => write.value === value) };
 }
@@ -77,7 +81,10 @@ function writesOf(by: HistoryOperation): Write[] {
   }));
 }
 
-/** Undoes each append at most once. It tries the latest first, but concurrent appends can take effect in any order. */
+/**
+ * Strips appended `suffixes` from the end of `value`, using each at most once. It prefers the latest one, but accepts
+ * any order, because appends may be concurrent.
+ */
 function withoutSuffixes(value: string, suffixes: readonly string[]): string {
   const unused = [...suffixes];
   let rest = value;

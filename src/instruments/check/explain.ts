@@ -4,7 +4,7 @@ import { INITIAL_WRITER } from './formats/initial-value.ts';
 import type { HistoryOperation } from './history/history.ts';
 import type { CheckResult, KeyResult } from './linearizability.ts';
 
-/** How many operations an explanation lists. */
+/** The maximum number of operations in each list of an explanation. */
 const MAX_LINES = 5;
 
 /** Indented lines that explain each key that is not linearizable. */
@@ -17,7 +17,8 @@ function explain({ key, title, verdict, operations, failure }: KeyResult): strin
   const { error, isFirst, prefix, longest } = failure;
   const describe = (operation: HistoryOperation): string => {
     const whole = operations.find(({ id }) => id === operation.id) ?? operation;
-    // The failing prefix treats an operation in progress as unknown. Show its eventual outcome, with a note.
+    // An operation that was still in progress at the violation has an unknown outcome in `prefix`. Show its final
+    // outcome instead, marked as "not returned yet".
     return `${describeOperation(whole, key)}${whole.outcome === operation.outcome ? '' : ' (not returned yet)'}`;
   };
   const lines = (some: readonly HistoryOperation[]): string[] =>
@@ -40,12 +41,15 @@ function explain({ key, title, verdict, operations, failure }: KeyResult): strin
   ];
 }
 
-/** Counts only the operations that are in the file. */
+/** Counts the operations, excluding the writes that the checker inserted to set initial values. */
 function countOf(operations: readonly HistoryOperation[]): number {
   return operations.filter(({ process }) => process !== INITIAL_WRITER).length;
 }
 
-/** The column is needed, because all events may be in one line. */
+/**
+ * Formats an operation's position in the file. It includes the column, unless that is 1, because events may share a
+ * line.
+ */
 function placeOf({ line, column }: HistoryOperation): string {
   return column === 1 ? `line ${line}` : `line ${line}, column ${column}`;
 }

@@ -12,8 +12,8 @@ export interface CheckOptions {
   /** The memory limit for each key. */
   readonly maxBytes?: number;
   /**
-   * The time limit for each explanation, within `timeLimitMs`. The verdict is already known then. Default: half a
-   * second, and a tenth of a millisecond for each operation of the key.
+   * The time limit for explaining each violation once it has been found. This time counts towards `timeLimitMs`. The
+   * default is 500 ms, plus 0.1 ms for each operation on the key.
    */
   readonly explainLimitMs?: number;
 }
@@ -26,7 +26,7 @@ export interface KeyResult {
   readonly title: string;
   readonly verdict: Verdict;
   readonly operations: readonly HistoryOperation[];
-  /** An order of operations that explains the history, if it is linearizable. */
+  /** A valid sequential order of the operations, or null unless the history is linearizable. */
   readonly linearization: readonly HistoryOperation[] | null;
   /** The smallest useful explanation, if the history is not linearizable. */
   readonly failure: CheckFailure | null;
@@ -39,7 +39,7 @@ export interface CheckFailure {
   readonly isFirst: boolean;
   /** The operations called before `error` returned. They alone are already not linearizable. */
   readonly prefix: readonly HistoryOperation[];
-  /** The longest orders found that explain a part of the prefix. */
+  /** The longest valid sequential orders that the search found, each covering only some operations of `prefix`. */
   readonly longest: readonly (readonly HistoryOperation[])[];
 }
 
@@ -52,7 +52,10 @@ export interface CheckResult {
 const MAX_BYTES = 256 * 1024 * 1024;
 /** The default time limit for an explanation, which repeats the search about log2(history length) times. */
 const EXPLAIN_LIMIT_MS = { always: 500, eachOperation: 0.1 };
-/** The fraction of an explanation's time limit for finding the first error. The rest is for the longest orders. */
+/**
+ * The fraction of an explanation's time limit that is spent locating the first violation. The rest is spent collecting
+ * `CheckFailure.longest`.
+ */
 const ERROR_PART = 0.75;
 
 type Search<O> = (operations: readonly O[], limits: SearchLimits, unexplained?: O) => SearchResult;
@@ -131,9 +134,9 @@ function prefixUntil<O extends HistoryOperation>(operations: readonly O[], event
 }
 
 /**
- * Finds the first return after which the history is no longer linearizable, and the longest orders without that
- * operation. The history is linearizable before the return at `stuckAt`, and not linearizable at its end. A binary
- * search finds the return between the two.
+ * Explains a violation. The history is known to be linearizable before position `stuckAt`, and not linearizable as a
+ * whole. A binary search between those points finds the first operation whose return makes it not linearizable. A final
+ * search collects the longest valid orders that omit this operation.
  */
 function explain<O extends HistoryOperation>(
   operations: readonly O[],

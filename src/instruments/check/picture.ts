@@ -7,13 +7,16 @@ import { replay } from './replay.ts';
 
 const LANE_HEIGHT = 38;
 const BAR_HEIGHT = 20;
-/** The minimum distance between two events. They are spaced by order, because on a time scale they would overlap. */
+/**
+ * The minimum horizontal distance between two events. Events are spaced by order rather than time, so that they do not
+ * overlap.
+ */
 const EVENT_WIDTH = 26;
 /** A bar widens up to this limit to fit its label. A longer label is truncated. */
 const MAX_TEXT_WIDTH = 220;
 const TEXT_PADDING = 5;
 const MARGIN = 12;
-/** Longer names of processes are cut. */
+/** The length to which process names are truncated. */
 const MAX_NAME = 18;
 const CHARACTER_WIDTH = 6.8;
 /** The maximum number of bars, which keeps rendering fast. A longer history is cropped to the part with the error. */
@@ -21,8 +24,8 @@ const MAX_DRAWN = 2000;
 const NOTE_HEIGHT = 18;
 
 /**
- * The orders to show: the one that explains the history, or the longest ones that explain a part of it. Empty: none
- * was found in time.
+ * Returns the orders to draw: the linearization if there is one, and otherwise the longest valid partial orders. The
+ * list is empty if the search found none in time.
  */
 export function ordersOf({ linearization, failure }: KeyResult): readonly (readonly HistoryOperation[])[] {
   return linearization === null ? (failure?.longest ?? []) : [linearization];

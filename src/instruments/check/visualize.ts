@@ -2,7 +2,7 @@ import { plural } from '../../shared/text/plural.ts';
 import type { CheckResult, KeyResult } from './linearizability.ts';
 import { drawKey, escapeHtml, ordersOf, PICTURE_STYLE } from './picture.ts';
 
-/** Draws histories on one HTML page that needs no other file. */
+/** Renders checked histories as a self-contained HTML page. */
 
 interface Shown {
   readonly file: string;

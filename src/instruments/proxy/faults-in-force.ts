@@ -2,7 +2,7 @@
 export class FaultsInForce {
   readonly #undos = new Set<{ readonly undo: () => unknown }>();
 
-  /** Returns the function that ends this fault alone. */
+  /** Registers a fault's `undo` callback. Returns a function that ends only this fault. */
   add(undo: () => unknown): () => void {
     const fault = { undo };
     this.#undos.add(fault);

@@ -11,7 +11,7 @@ export type MemberAction =
   | 'campaign'
   | 'wipe'
   | 'reload'
-  /** Stops page and worker until `thaw`. */
+  /** Suspends the page and its worker until the `thaw` action. */
   | 'freeze'
   | 'thaw'
   /** Kills the tab's process. `open-tab` opens the tab again. */
@@ -35,19 +35,21 @@ export interface FaultTarget {
   setRules(rules: readonly FaultRule[]): Promise<string[]>;
   clearRules(ids: readonly string[]): Promise<void>;
   act(action: MemberAction, member: string): Promise<void>;
-  /** Waits, and throws if the run is cancelled. */
+  /** Waits for `delayMs`. Rejects if the test run is cancelled. */
   pause(delayMs: number): Promise<void>;
-  /** Waits, and never throws. */
+  /** Like `pause`, but never rejects, so it is safe to use while undoing a fault. */
   nap(delayMs: number): Promise<void>;
 }
 
 export interface NemesisKind<T = FaultTarget> {
   readonly name: string;
-  /** The actions that this kind of fault needs, besides fault rules. */
+  /** The member actions that the target must support for this fault. Empty if it uses only network fault rules. */
   readonly needs: readonly MemberAction[];
-  /** No other fault may be active with this one, and the cluster must have recovered before the next one. */
+  /**
+   * If true, this fault is never combined with another, and the nemesis waits for the cluster to recover afterwards.
+   */
   readonly isAlone?: true;
-  /** Resolves once the fault is in force, with a description for people and a function that ends it. */
+  /** Injects the fault. Resolves once it is active, with a human-readable description and a function that undoes it. */
   inject(run: T, victim: string): Promise<{ readonly what: string; readonly undo: Undo }>;
 }
 
@@ -122,7 +124,7 @@ function action(name: MemberAction, back: MemberAction | null): NemesisKind {
   };
 }
 
-/** Makes a voter start an election. The run does not fail if the voter is unable to. */
+/** Asks a random voter to start an election. It is not an error if the voter cannot. */
 const campaign: NemesisKind = {
   name: 'campaign',
   needs: ['campaign'],

@@ -2,7 +2,7 @@ import { nextFraction, nextInteger } from '../../core/common/random.ts';
 import type { FaultsInForce } from './faults-in-force.ts';
 import type { NemesisKind, FaultTarget } from './kinds.ts';
 
-/** How long a fault lasts, and how long the cluster is left alone before the next one. */
+/** The ranges for a fault's duration (`FAULT_MS`) and for the pause before the next fault (`CALM_MS`). */
 const FAULT_MS: readonly [number, number] = [1000, 3500];
 const CALM_MS: readonly [number, number] = [200, 1000];
 
@@ -15,7 +15,7 @@ export interface NemesisTarget extends FaultTarget {
 
 /** Decides how long the nemesis runs, and is notified of each fault. */
 export interface NemesisPlan<T> {
-  /** Called before each fault. */
+  /** Called before each fault. The nemesis stops if this returns true. */
   isOver(): boolean;
   /** The next batch of fault kinds. The nemesis injects them in random order. */
   nextKinds(): readonly NemesisKind<T>[];
@@ -28,7 +28,7 @@ export interface NemesisPlan<T> {
 /** Injects faults one after another, sometimes combined with a second, network fault. */
 export async function runNemesis<T extends NemesisTarget>(target: T, plan: NemesisPlan<T>): Promise<void> {
   const { random } = target;
-  /** Half of the faults hit the leader. */
+  /** Injects one fault. The victim is the leader half of the time, and otherwise a random voter. */
   const inject = async (kind: NemesisKind<T>): Promise<void> => {
     const leader = await target.leader();
     const victim = leader !== null && nextFraction(random) < 0.5 ? leader : target.pick(target.voters);

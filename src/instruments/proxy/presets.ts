@@ -1,7 +1,7 @@
 import type { FaultRule } from '../../shared/config/fault-rule.ts';
 import { strangerAmong } from './rules.ts';
 
-/** `names` are the members given to a preset, `members` all members of the cluster. */
+/** A preset's arguments. `names` lists the members to apply it to, and `members` lists all members of the cluster. */
 export interface PresetInput {
   readonly names: readonly string[];
   readonly members: readonly string[];
@@ -12,13 +12,13 @@ export interface Preset<Name extends string = string> {
   /** A description of the preset for users. `usage` shows its arguments. */
   readonly about: string;
   readonly usage: string;
-  /** The preset needs at least one member name, which the page or the nemesis chooses. */
+  /** True if the preset requires at least one member name as an argument. */
   readonly needsName?: true;
   /** Returns the preset's fault rules, or an error message if the names are invalid. */
   rules(input: PresetInput): FaultRule[] | string;
 }
 
-/** Stands between the two groups of a split. */
+/** Separates the two groups of names in the arguments of the `split` preset. */
 export const GROUP_SEPARATOR = '|';
 
 const but = (members: readonly string[], ...without: readonly string[]): string[] =>
@@ -41,7 +41,10 @@ function groupId(names: readonly string[]): string {
   return all.length <= MAX_GROUP_ID_LENGTH ? all : `${names[0] ?? ''}+${names.length - 1}`;
 }
 
-/** Rules for the messages to and from each named member. Without names, one rule for all messages. */
+/**
+ * Builds two rules for each named member, for its outgoing and incoming messages. If `names` is empty, builds one rule
+ * for all messages.
+ */
 function around(
   names: readonly string[],
   rule: (side: Pick<FaultRule, 'from' | 'to'>, id: string) => FaultRule,
@@ -90,7 +93,7 @@ const majoritiesRing: Preset<'majorities-ring'> = {
     const ring = names.length === 0 ? members : names;
     if (ring.length < 3) return 'expected at least three members';
     const majority = Math.floor(ring.length / 2) + 1;
-    // Each member hears itself, the next one, the one before, the one after the next, and so on.
+    // Each member receives messages only from its nearest majority in the ring, at offsets 0, +1, -1, +2 and so on.
     const offsets = Array.from({ length: majority }, (_, at) => (at % 2 === 1 ? (at + 1) / 2 : -at / 2));
     return ring.flatMap((name, position) => {
       const heard = offsets.map((offset) => ring.at((position + offset) % ring.length) ?? name);

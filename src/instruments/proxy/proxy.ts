@@ -8,9 +8,9 @@ import { judge, type Disturbance } from './rules.ts';
 
 export interface ProxyOptions {
   readonly seed: number;
-  /** Delayed, reordered and duplicated messages kept at a time. More are dropped. */
+  /** The maximum number of delayed, reordered and duplicated messages waiting at once. Further ones are dropped. */
   readonly maxDelayed: number;
-  /** Held messages kept at a time. More are dropped. */
+  /** The maximum number of messages that `hold` rules can buffer. Further ones are dropped. */
   readonly maxHeld: number;
 }
 
@@ -23,10 +23,10 @@ type Routed = Pick<Message, 'from' | 'to'> & { readonly type: string };
 export interface ProxyDeps<M extends Routed = Message> {
   readonly clock: Clock;
   nameOf(id: MemberId): string | null;
-  /** Hands a message to the transport. False: it could not be sent. */
+  /** Passes a message to the transport. Returns false if it could not be sent. */
   send(message: M): boolean;
   onFault(what: FaultCount, message: M): void;
-  /** A rule has applied to a message. */
+  /** Called each time a rule applies to a message. */
   readonly onHit?: ((rule: FaultRule) => void) | undefined;
 }
 
@@ -36,14 +36,14 @@ interface Held<M> {
 }
 
 /**
- * Stands between driver and transport, and applies the fault rules to outgoing messages. Delayed messages of one link
- * leave in the order in which they came, unless a rule reorders them.
+ * Applies fault rules to outgoing messages, between the driver and the transport. Delayed messages keep their order on
+ * each link, unless a rule reorders them.
  */
 export class MessageProxy<M extends Routed = Message> {
   readonly #random: Random;
   #rules: readonly FaultRule[] = [];
   #delayedCount = 0;
-  /** Delayed messages by receiver, and the time at which the last of them leaves. */
+  /** For each receiver, the queue of delayed messages and the time at which the last one is due. */
   readonly #delayed = new Map<MemberId, { readonly queue: M[]; lastDueAt: number }>();
   #held: Held<M>[] = [];
 
@@ -55,7 +55,8 @@ export class MessageProxy<M extends Routed = Message> {
   }
 
   /**
-   * Replaces all rules. Messages that a removed `hold` rule kept are delivered now, in the order in which they came.
+   * Replaces all rules. If this removes a `hold` rule, its buffered messages are sent immediately, in their original
+   * order.
    */
   setRules(rules: readonly FaultRule[]): void {
     this.#rules = rules;
@@ -137,7 +138,7 @@ export class MessageProxy<M extends Routed = Message> {
     return true;
   }
 
-  /** Sends the message later. Others may overtake it. */
+  /** Sends the message after `delayMs`, allowing others to overtake it. Returns false if it is dropped. */
   #later(message: M, delayMs: number): boolean {
     if (!this.#mayDelay(message)) return false;
     this.deps.clock.after(delayMs, () => {

@@ -7,22 +7,22 @@ import {
 } from '../../shared/config/fault-rule.ts';
 import { nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 
-/** What happens to one message. `rule` is the id of the rule that decided. */
+/** The result of applying the fault rules to one message. `rule` is the id of the rule that dropped or held it. */
 export type FaultVerdict =
   { readonly action: 'pass' } | { readonly action: BlockingKind; readonly rule: string } | Disturbance;
 
-/** The message is delivered, but later or twice. */
+/** A verdict that delays, reorders or duplicates a message. */
 export interface Disturbance {
   readonly action: 'disturb';
-  /** Null: no delay. A delayed message keeps its place among the messages of its link. */
+  /** A delay that preserves the order of messages on the link, or null for none. */
   readonly delayMs: number | null;
-  /** How much later the message comes, so that others can overtake it. Null: it keeps its place. */
+  /** An extra delay during which later messages can overtake this one, or null for none. */
   readonly reorderMs: number | null;
-  /** How long after the message a copy follows. Null: no copy. */
+  /** The delay between the message and its duplicate, or null if it is not duplicated. */
   readonly copyAfterMs: number | null;
 }
 
-/** The sender and the receiver by display name. Null: the member has no name yet. */
+/** A message's sender, receiver and type. Members are given by display name, or null if they have none yet. */
 export interface FaultRoute {
   readonly from: string | null;
   readonly to: string | null;
@@ -56,7 +56,7 @@ export function judge(
     if (bounds.length === 0) return null;
     return bounds.reduce((sum, [min, max]) => sum + nextInteger(random, min, max), 0);
   };
-  // Seeded runs depend on the order of these draws.
+  // Do not reorder these calls. They consume random numbers, so existing seeds would produce different runs.
   const ms: Record<Exclude<FaultKind, BlockingKind>, number | null> = {
     delay: drawn('delay'),
     reorder: drawn('reorder'),
@@ -80,7 +80,7 @@ function names(wanted: FaultRule['from'], name: string | null): boolean {
   return name !== null && (typeof wanted === 'string' ? wanted === name : wanted.includes(name));
 }
 
-/** An error text for the first name that no member has. Null: all names are known. */
+/** Returns an error message for the first name that is not in `members`, or null if all names are known. */
 export function strangerAmong(names: readonly string[], members: readonly string[]): string | null {
   const stranger = names.find((name) => !members.includes(name));
   return stranger === undefined ? null : `There is no member "${stranger}", only ${members.join(', ')}.`;

@@ -4,7 +4,7 @@ import type { Fingerprint } from './fingerprint.ts';
 export interface RollbackTarget {
   readonly app: string;
   readonly roomId: string;
-  /** The room that lists the rollback. */
+  /** The cluster id of the room in whose rollback list the replica will appear. */
   readonly clusterId: string;
 }
 
@@ -12,19 +12,25 @@ export interface DiscardTerms extends RollbackTarget {
   /** The replica that replaces the discarded one. */
   readonly survivor: Fingerprint;
   /**
-   * What to do with writes that the survivor lacks. `keep`: keep the replica. `save`: save a rollback, and keep the
-   * replica if that fails. `drop`: save a rollback, but go ahead even without space, because the user has agreed to
-   * lose them.
+   * What to do if the replica has writes that `survivor` lacks:
+   *
+   * - `keep`: keep the replica.
+   * - `save`: save a rollback and discard the replica. If the rollback cannot be saved, keep the replica.
+   * - `drop`: like `save`, but discard the replica even if storage is full, because the user has agreed to lose those
+   *   writes.
    */
   readonly ownWrites: 'keep' | 'save' | 'drop';
 }
 
 /**
- * - `discarded`: the survivor or a rollback has all of the replica's writes.
- * - `dropped`: its writes are lost, because a rollback does not fit.
- * - `no-space`: it stays, because a rollback does not fit.
- * - `diverged`: it stays, because both sides have writes of their own.
- * - `ahead`: it stays, because only this side has writes of its own.
- * - `unknown`: it stays, because it cannot be read, or has yet to receive a write that was acknowledged to its tab.
+ * The outcome of an attempt to discard a replica in favour of another one, the survivor.
+ *
+ * - `discarded`: no write is lost, because the survivor or a rollback has them all.
+ * - `dropped`: the replica is discarded and its writes are lost, because there is no space for a rollback.
+ * - `no-space`: the replica is kept, because there is no space for a rollback.
+ * - `diverged`: the replica is kept, because it and the survivor each have writes that the other lacks.
+ * - `ahead`: the replica is kept, because it has the survivor's writes and more.
+ * - `unknown`: the replica is kept, because it cannot be read, or has not yet received a write that was acknowledged to
+ *   its tab.
  */
 export type DiscardResult = 'discarded' | 'dropped' | 'no-space' | 'diverged' | 'ahead' | 'unknown';

@@ -1,14 +1,15 @@
 /**
- * A successor's log starts this far after its base. The old cluster may have continued after that copy, and no revision
- * or lock token of the successor may be lower than one of the old cluster's.
+ * The number of log indexes that `startAnew()` skips between the source replica and the successor's log. The old room
+ * may have accepted writes that the replica lacks. The gap keeps the successor's revisions and lock tokens above those
+ * of such writes.
  */
 export const REVISION_GAP = 2 ** 24;
 
-/** The user data of a replica at one moment: its keys, timers, invitations and revocations (`isUserData`). */
+/** Summarizes a replica's user data at one moment: its keys, timers, invitations and revocations (see `isUserData`). */
 export interface Content {
-  /** A SHA-256 hash of that data. */
+  /** A SHA-256 hash of the user data. */
   readonly digest: string;
-  /** No later log entry has changed that data. The index may be too high, but is never too low. */
+  /** An upper bound on the index of the last log entry that changed the user data. */
   readonly lastWrite: number;
 }
 
@@ -28,13 +29,13 @@ export interface LeaderSpan {
 
 /** Describes a replica well enough to compare it with a replica of any related room. */
 export interface Fingerprint extends Content {
-  /** Oldest first. A successor's history includes that of its base. */
+  /** The span of each known leader, oldest first. A successor inherits the spans of the replica it was created from. */
   readonly leaders: readonly LeaderSpan[];
-  /** One for each `startAnew()` that led to this room. */
+  /** The initial content of each room that `startAnew()` created on the way to this one, including this one. */
   readonly bases: readonly BaseContent[];
 }
 
-/** The index up to which both histories are proven to be equal. 0: they have no leader in common. */
+/** Returns the log index up to which both histories are provably equal, or 0 if they have no leader in common. */
 export function commonIndex(one: Fingerprint, other: Fingerprint): number {
   const byTerm = new Map(other.leaders.map((span) => [span.term, span]));
   for (const { term, run, lastIndex } of one.leaders.toReversed()) {
@@ -45,10 +46,13 @@ export function commonIndex(one: Fingerprint, other: Fingerprint): number {
 }
 
 /**
- * Whether `one` may have a write that `other` lacks. It has none if the other side has had the same content since the
- * two histories diverged, or if its content was last changed in their common history.
+ * Whether `one` may have a write that `other` lacks. The result is false in two cases:
  *
- * Bases from before the divergence prove nothing: revoking a link can restore an earlier content, and is still a write.
+ * - `other` has the same content as `one`, or had it at a `startAnew()` after the histories diverged.
+ * - `one` already had its current content while the histories were still equal.
+ *
+ * A matching base (the content at a `startAnew()`) that both histories share is ignored. Revoking an invitation can
+ * restore that earlier content, and the revocation must still count as a write.
  */
 export function hasOwnWrites(one: Fingerprint, other: Fingerprint): boolean {
   const isSame = ({ digest }: Content): boolean => digest === one.digest;
@@ -58,9 +62,11 @@ export function hasOwnWrites(one: Fingerprint, other: Fingerprint): boolean {
 }
 
 /**
- * Whether `one` has nothing to lose by moving to `other`, while the reverse move would lose writes. After hundreds of
- * elections, two rooms remember no common leader. A successor that is unchanged since its creation then still ranks
- * lower.
+ * Whether `other` can replace `one` without losing writes, while the reverse would lose some.
+ *
+ * After hundreds of elections, two rooms no longer record a common leader, so each seems to have its own writes. In
+ * that case, `one` counts as behind if it is a successor whose data is unchanged since its creation, and `other` is
+ * not.
  */
 export function isBehind(one: Fingerprint, other: Fingerprint): boolean {
   if (!hasOwnWrites(other, one)) return false;

@@ -1,9 +1,12 @@
 import { checkKey, checkValue } from '../../shared/base/text-checks.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 
-/** The rules for an invitation's terms. The page applies them to `invite`, and the worker to a backup. */
+/**
+ * Validates an invitation's terms: its name, label and permissions. The page uses this for calls to `invite`, and the
+ * worker for the invitations in a backup.
+ */
 
-/** The longest name of a channel or a presence. */
+/** The maximum length of a channel name or presence name. */
 export const MAX_NAME_BYTES = 128;
 const MAX_LABEL_BYTES = 1000;
 const MAX_OWN_NAME_BYTES = 256;
@@ -33,7 +36,7 @@ export function checkTerms(terms: Partial<Record<Right | 'name' | 'label', unkno
 
 function isListOf(right: Right, given: unknown): boolean {
   if (!Array.isArray(given) || given.length > MAX_NAMES) return false;
-  // The copy has `undefined` for the holes of a sparse list, which `every` would skip.
+  // Copy the array to turn any holes into `undefined`, because `every` skips holes.
   return [...(given as unknown[])].every((name) => isNameOf(right, name));
 }
 

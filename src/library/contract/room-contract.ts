@@ -6,12 +6,12 @@ import type { MemberView, NodeApi, NodeStatus, SeenWrite } from '../../node/cont
 import type { DiscardResult, DiscardTerms, RollbackTarget } from './discard-terms.ts';
 import type { Fingerprint } from './fingerprint.ts';
 
-// What rooms add to the contract between a page and its worker.
+// The types that rooms add to the interface between a page and its worker.
 
 export interface RoomConfig extends NodeConfig {
   /**
-   * How voters are reassigned as tabs join and leave, if this node creates the cluster. If absent, a voter is treated
-   * like an always-on server, and replaced only after `timing.replaceVoterMs`.
+   * The policy for reassigning votes as tabs join and leave. Its values are used only if this node creates the cluster.
+   * Without a policy, a voter is treated like an always-on server, and replaced only after `timing.replaceVoterMs`.
    */
   readonly voting?: VotingPolicy;
 }
@@ -21,113 +21,141 @@ export interface RoomStatus extends NodeStatus {
   readonly voting?: VotingStatus;
   /** The result of comparing replicas. Absent if all linked nodes share this node's history. */
   readonly copies?: CopiesStatus;
-  /** The closed copies of this browser with writes that this node's history lacks. Absent: there are none. */
+  /**
+   * The members stored in this browser, but not running, whose replicas have forked from this node's: each side has
+   * writes that the other lacks. Absent if there are none.
+   */
   readonly forkedSiblings?: readonly string[];
   /**
-   * A closed copy with writes that this node lacks, while this node has none of its own. The tab should run it instead.
+   * A member stored in this browser, but not running, whose replica has all of this node's writes and more. The tab
+   * should switch to that member.
    */
   readonly newerSibling?: string;
-  /** The value of `ANCESTORS_KEY`. Absent: there is none. */
+  /** The rooms that preceded this one, as the JSON stored under `ANCESTORS_KEY`. Absent if the key does not exist. */
   readonly ancestors?: string;
-  /** True if the history lacks a write that this member applied in an earlier run but never stored. */
+  /**
+   * True if this member applied a write in an earlier run, and a later leader has committed a different entry at its
+   * index.
+   */
   readonly hasLostWrite?: true;
-  /** Guests have been invited, so the page must serve them. */
+  /** True if guests have been invited, in which case the page must serve them. */
   readonly hasGuestKeys?: true;
 }
 
-/** What a node has found by comparing its copy with those of the linked nodes (docs/decisions/copied-replicas.md). */
+/** The result of comparing a node's replica with those of its peers (docs/decisions/copied-replicas.md). */
 export interface CopiesStatus {
   /** The links that carry no Raft messages, because the replicas at their ends are incompatible. */
   readonly apart: readonly string[];
-  /** This copy and a linked one each have writes of their own. */
+  /** True if this replica and a peer's replica each have writes that the other lacks. */
   readonly isForked: boolean;
-  /** The node has abandoned its replica, and its page must fetch another one. */
+  /** True if the node has abandoned its replica, so its page must fetch another one. */
   readonly isOutdated: boolean;
-  /** Another history has writes that this one will never get. */
+  /**
+   * True if the node has seen a diverged replica with writes that its own lacks. Raft cannot replicate those writes.
+   */
   readonly lacksWrites: boolean;
-  /** The links to the copies that can replace this one, best first. In a fork, those of the other side. */
+  /**
+   * The ids of the links to peers whose replicas can replace this one, most up to date first. In a fork, these are the
+   * peers on the other side.
+   */
   readonly sources: readonly string[];
 }
 
 /**
- * A tab's plans. With `yield`, it gives up its vote because it is closing or is a stand-in. With `leave`, it gives up
- * its membership.
+ * The intents that a tab can announce. `stay` means that it keeps running. `yield` gives up its vote, because it is
+ * closing or is a stand-in. `leave` gives up its membership.
  */
 export const DEPARTURE_INTENTS = ['stay', 'yield', 'leave'] as const;
 export type DepartureIntent = (typeof DEPARTURE_INTENTS)[number];
 
 /**
- * `removed`: the cluster has removed this member. `alone`: it is the last one, and keeps the cluster. `failed`: it is
- * still a member. `unknown`: its removal was requested, and may still be committed.
+ * The outcome of a member's attempt to leave the cluster.
+ *
+ * - `removed`: the cluster has removed the member.
+ * - `alone`: the member was not removed, because it is the last one.
+ * - `failed`: the member was not removed.
+ * - `unknown`: the removal was requested, and may still be committed.
  */
 export type LeaveResult = 'removed' | 'alone' | 'failed' | 'unknown';
 
-/** What a tab announces about itself and its browser. */
+/** The information that a tab sends to the other tabs about itself and its browser. */
 export interface TabAnnouncement {
   readonly wish: DepartureIntent;
-  /** For how long the tab has been open. */
+  /** How long the tab has been open. */
   readonly ageMs: number;
-  /** The members that its browser stores. */
+  /** The members whose replicas are stored in the tab's browser. */
   readonly stored: readonly string[];
-  /** The stored members that no tab runs. */
+  /** The members in `stored` that are not currently running. */
   readonly closed: readonly string[];
-  /** The tab has the option `keeper`. */
+  /** True if the tab opened the room with the `keeper` option. */
   readonly isKeeper?: boolean | undefined;
 }
 
 export type Voter = Pick<MemberView, 'id' | 'name'> & { readonly isKeeper?: boolean | undefined };
 
-/** The state of the votes. A page needs it to stand in for closed tabs and to explain an outage. */
+/** Describes the cluster's voters. The page uses this to start stand-ins for closed tabs and to explain an outage. */
 export interface VotingStatus {
   readonly policy: VotingPolicy;
-  /** The members in the browsers of keepers. Absent: there are none. */
+  /** The members that belong to keeper browsers. Absent if there are none. */
   readonly keepers?: readonly string[];
   /** The sets of voters that each need a majority. There are two while the configuration is joint. */
   readonly electorates: readonly (readonly string[])[];
-  /** The configuration is committed, and not joint. */
+  /** True if no membership change is in progress: the configuration is committed and is not joint. */
   readonly isSettled: boolean;
-  /** The voters before the change that is in progress. Absent: the configuration is settled. */
+  /** The voters before the membership change in progress. Absent if `isSettled` is true. */
   readonly formerVoters?: readonly string[];
   /** The term of the last log entry. */
   readonly lastTerm: number;
-  /** The commit index that the node stored when it was last idle. 0: it has stored none in this run. */
+  /** The commit index that the node stored when it was last idle, or 0 if it has not done so since it started. */
   readonly idleIndex: number;
   /** The sets of voters whose majorities can elect a leader, as far as this log shows. */
   readonly ballot: readonly (readonly Voter[])[];
   /** The shortest election timeout. It adapts to network latency, so the page derives its own timeouts from it. */
   readonly electionTimeoutMs: number;
-  /** The round trip of this node's writes, in coarse steps. The election timeout follows it only up to a limit. */
+  /**
+   * The round-trip time of this node's writes, rounded down. It is reported separately because `electionTimeoutMs`
+   * grows with latency only up to a limit.
+   */
   readonly roundTripMs?: number;
   /**
-   * The end of the log with which this cluster was started anew. Null: it was not, or a later snapshot has replaced
-   * that information.
+   * The log position at which `startAnew()` created this cluster. Null if the cluster was not created that way, or if
+   * its first snapshot, which records the position, has been replaced.
    */
   readonly origin: { readonly lastTerm: number; readonly lastIndex: number } | null;
-  /** The members that this browser stores. Null: not known yet. */
+  /** The members stored in this browser, or null until the worker has listed them. */
   readonly siblings: Pick<TabAnnouncement, 'stored' | 'closed'> | null;
   /** The members whose tabs are known to be closed. */
   readonly left: readonly string[];
-  /** The members that a stand-in or a closing tab runs. Absent: there are none. */
+  /** The members that are about to stop, because a stand-in or a closing tab runs them. Absent if there are none. */
   readonly ending?: readonly string[];
 }
 
-/** News about the `page` that runs a member. `isLocal` is true if that page was in this browser. */
+/**
+ * Tells the worker that `page`, which runs `member`, has sent an announcement, disconnected or closed. `isLocal` is
+ * true if that page was in this browser.
+ */
 export type DepartureHint = { readonly member: string; readonly page: string } & (
   | { readonly type: 'presence'; readonly presence: TabAnnouncement }
   | { readonly type: 'disconnected' }
   | { readonly type: 'goodbye'; readonly lease: number | null; readonly isLocal: boolean }
 );
 
-/** The last write that this browser has noted for the node's own member, or for a closed one. */
+/**
+ * Tells the worker the last write that `member` applied, as recorded by its page. `member` is the node's own member, or
+ * another one in this browser that is not running.
+ */
 export type SeenHint = SeenWrite & { readonly type: 'seen'; readonly member: string };
 
-/** Hints share the port of link commands, so that a goodbye follows the removal of its tab's link. */
+/**
+ * A notification from the page to its worker. Hints use the same message port as link commands, so the worker removes a
+ * closed tab's link before it receives that tab's goodbye.
+ */
 export type RoomHint = DepartureHint | SeenHint;
 
 export interface BackupRequest {
   readonly app: string;
   readonly roomId: string;
-  /** The result of the call `capture`. */
+  /** Identifies the state to back up. The `capture` operation returns this id. */
   readonly capture: string;
   readonly withInvitations: boolean;
 }
@@ -140,48 +168,66 @@ export interface SuccessorState {
 
 /** The calls with which an app's page compares, replaces and discards replicas during recovery. */
 export interface CopyCalls {
-  /** Everything this node stores, for another node's `adoptCopy`. Null: its replica is empty or abandoned. */
+  /**
+   * Encodes this node's state and log, for another node's `adoptCopy`. Returns null if the replica is empty or
+   * abandoned.
+   */
   logCopy(): Uint8Array | null;
   /** Describes the state that this node has applied. */
   fingerprint(): Promise<Fingerprint>;
-  /** The digest of that state at an earlier revision. Null: the revision is too old. */
+  /** Returns the digest that the user data had at an earlier revision, or null if the revision is too old. */
   digestAt(revision: number): Promise<string | null>;
-  /** Prepares a successor of this room, whose secret is `secret`, from one of its replicas. */
+  /** Builds a successor's initial state from `state`, a replica of this room. `secret` is this room's secret. */
   successorState(state: BootstrapState, secret: string): Promise<SuccessorState>;
-  /** The members that the browser stores of a room, by default this one. */
+  /** Lists a room's members that are stored in this browser. `clusterId` defaults to this room. */
   storedMembers(clusterId?: string): Promise<string[]>;
-  /** Prepares to discard this node's replica. It also works after `stop`, and deletes nothing. */
+  /**
+   * Checks whether this node's replica may be discarded, and saves a rollback if necessary. It deletes nothing, and
+   * also works after `stop`.
+   */
   discardOwn(terms: DiscardTerms): Promise<DiscardResult>;
   /** Like `discardOwn`, for a replica that another worker of this browser runs. */
   discardFetched(state: BootstrapState, terms: DiscardTerms): Promise<DiscardResult>;
-  /** Like `discardOwn`, for a closed replica of the room `terms.clusterId`. Null: a worker runs it. */
+  /**
+   * Like `discardOwn`, for a stored member of the room `terms.clusterId`. Returns null if a worker is running that
+   * member.
+   */
   discardClosed(member: string, terms: DiscardTerms): Promise<DiscardResult | null>;
-  /** The data of a closed replica, for a successor. Null: a worker runs it, or it is empty or unreadable. */
+  /**
+   * Reads a stored member's state, so that a successor can be created from it. Returns null if a worker is running the
+   * member, or if its replica is empty or unreadable.
+   */
   closedState(member: string): Promise<BootstrapState | null>;
   /** Abandons this replica in order to join the other side of a fork. */
   leaveFork(): void;
-  /** Discards and deletes the closed copies of this browser whose histories have diverged from this one. */
+  /**
+   * Deletes this browser's replicas that are not running and have diverged from this node's. A replica with writes that
+   * this node lacks is first saved as a rollback.
+   */
   dropOtherSide(target: RollbackTarget): Promise<DiscardResult[]>;
   /**
-   * Stops a node that has abandoned its replica, then discards and deletes that replica. The fetched `copy` is stored
-   * as `newMember` before the deletion.
+   * Replaces this node's abandoned replica with `copy`, the result of another node's `logCopy`. It stops the node,
+   * saves a rollback if necessary, stores `copy` as `newMember`, and only then deletes the old replica.
    */
   adoptCopy(copy: Uint8Array, newMember: string | null, target: RollbackTarget): Promise<DiscardResult[]>;
 }
 
 export interface RoomApi extends NodeApi<RoomStatus, RoomConfig>, CopyCalls {
-  /** The keys that the operation `capture` has captured, without the ephemeral ones. Called once for each capture. */
+  /**
+   * Writes a backup of the keys captured by the `capture` operation, except ephemeral keys. Each capture can be used
+   * only once.
+   */
   backup(request: BackupRequest): Promise<Blob>;
   /**
-   * Keeps the node running for at most `timeoutMs`, so that the leader can move this member's vote. Only `leave` has a
-   * result.
+   * Waits up to `timeoutMs` for the leader to move this member's vote and, for `leave`, to remove the member. Resolves
+   * with null for `yield`.
    */
   handOver(intent: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
-  /** Resolves once another worker waits for this member's lock. */
+  /** Resolves once another worker is waiting for this member's Web Lock. A stand-in then gives the member up. */
   untilWanted(): Promise<void>;
 }
 
-/** What the page adds to a `Backup`. */
+/** Extra options that the page passes to the worker along with the `Backup` to restore. */
 export interface RestoreOptions {
   /** The keys of the revoked invitations and guest removals that the restore must not undo. */
   readonly revocations?: readonly string[];

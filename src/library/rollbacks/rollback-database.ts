@@ -10,7 +10,10 @@ interface Schema extends DBSchema {
   files: { key: string; value: { readonly type: string; readonly bytes: ArrayBuffer } };
 }
 
-/** Rollbacks in IndexedDB. The worker saves them, and the page reads them. The first rollback creates the database. */
+/**
+ * Stores rollbacks in IndexedDB. The worker saves them, and the page reads them. The database is not created until the
+ * first rollback is saved.
+ */
 export const rollbackDatabase: RollbackStore = {
   async index() {
     if (!(await indexedDB.databases()).some(({ name }) => name === DATABASE)) return [];
@@ -37,7 +40,7 @@ export const rollbackDatabase: RollbackStore = {
         for (const { id } of before) if (!ids.includes(id)) await files.delete(id);
         await (after.length === 0 ? index.clear() : index.put(after, 'entries'));
       };
-      // The requests of an aborted transaction fail with `AbortError`, which would hide a full disk.
+      // Prefer the transaction's error, which reveals a full disk. Its requests may report only `AbortError`.
       await Promise.all([write(), transaction.done]).catch((error: unknown) => {
         throw transaction.error ?? error;
       });

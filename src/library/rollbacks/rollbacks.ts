@@ -1,23 +1,26 @@
 import { hasOwnWrites, type Fingerprint } from '../contract/fingerprint.ts';
 
-/** A browser keeps this many rollbacks of a room. */
+/** The maximum number of rollbacks that a browser keeps per room. */
 export const MAX_ROLLBACKS = 3;
 
-/** A replica that recovery has discarded, although it may have had writes that the surviving room lacks. */
+/** A backup of a replica that recovery discarded. It may contain writes that the surviving room lacks. */
 export interface Rollback {
-  /** The device's date, in milliseconds since 1970. */
+  /** When the rollback was saved, by the device's clock, in milliseconds since 1970. */
   readonly savedAt: number;
-  /** An ordinary backup without invitations, for the option `from` of `createCluster`. */
+  /** An ordinary backup without invitations. To restore it, pass it as the `from` option of `createCluster`. */
   readonly backup: Blob;
 }
 
 export interface RollbackEntry {
   readonly id: string;
   readonly savedAt: number;
-  /** The ids of the room that it was saved in, and of the rooms to which the browser has moved since. */
+  /** The ids of the rooms that list this rollback: the one it was saved in, and any that the browser moved to later. */
   readonly clusters: readonly string[];
   readonly fingerprint: Fingerprint;
-  /** The keys of the replica's invitations and removed guests, which contain no secret. Absent up to release 0.7.0. */
+  /**
+   * The names of the replica's keys for invitations and removed guests. Recovery uses them to repeat revocations in the
+   * surviving room. They contain no secrets. Absent in rollbacks saved by release 0.7.0 or older.
+   */
   readonly grantKeys?: readonly string[] | undefined;
 }
 
@@ -29,7 +32,7 @@ export interface RollbackFile {
 /** The rollbacks of all rooms in a browser: an index, newest first, and a file for each entry. */
 export interface RollbackStore {
   index(): Promise<readonly RollbackEntry[]>;
-  /** Null: the entry has been removed. */
+  /** Returns an entry's backup file, or null if the entry has been removed. */
   read(id: string): Promise<Blob | null>;
   /**
    * Replaces the index, stores `added` if the new index lists it, and deletes the files of removed entries, all in one
@@ -52,7 +55,7 @@ export class Rollbacks {
     return (await this.store.index()).filter(this.#isOwn);
   }
 
-  /** Newest first. */
+  /** Returns this room's rollbacks, newest first. */
   async list(): Promise<Rollback[]> {
     const found: Rollback[] = [];
     for (const { id, savedAt } of await this.entries()) {
@@ -63,8 +66,9 @@ export class Rollbacks {
   }
 
   /**
-   * Saves a rollback, and drops any rollback whose writes are all contained in another. A browser has one replica per
-   * tab, and their duplicates would otherwise evict earlier rollbacks.
+   * Saves a rollback, unless an existing one already has all its writes, and deletes any that the new one makes
+   * redundant. A browser has one replica per tab, so duplicates could otherwise fill all `MAX_ROLLBACKS` slots and
+   * evict earlier rollbacks.
    */
   async add(
     file: RollbackFile,

@@ -9,12 +9,15 @@ import type { RoomWorkerPlatform } from './platform/platform.ts';
 import { RoomNode } from './room-node.ts';
 import { statusKeyOf, WorkerMain, type NodeKind } from '../../node/worker-main.ts';
 
-/** How often a stand-in checks whether a tab wants its member back. */
+/** How often a stand-in checks whether a tab is waiting to take over the member that the stand-in runs. */
 const WANTED_PERIOD_MS = 50;
 
 export type AppKind = NodeKind<RoomNode, RoomStatus, RoomConfig, RoomWorkerPlatform>;
 
-/** An app's node has no faults, traces or registers. Only its page can stop or read it. */
+/**
+ * The kind of node that apps run. It has no fault injection, tracing or quorum registers, and only its own page can
+ * stop or read it.
+ */
 export const APP_NODE: AppKind = {
   start: (parts) => RoomNode.start(parts),
   statusKey: (status) => [
@@ -65,7 +68,10 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
   };
 }
 
-/** A new room starts at the version that its first leader's mark needs. The default voting policy needs no entry. */
+/**
+ * Returns a new room's initial log entries. The first sets the cluster version that leaders need to write their marks.
+ * The second records the voting policy, and is omitted for the default policy.
+ */
 function firstPayloads({ voting, servers }: RoomConfig): Payload[] {
   if (voting === undefined) return [];
   const version: Payload = { kind: 'level', level: RANGE_VERSION };

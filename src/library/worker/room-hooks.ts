@@ -59,7 +59,7 @@ export class RoomHooks implements ExtensionHooks {
     const { guard, departures } = this;
     return {
       ...status,
-      // A room removes members automatically, and users cannot.
+      // Users cannot remove a room's members, so report every removal as an automatic one.
       removedWhileAway: status.removed,
       voting: departures.status(),
       ...(guard.status !== null && { copies: guard.status }),
@@ -70,7 +70,8 @@ export class RoomHooks implements ExtensionHooks {
 
   markAt(revision: number): number | null | undefined {
     const values = this.#values;
-    // Skip the lookup for the current revision, which every watch message asks for.
+    // Return null for a revision that `startAnew()` skipped. The first condition avoids parsing the ancestor list for
+    // the current revision, which is requested for every watch message.
     if (revision < values.revision && isSkipped(revision, parseAncestors(values.get(ANCESTORS_KEY))))
       return null;
     return this.guard.own.runAt(revision);
@@ -93,7 +94,7 @@ export class RoomHooks implements ExtensionHooks {
   }
 
   onHint(hint: RoomHint): void {
-    // Other types come from the page of a later release, and are ignored.
+    // Unknown hint types are ignored, because a page of a later release may send them.
     switch (hint.type) {
       case 'seen':
         if (hint.member === this.parts.memberId) this.guard.own.setSeen(hint);

@@ -59,7 +59,7 @@ export class RoomNode implements HostedReplica<RoomStatus> {
 
   private constructor(
     private readonly node: NetworkedReplica<unknown>,
-    /** Null: there is no voting policy. Tests use that to simulate the tabs of release 0.1.0. */
+    /** Null if the node has no voting policy. Tests omit the policy to simulate tabs of release 0.1.0. */
     private readonly hooks: RoomHooks | null,
     platform: RoomWorkerPlatform,
   ) {

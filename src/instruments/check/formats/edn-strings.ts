@@ -8,8 +8,9 @@ export function needsStrings({ f }: HistoryOperation): boolean {
 }
 
 /**
- * Removes the quotes that distinguish "1" from 1, so that appending "2" to "1" gives "12". Throws a `TextError` if a
- * value is not a string. Keys may have other types, unless a transaction or a prefix could refer to them.
+ * Converts the operations' values from EDN text to plain strings. EDN text keeps the quotes of "1" to distinguish it
+ * from 1, which would break appends. Throws a `TextError` if a value is not a string. Keys must be strings only if the
+ * history has a transaction or a range read.
  */
 export function withPlainStrings(operations: readonly HistoryOperation[]): HistoryOperation[] {
   const hasStringKeys =

@@ -1,23 +1,31 @@
 import { parseEDNString } from 'edn-data';
 import { EventError } from '../history/event-error.ts';
 
-/** Reads the maps and values of EDN. Each distinct value becomes a distinct string. */
+/** Parses EDN maps and values. Values are converted to strings in such a way that distinct values stay distinct. */
 
-/** Strings that look like other EDN values are quoted, so that "1" differs from 1. */
+/** Matches strings that could be mistaken for another EDN type. `textOf` quotes them, so that "1" differs from 1. */
 const LOOKS_LIKE_OTHER = /^(?:["\\:#([{+-]|\d)|^(?:nil|true|false)$/;
-/** A string, a regular expression, a character, a closing brace, or any other token but a bracket. */
+/**
+ * Matches one EDN token: a string, a regular expression, a closing brace, or an atom such as a number or character.
+ * Other brackets are skipped.
+ */
 const TOKEN = /#?"[^"\\]*(?:\\.[^"\\]*)*"|\}|(?:\\.|[^\s,"()[\]{}])[^\s,"()[\]{}]*/gs;
 const INTEGER = /^[-+]?\d+$/;
 const FLOAT = /^[-+]?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?M?$/;
-/** A collection, perhaps with a tag, that a single `#_` discards. */
+/**
+ * Matches the start of a collection, optionally tagged, that is commented out by a single `#_` (EDN's discard marker).
+ */
 const DISCARDED = /^#_[\s,]*(?:#(?!_)[\w./-]*\s*)?[{[(]/;
 const FLOAT_TAG = 'tabraft/float';
-/** The parser silently drops a trailing key that has no value. Appending this sentinel exposes such a key. */
+/**
+ * A sentinel appended to every map, to detect a trailing key without a value. The parser would silently drop that key,
+ * but now pairs it with the sentinel.
+ */
 const END = 'tabraft/end';
 
 /**
- * The fields of a map, which may be a record with a tag. The names of keywords include their colon. Null: the text is
- * discarded. Throws an `EventError`.
+ * Parses an EDN map or tagged record into its fields. Keyword names keep their leading colon. Returns null if the map
+ * is commented out with `#_`. Throws an `EventError` if it is invalid.
  */
 export function fieldsOf(text: string): Map<string, unknown> | null {
   if (DISCARDED.test(text)) return null;
@@ -95,7 +103,7 @@ export function looksLikeOther(text: string): boolean {
   return LOOKS_LIKE_OTHER.test(text);
 }
 
-/** The string that `textOf` has converted to `text`, or null if the value had another type. */
+/** Reverses `textOf` for strings. Returns null if `text` represents a value of another type. */
 export function stringOf(text: string): string | null {
   if (text.startsWith('"')) return String(JSON.parse(text));
   return looksLikeOther(text) ? null : text;

@@ -7,9 +7,9 @@ const CLOSING: Readonly<Record<string, string>> = { '{': '}', '[': ']', '(': ')'
 const BLANK = /[\s,]/;
 
 /**
- * Splits a chunked text into the maps of its events, so that only one is in memory at a time. The maps follow each
- * other, or are in one vector, list or array. To find the brackets, this class recognises strings, and the comments and
- * characters of EDN.
+ * Splits streamed input into one string per event, so that only one event is in memory at a time. Each event is a map,
+ * either at the top level or inside one enclosing vector, list or array. Events are found by matching brackets,
+ * ignoring those in strings, EDN comments and EDN character literals.
  */
 export class FormSplitter {
   #mode: 'code' | 'text' | 'escape' | 'character' | 'comment' = 'code';
@@ -17,7 +17,7 @@ export class FormSplitter {
   #open: { readonly bracket: string; readonly place: TextPlace }[] = [];
   /** The bracket around all events, if there is one. */
   #wrapper: { readonly bracket: string; readonly place: TextPlace; isOpen: boolean } | null = null;
-  /** Where the current event begins. Null: none has begun. */
+  /** The position at which the current event starts, or null between events. */
   #begun: TextPlace | null = null;
   /** The part of the current event that earlier chunks contained. */
   #text = '';
@@ -27,13 +27,13 @@ export class FormSplitter {
   #lineStart = 0;
   #wasReturn = false;
 
-  /** `onEvent` gets the text of each event, and where it begins. */
+  /** `onEvent` is called with the source text and start position of each event. */
   constructor(
     private readonly isEdn: boolean,
     private readonly onEvent: (text: string, place: TextPlace) => void,
   ) {}
 
-  /** Throws a `TextError`. */
+  /** Consumes the next chunk of input. Throws a `TextError` if it is malformed. */
   add(piece: string): void {
     const invalid = indexOfInvalid(piece);
     let from = 0;
@@ -51,7 +51,8 @@ export class FormSplitter {
       if (this.#mode !== 'code') {
         this.#mode = nextMode(this.#mode, character);
       } else if (character === ';' && this.isEdn) {
-        // Strip comments here, because the parser recognizes only one kind of line ending as their end.
+        // Strip comments here, because the EDN parser does not recognize every kind of line ending as the end of a
+        // comment.
         if (this.#begun !== null) this.#text += piece.slice(from, at);
         this.#mode = 'comment';
       } else if (this.#begun === null) {

@@ -6,10 +6,10 @@ import { fieldsOf, looksLikeOther, textOf } from './edn.ts';
 type Notation = ValidHistory['notation'];
 
 const MISSING = ['nil', 'null'];
-/** The process that writes the initial values. */
+/** The process name for the writes that the checker inserts to set initial values. */
 export const INITIAL_WRITER = 'initial value';
 
-/** Converts the argument of `--initial` to a value of the history. Throws an `EventError`. */
+/** Parses the `--initial` argument into the history's notation. Throws an `EventError` if it is invalid. */
 export function parseInitial(argument: string, notation: Notation): string | null {
   if (MISSING.includes(argument)) return null;
   if (notation === 'edn' ? !looksLikeOther(argument) : !argument.startsWith('"')) return argument;

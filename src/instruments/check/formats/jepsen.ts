@@ -14,13 +14,13 @@ import type { UnusedFields } from './unused-fields.ts';
 type Fields = ReadonlyMap<string, unknown>;
 type Kind = Pick<RegisterEvent, 'type' | 'f'>;
 
-/** An operation in progress. `given` is its whole `:value`. */
+/** An operation in progress. `given` is the unconverted `:value` field of its invocation. */
 interface Call {
   readonly key: string;
   readonly given: unknown;
 }
 
-/** The operations of a single register, under Jepsen's names and those of the JSON format. */
+/** Maps the accepted names of register operations, Jepsen's and the JSON format's, to the checker's names. */
 const FUNCTIONS = new Map<string | null, RegisterEvent['f']>([
   ['read', 'get'],
   ['write', 'put'],
@@ -31,18 +31,23 @@ const FUNCTIONS = new Map<string | null, RegisterEvent['f']>([
 ]);
 const PORCUPINE_FUNCTIONS = ['get', 'put', 'append'];
 const FIELDS = new Set([':process', ':type', ':f', ':key', ':value', ':applied']);
-/** These fields are used if they are numbers. */
+/** The fields that order events. They are ignored unless their values are numbers. */
 const STAMPS = [':time', ':index'];
 /** The key of a history that has only one register. */
 const ONLY_KEY = 'register';
 
-/** Converts the operations of Jepsen, Knossos and Porcupine to events. Their times may decrease. */
+/** Converts Jepsen, Knossos and Porcupine operations to history events. Timestamps are not required to be in order. */
 export class JepsenEvents {
   /** Whether all events so far fit Porcupine's key-value format, which has three operations and only string values. */
   isPorcupine = true;
-  /** Whether each value is a pair of a key and a value, as `jepsen.independent` has them. Null: not known yet. */
+  /**
+   * True if each `:value` is a `[key value]` pair, as in `jepsen.independent`. Null before the first register event.
+   */
   #hasPairs: boolean | null = null;
-  /** Whether the calls name their registers, in pairs or in `:key`. Null: not known yet. */
+  /**
+   * True if operations specify a key, either in a `[key value]` pair or in `:key`. Null before the first register
+   * event.
+   */
   #hasKeys: boolean | null = null;
   readonly #calls = new Map<string, Call>();
   #time = 0;
@@ -50,7 +55,10 @@ export class JepsenEvents {
 
   constructor(private readonly unused: UnusedFields) {}
 
-  /** Returns null if the text is not a client's operation. Throws an `EventError`. */
+  /**
+   * Parses one EDN map. Returns null for a nemesis event or a commented-out map. Throws an `EventError` if it is
+   * invalid.
+   */
   parse(text: string): HistoryEvent | null {
     const fields = fieldsOf(text);
     if (fields === null || this.#isOfNemesis(fields)) return null;
@@ -64,7 +72,10 @@ export class JepsenEvents {
       : this.#registerEvent(fields, process);
   }
 
-  /** Locks, transactions and ranges have the same fields as in JSON. */
+  /**
+   * Converts a lock, transaction or range event. These have the same fields as in JSON, so the JSON validation is
+   * reused.
+   */
   #storeEvent(fields: Fields, process: string, f: string): HistoryEvent {
     const type = typeOf(fields);
     const given = fields.get(':value') ?? null;
@@ -188,9 +199,9 @@ function appliedOf(fields: Fields, { type, f }: Kind): boolean {
 }
 
 /**
- * Whether the `:value` of a failed or unknown operation echoes the call, rather than describing an error. An error has
- * a different shape, string or keyword. Different numbers in the same shape still count as an echo, so that the
- * contradiction is reported.
+ * Whether the `:value` of a failed or unknown operation repeats the invocation's value (`called`), rather than
+ * describing an error. A different shape, string or keyword indicates an error. A different number still counts as a
+ * repeat, so that later validation reports the mismatch.
  */
 function isLikeCall(value: unknown, called: unknown): boolean {
   if (Array.isArray(value) && Array.isArray(called))

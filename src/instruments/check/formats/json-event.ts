@@ -20,7 +20,10 @@ const EVENT_FIELDS = new Set([
   'revision',
 ]);
 const ITEM_FIELDS = new Set(['key', 'value', 'revision']);
-/** Arguments and results that belong inside `value`. An event with them at the top level would be misread. */
+/**
+ * For each kind of event, the fields whose data belongs in `value`. They are rejected at the top level, because
+ * ignoring them there would change the event's meaning.
+ */
 const PARTS_OF_VALUE: Readonly<Record<string, readonly string[]>> = {
   'invoke acquire': ['mode', 'ifAvailable', 'steal'],
   'invoke entries': ['limit', 'after', 'reverse'],
@@ -33,12 +36,12 @@ export class JsonEvents {
 
   constructor(private readonly unused: UnusedFields) {}
 
-  /** Throws a `TextError` or an `EventError`. */
+  /** Parses one event. Throws a `TextError` for malformed JSON, and an `EventError` for an invalid field. */
   parse(text: string, place: TextPlace): HistoryEvent {
     const parsed = jsonAt(text, place);
     const event = eventOf(parsed, this.#index);
     this.#index = event.index;
-    // `eventOf` has checked the shape of the event and of its items.
+    // The cast is safe, because `eventOf` has validated the event and its items.
     const fields = parsed as Fields;
     if (mostFieldsIn(text) > fieldsOf(fields)) rejectDuplicates(text, place);
     this.checkOtherFields(fields, event);
@@ -84,7 +87,7 @@ function jsonAt(text: string, place: TextPlace): unknown {
  * exceeds the number that were parsed.
  */
 function mostFieldsIn(text: string): number {
-  // An escaped quote does not end a field name.
+  // Count the quotes that are followed by a colon. Skip escaped quotes, which cannot end a field name.
   return text.match(/"(?<![^\\]\\")\s*:/g)?.length ?? 0;
 }
 

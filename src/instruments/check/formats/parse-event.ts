@@ -22,7 +22,7 @@ const REJECTABLE: readonly HistoryEvent['f'][] = ['cas', 'transact', 'acquire'];
 /** The operations that can return a revision. */
 const REVISED: readonly HistoryEvent['f'][] = ['transact', 'entries'];
 
-/** The fields that an event of this kind may have or lack. */
+/** Returns the names of the optional fields for this kind of event. */
 export function optionalFieldsOf({ type, f }: HistoryEvent): string[] {
   const fields = ['index', 'value'];
   if (type === 'ok' && REJECTABLE.includes(f)) fields.push('applied');
@@ -30,7 +30,10 @@ export function optionalFieldsOf({ type, f }: HistoryEvent): string[] {
   return fields;
 }
 
-/** Checks an event that was parsed from JSON. `position` is its number if it has none. Throws an `EventError`. */
+/**
+ * Validates an event that was parsed from JSON, or throws an `EventError`. `position` is the default for its `index`
+ * field.
+ */
 export function eventOf(event: unknown, position: number): HistoryEvent {
   if (typeof event !== 'object' || event === null || Array.isArray(event))
     throw new EventError('expected a JSON object');
@@ -84,7 +87,7 @@ export function eventOf(event: unknown, position: number): HistoryEvent {
   return applied === undefined ? read : { ...read, applied };
 }
 
-/** Returns null if the event has no revision. */
+/** Validates an event's `revision` field. Returns null if the field is absent. */
 function revisionOf(f: HistoryEvent['f'], type: HistoryEvent['type'], revision: unknown): number | null {
   if (revision === undefined) return null;
   if (!REVISED.includes(f) || type !== 'ok')

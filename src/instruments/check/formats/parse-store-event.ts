@@ -53,7 +53,7 @@ function transactionOf(value: unknown): StoreTransaction {
   };
 }
 
-/** `read` returns null for an invalid element. */
+/** Parses an array by calling `read` on each element. Throws an `EventError` if `read` returns null for any of them. */
 function listOf<T>(
   name: string,
   value: unknown,

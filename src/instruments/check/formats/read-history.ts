@@ -9,17 +9,17 @@ import { JsonEvents } from './json-event.ts';
 import { Stamps } from './stamps.ts';
 import { UnusedFields } from './unused-fields.ts';
 
-/** Splits the text of one format into events. Both functions throw a `TextError`. */
+/** Splits input of one format into events. Both methods throw a `TextError` if the input is invalid. */
 interface Format {
   add(piece: string): void;
   finish(): void;
 }
 
 type FormatName = 'json-lines' | 'json-maps' | 'edn';
-/** Gets the text of one event, and where it begins. */
+/** A callback that receives the source text and start position of one event. */
 type OnEvent = (text: string, place: TextPlace) => void;
 
-/** Parses a history: JSON lines, a JSON array, or EDN. The content tells which one it is. */
+/** Parses a history in JSON Lines, JSON array or EDN format. The format is detected from the content. */
 export function parseHistory(text: string): ParsedHistory {
   const reader = new HistoryReader();
   reader.add(text);
@@ -32,10 +32,10 @@ export class HistoryReader {
   readonly #unused = new UnusedFields();
   readonly #stamps = new Stamps();
   #format: Format | null = null;
-  /** Null unless the format is EDN. */
+  /** The EDN event parser, or null if the input has another format. */
   #edn: JepsenEvents | null = null;
   #latestTime = 0;
-  /** The text so far, while the format is not known. */
+  /** The input that is buffered until the format has been detected. */
   #begin = '';
   #error: TextError | null = null;
 
@@ -70,7 +70,7 @@ export class HistoryReader {
     }
   }
 
-  /** Throws a `TextError`. */
+  /** Assembles the parsed history. Throws a `TextError` if an EDN key or value must be a string and is not. */
   #history(): ValidHistory {
     const edn = this.#edn;
     const parsed = this.#builder.operations;

@@ -2,8 +2,8 @@ import type { TextPlace } from '../../../shared/text/place.ts';
 import type { HistoryEvent, HistoryOperation, Reordered } from '../history/history.ts';
 
 /**
- * Tracks the order given by the events' `time` and `index` fields. It may differ from their order in the file, because
- * a recorder's threads read the clock before they append.
+ * Tracks the order given by the events' `time` and `index` fields. It may differ from the file order, because one
+ * recording thread can overtake another between reading the clock and writing the event.
  */
 export class Stamps {
   readonly #times: number[] = [];

@@ -1,12 +1,12 @@
 import { EventError } from '../history/event-error.ts';
 
-/** The names that other recorders give to optional fields. */
+/** For each optional field, the alternative names that other tools use in their histories. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   key: ['k', 'register', 'reg', 'object', 'variable', 'var'],
   applied: ['success', 'succeeded', 'swapped', 'ok', 'result'],
   revision: ['rev', 'modrevision'],
 };
-/** The output names at most this many fields. */
+/** The maximum number of unused field names to report. */
 const MAX_NAMES = 50;
 
 /**
@@ -20,7 +20,10 @@ export class UnusedFields {
     return [...this.#names];
   }
 
-  /** `missing` lists the optional fields that the event lacks. Throws an `EventError` if `name` resembles one. */
+  /**
+   * Records an unused field. Throws an `EventError` if `name` resembles one of `missing`, the optional fields that the
+   * event lacks.
+   */
   add(name: string, value: unknown, missing: readonly string[]): void {
     const meant = missing.find((field) => standsFor(wordOf(name), value, wordOf(field)));
     if (meant !== undefined)
@@ -29,19 +32,19 @@ export class UnusedFields {
   }
 }
 
-/** The name without its namespace, punctuation and capitals. */
+/** Normalizes a field name: converts it to lowercase, and removes its namespace and punctuation. */
 function wordOf(name: string): string {
   return name.toLowerCase().replace(/^.*[/.]|[^a-z\d]/g, '');
 }
 
 function standsFor(word: string, value: unknown, field: string): boolean {
   if (isWithinOneTypo(word, field)) return true;
-  // An operation counts as applied by default, so only `false` can change the verdict.
+  // Ignoring a synonym of `applied` is harmless unless its value is `false`, because the default is `true`.
   if (field === 'applied' && value !== false) return false;
   return SYNONYMS[field]?.includes(word) === true;
 }
 
-/** A typo adds, drops or changes a letter, or swaps two neighbours. */
+/** Whether the strings differ by at most one inserted, deleted or changed letter, or one swap of adjacent letters. */
 function isWithinOneTypo(word: string, field: string): boolean {
   let same = 0;
   while (same < word.length && word[same] === field[same]) same += 1;

@@ -1,2 +1,2 @@
-/** An event has a wrong field. */
+/** Thrown when a history event is invalid. */
 export class EventError extends Error {}

@@ -14,7 +14,8 @@ export const STORE_FUNCTIONS = ['transact', 'entries', 'acquire', 'release', 'lo
 export const EVENT_TYPES = ['invoke', 'ok', 'fail', 'info'] as const;
 
 /**
- * For a `get`, the value that was read; null: the key is missing. For a `cas`, the expected value and the new one.
+ * The value of a register operation. A `get` has the value that it read, or null for a missing key. A `cas` has the
+ * pair `[expected, new]`.
  */
 export type OperationValue = string | null | readonly [string | null, string | null];
 
@@ -28,7 +29,7 @@ interface EventBase {
    * never.
    */
   readonly type: (typeof EVENT_TYPES)[number];
-  /** The prefix of `entries`, the name of a lock, or empty for `transact`. */
+  /** The register's key, the prefix for `entries`, or the lock's name. Empty for `transact`. */
   readonly key: string;
   /** False for an `ok` operation that was rejected: a comparison failed, or the lock was not available. */
   readonly applied?: boolean;
@@ -36,14 +37,14 @@ interface EventBase {
   readonly revision?: number;
 }
 
-/** The request of an operation, and the result of an `ok` one. */
+/** A register operation's name and value. `value` is the argument of a write, or the result of a successful `get`. */
 interface RegisterRequest {
   readonly f: HistoryOperationName;
   readonly value: OperationValue;
 }
 export type StoreRequest =
   | { readonly f: 'transact'; readonly value: StoreTransaction | null }
-  /** Null until the entries are read. */
+  /** `value` holds the entries that were read in an `ok` event, and is null in all other events. */
   | { readonly f: 'entries'; readonly value: readonly StoreItem[] | null }
   /** `value` holds the lock options in the invocation, and the fencing token in the response. */
   | { readonly f: 'acquire'; readonly value: StoreLockParameters | number | null }
@@ -53,19 +54,25 @@ export type StoreRequest =
 export type RegisterEvent = EventBase & RegisterRequest;
 export type HistoryEvent = RegisterEvent | (EventBase & StoreRequest);
 
-/** An operation from its call to its return. Both are positions in the history. */
+/**
+ * An operation, combining its invocation and its completion. `call` and `return` are the positions of those events in
+ * the history.
+ */
 interface OperationBase {
   /** The position of the operation among all operations, in the order of their calls. */
   readonly id: number;
   readonly process: string;
   readonly key: string;
-  /** False: the response of an `ok` operation was a rejection. */
+  /** False if the operation completed (`ok`) but was rejected: a comparison failed, or the lock was not available. */
   readonly applied: boolean;
   /** Null if the operation has not returned, or its response has no revision. */
   readonly revision: number | null;
   readonly outcome: 'ok' | 'fail' | 'info';
   readonly call: number;
-  /** Infinity: the operation never returned. It may take effect at any time after its call, or never. */
+  /**
+   * The position of the completion event. Infinity if the outcome is unknown, in which case the operation may take
+   * effect at any time after its call, or never.
+   */
   readonly return: number;
   readonly callTime: number;
   readonly returnTime: number;
@@ -95,7 +102,7 @@ export type StoreOperation = OperationBase &
 export type HistoryOperation = RegisterCall | StoreOperation;
 
 export function isOfRegister(operation: HistoryOperation): operation is RegisterCall {
-  // A search in the list of functions would be slower, and there may be a million operations.
+  // Direct comparisons are faster than searching `FUNCTIONS`, which matters for a million operations.
   const { f } = operation;
   return f === 'get' || f === 'put' || f === 'cas' || f === 'append';
 }
@@ -110,7 +117,7 @@ export interface Reordered {
 export interface ValidHistory {
   readonly ok: true;
   readonly operations: readonly HistoryOperation[];
-  /** The format whose initial value applies by default: a missing key, or "" for Porcupine. */
+  /** Determines the default initial value of each key: "" for `porcupine`, and a missing key otherwise. */
   readonly convention: 'json' | 'jepsen' | 'porcupine';
   /** How the operations spell their values: as plain strings, or as EDN text, in which "1" differs from 1. */
   readonly notation: 'strings' | 'edn';
@@ -146,7 +153,7 @@ interface Open extends Writable<OperationBase> {
 }
 type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** The operations whose response has a value that their call lacks. */
+/** The operations whose response carries a result in `value`, instead of repeating the invocation's argument. */
 const ANSWERED: readonly HistoryEvent['f'][] = ['get', 'entries', 'acquire'];
 
 /** Joins every completion to its call. Throws a `TextError` if the events contradict each other. */
@@ -203,7 +210,7 @@ export class OperationsBuilder {
       throw new TextError(place, `process ${process} began a ${f} with a different value`);
     this.#open.delete(process);
     operation.outcome = type;
-    // The operation may take effect at any later time, or never.
+    // Leave `return` at Infinity, because an operation of unknown outcome may take effect at any later time, or never.
     if (type === 'info') return;
     operation.return = this.#position;
     operation.returnTime = time;

@@ -1,8 +1,8 @@
 import { FUNCTIONS, STORE_FUNCTIONS, type HistoryOperation, type RegisterCall } from './history.ts';
 
 /**
- * The effect of an operation on a register's value. Null means no value. `allowed` is false if the operation's response
- * is impossible at that value.
+ * The effect of an operation on a register. `next` is the new value, or null for a missing key. `allowed` is false if
+ * the operation's response is impossible given the register's current value.
  */
 export interface Transition {
   readonly allowed: boolean;
@@ -15,8 +15,8 @@ export interface Model {
 }
 
 /**
- * One register for each key, so that each key is judged on its own (P-compositionality, Horn & Kroening 2015). `kv` also
- * has locks and operations on several keys (`store/state.ts`).
+ * The models against which a history can be checked. Each key is a register that can be checked separately
+ * (P-compositionality, Horn & Kroening 2015). `kv` also supports locks and multi-key operations (`store/state.ts`).
  */
 export const MODELS = {
   kv: { name: 'kv', functions: [...FUNCTIONS, ...STORE_FUNCTIONS] },
@@ -34,8 +34,8 @@ export function casParts({ input }: RegisterCall): readonly [expected: string | 
 }
 
 /**
- * The sequential specification. If the outcome of an operation is unknown, only its effect counts, and not its
- * response.
+ * Applies an operation to a register that holds `value`. This is the register's sequential specification. An operation
+ * of unknown outcome is always allowed, because it has no response to check.
  */
 export function transition(value: string | null, operation: RegisterCall): Transition {
   const { f, input, output, applied, outcome } = operation;

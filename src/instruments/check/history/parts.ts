@@ -37,7 +37,7 @@ export function partsOf(operations: readonly HistoryOperation[]): Part[] {
   ];
 }
 
-/** How many names a title has at most. */
+/** The maximum number of keys, and of locks, that a title lists by name. */
 const MAX_NAMED = 3;
 
 /** A human-readable title that lists the part's keys and locks. */

@@ -17,7 +17,10 @@ export class Recorder {
     private readonly now: () => number,
   ) {}
 
-  /** Returns the event's position in the history. With an earlier `atMs`, the caller must sort the history afterwards. */
+  /**
+   * Appends an event to the history, and returns its position. If `atMs` is in the past, the caller must sort the
+   * history afterwards.
+   */
   record(
     type: HistoryEvent['type'],
     asked: RecordedRequest,
@@ -35,7 +38,9 @@ export class Recorder {
     return index;
   }
 
-  /** Records that an operation has not succeeded. A read changes nothing, so it has failed even if it is `unknown`. */
+  /**
+   * Records a failed or unknown outcome. Reads are always recorded as failed, because they cannot have had an effect.
+   */
   fail(asked: RecordedRequest, outcome: 'failed' | 'unknown'): number {
     const isRead = asked.f === 'get' || asked.f === 'entries';
     return this.record(isRead || outcome === 'failed' ? 'fail' : 'info', asked);

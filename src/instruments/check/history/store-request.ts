@@ -1,13 +1,13 @@
-/** The requests of clients that use locks, or several keys at once. The names are those of the library. */
+/** The request types for locks and multi-key operations. Their field names match the library's API. */
 
 export type StoreCondition =
-  /** Null: the key does not exist. */
+  /** Requires the key to have this value, or to be missing if `value` is null. */
   | { readonly key: string; readonly value: string | null }
-  /** The key was changed last at this revision. 0: it does not exist. */
+  /** Requires the key's last change to have this revision, or the key to be missing if `revision` is 0. */
   | { readonly key: string; readonly revision: number }
-  /** The key was set this many times since its creation. 0: it does not exist. */
+  /** Requires the key to have been set this many times since its creation, or to be missing if `version` is 0. */
   | { readonly key: string; readonly version: number }
-  /** The lock is held with this token. */
+  /** Requires the lock to be held with this fencing token. */
   | { readonly lock: string; readonly token: number };
 
 export type RequestedChange = { readonly put: string; readonly value: string } | { readonly delete: string };
@@ -28,9 +28,9 @@ export interface StoreItem {
 
 export interface StoreLockParameters {
   readonly mode: 'exclusive' | 'shared';
-  /** Gives up if it would have to wait. */
+  /** If true, the request is rejected instead of waiting for the lock. */
   readonly ifAvailable: boolean;
-  /** Takes the lock from all that hold it. */
+  /** If true, the request takes the lock away from its current holders. */
   readonly steal: boolean;
 }
 

@@ -1,7 +1,7 @@
 import type { RegisterCall } from '../history/history.ts';
 import { casParts, INITIAL } from '../history/models.ts';
 
-/** Codes for the kinds of operation on a register. */
+/** Numeric codes for the kinds of register operation. */
 export const GET = 0;
 export const PUT = 1;
 export const APPEND = 2;
@@ -12,12 +12,13 @@ export const CAS_REJECTED = 4;
 /** A cas of unknown outcome. */
 export const CAS_UNKNOWN = 5;
 
-/** The operation is not allowed at this value. */
+/** A sentinel for "no state" or "no operation". `Effects.after` returns it if an operation is not allowed. */
 export const NONE = -1;
 export const INITIAL_STATE = 0;
 /**
- * A single state shared by all values that no operation reads or expects, since the history cannot tell them apart. On
- * a key with appends, it excludes prefixes of such a read or expected value, which could grow into that value.
+ * The state shared by all values that no operation reads or expects, since the history cannot tell them apart. If the
+ * key has appends, each prefix of a read or expected value gets its own state instead, because appends could complete
+ * it.
  */
 export const UNSEEN = 1;
 
@@ -26,16 +27,18 @@ const OVERHEAD_BYTES = 250;
 /** The maximum number of cached append results. The cache is cleared when it is full. */
 const MAX_APPENDED = 1_000_000;
 
-/** The effects of the operations of one key. Each value is represented by a small number, its state. */
+/**
+ * Computes how each operation changes one key. For speed, each value is represented by a small integer, called a state.
+ */
 export class Effects {
   readonly kinds: Uint8Array;
-  /** The state that a get has read, or that a cas expects. */
+  /** For each operation, the state that it read (get) or expects (cas). `NONE` for other operations. */
   readonly expected: Int32Array;
-  /** The state after a put or a successful cas. */
+  /** For each put or cas, the state that it writes if it succeeds. `NONE` for other operations. */
   readonly left: Int32Array;
   readonly hasAppends: boolean;
   readonly hasRejections: boolean;
-  /** An estimate of the memory for values that appends have made. */
+  /** The estimated memory used by the intermediate values that are stored for a key with appends. */
   bytes = 0;
   readonly #values: (string | null)[] = [INITIAL, null];
   readonly #states = new Map<string | null, number>([[INITIAL, INITIAL_STATE]]);
@@ -61,7 +64,7 @@ export class Effects {
     return this.#values.length;
   }
 
-  /** The state after the operation. `NONE`: its response is impossible in this state. */
+  /** Returns the state after the operation, or `NONE` if the operation's response is impossible in `state`. */
   after(operation: number, state: number): number {
     const isExpected = state === this.expected[operation];
     switch (this.kinds[operation]) {

@@ -8,14 +8,14 @@ export interface SearchConfiguration {
   state: number;
   /** A bit set of the unplaced operations that were called before `first` returned. */
   readonly open: Uint32Array;
-  /** The placed operations of unknown outcome, as bits. */
+  /** A bit set of the operations of unknown outcome that have been placed. */
   readonly spent: Uint32Array;
 }
 
 const MIN_ENTRIES = 1024;
 /**
- * Configurations within this many operations of the current one are never forgotten, because the search meets them
- * often.
+ * A cached configuration is never evicted if its `first` is within this distance of the current one's, because the
+ * search revisits nearby configurations often.
  */
 const NEAR = 1000;
 const FARTHEST = 2 ** 20;
@@ -43,8 +43,8 @@ export class FailedConfigurations {
   }
 
   /**
-   * Whether this configuration is known to fail. That includes the case where the same configuration failed with a
-   * subset of `spent`, because any order that completes this one would have completed that one too.
+   * Whether this configuration is known to fail. A cached failure also matches if its `spent` set is a subset of this
+   * one's. That search had at least the same operations of unknown outcome available, and still found no order.
    */
   has(configuration: SearchConfiguration): boolean {
     if (this.#count === 0) return false;
@@ -58,7 +58,9 @@ export class FailedConfigurations {
     return false;
   }
 
-  /** Returns false if the memory limit is reached. */
+  /**
+   * Caches a failed configuration. Returns false if the memory limit is reached and eviction cannot free enough space.
+   */
   add(configuration: SearchConfiguration): boolean {
     const { first, state, open, spent } = configuration;
     if (this.#count * this.#width * 4 >= this.maxBytes && !this.#thin(first)) return false;
@@ -109,7 +111,7 @@ export class FailedConfigurations {
     }
   }
 
-  /** Forgets at least half of the configurations. False: too many are near `first`. */
+  /** Evicts at least half of the cached configurations. Returns false if too many are within `NEAR` of `first`. */
   #thin(first: number): boolean {
     const before = this.#count;
     for (let every = 2; this.#count > before / 2; every *= 2) {

@@ -7,7 +7,7 @@ import { NONE } from './effects.ts';
 export class Groups {
   /** The operations, group by group. */
   readonly #members: Int32Array;
-  /** Where each group begins in `#members`. */
+  /** For each group, its start index in `#members`. */
   readonly #starts: Int32Array;
   /** For each group, the index in `#members` before which all its operations are placed. */
   readonly #firsts: Int32Array;
@@ -40,7 +40,7 @@ export class Groups {
     this.#firsts.set(this.#starts);
   }
 
-  /** The first operation of the group that is neither placed nor `except`. `NONE`: there is none. */
+  /** Returns the group's first unplaced operation other than `except`, or `NONE` if there is none. */
   first(group: number, except: number): number {
     const end = this.#starts[group + 1] ?? 0;
     let at = this.#firsts[group] ?? 0;

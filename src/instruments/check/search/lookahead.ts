@@ -3,13 +3,13 @@ import { Groups } from './groups.ts';
 import type { RegisterCall } from '../history/history.ts';
 
 /**
- * Predicts whether all observed values can still appear. An observation is a read, or a cas that applied. A source of a
- * value is a put or cas that may write it.
+ * Prunes search branches in which a value that must still be observed can no longer occur. An *observation* is a read
+ * or a successful cas. A *source* of a value is a put or cas that may write it. An operation is *unplaced* until the
+ * search adds it to the order.
  *
- * Without appends, only an unplaced source can bring back an overwritten value. So the search must not overwrite a
- * value if an observation of it remains, and no source can be called in time.
- *
- * With appends, a value may also grow into the observed one. Then only the next observation counts.
+ * Without appends, a value with an unplaced observation may be overwritten only if an unplaced source was called before
+ * that observation returned. With appends, the value can also be built from a prefix, and only the next observation is
+ * checked.
  */
 export class Lookahead {
   readonly #observations: Groups;
@@ -39,7 +39,10 @@ export class Lookahead {
     this.#lengths = hasAppends ? [...new Set(Array.from(left, (state) => effects.lengthOf(state)))] : [];
   }
 
-  /** Whether every observed value can appear at all. */
+  /**
+   * A quick check before the search. Returns false if an operation observed a value that no write could have produced
+   * in time.
+   */
   isPossible(): boolean {
     if (this.effects.hasAppends) return true;
     for (let state = 0; state < this.effects.stateCount; state += 1)
@@ -69,7 +72,7 @@ export class Lookahead {
     return next === NONE || this.#hasSource(state, next, operation);
   }
 
-  /** Whether a source other than `operation` can be called before the observation returns. */
+  /** Whether an unplaced write of `state`, other than `operation`, was called before `observation` returned. */
   #hasSource(state: number, observation: number, operation: number): boolean {
     const source = this.#sources.first(state, operation);
     if (source === NONE) return false;

@@ -9,11 +9,14 @@ const MAX_LONGEST = 8;
 /** How many trailing operations of each order are compared. The longest orders differ only near their ends. */
 const COMPARED = 200;
 
-/** The longest orders that a search has found, each with an operation that longer ones lack. */
+/**
+ * Collects the longest valid partial orders that a search finds. A shorter order is kept only if it contains an
+ * operation that the longer ones lack.
+ */
 export class LongestOrders {
   readonly #longest = new Map<number, Placed>();
 
-  /** Adds an order that the search cannot extend after `end`. */
+  /** Records an order that the search could not extend. `end` is its last operation. */
   add(end: Placed): void {
     for (
       let placed: Placed | null = end;

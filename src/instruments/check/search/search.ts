@@ -7,18 +7,21 @@ import { SearchTimeline } from './timeline.ts';
 import { UnknownOutcomes } from './unknown-outcomes.ts';
 
 export interface SearchLimits {
-  /** Called regularly. False ends the search without a verdict. */
+  /** Called periodically. If it returns false, the search stops with the verdict `unknown`. */
   mayGoOn(): boolean;
-  /** The limit for the estimated memory of tried configurations. Reaching it ends the search without a verdict. */
+  /** The memory limit for the search's caches. If the search cannot stay within it, the verdict is `unknown`. */
   readonly maxBytes: number;
 }
 
 export type SearchResult =
-  /** The operations in an order that explains the history. */
+  /** `order` lists the operations' indexes in a valid sequential order. */
   | { readonly verdict: 'linearizable'; readonly order: readonly number[] }
   | {
       readonly verdict: 'not linearizable' | 'unknown';
-      /** The longest partial orders, each with an operation that longer ones lack. Empty without `unexplained`. */
+      /**
+       * The longest valid partial orders (see `LongestOrders`). Empty unless the search was given an `unexplained`
+       * operation.
+       */
       readonly longest: readonly (readonly number[])[];
       /** The history position of the furthest return that the search reached. The history is linearizable before it. */
       readonly stuckAt: number;
@@ -31,9 +34,10 @@ const CHECK_EVERY = 1024;
  * first if it returned before another was called. This is the algorithm of Wing & Gong (1993), with Lowe's memoization
  * of configurations (2017).
  *
- * An operation can be placed only if no unplaced operation returned before its call. A configuration therefore consists
- * of the first remaining return, the unplaced operations called before it, the placed ("spent") operations of unknown
- * outcome, and the value. Its size depends on the concurrency, not on the history's length.
+ * The search *places* operations one at a time at the end of the order. An operation is *open*, and can be placed next,
+ * if no unplaced operation returned before its call. A *configuration* describes the search's progress: the first
+ * remaining return, the open operations, the placed ("spent") operations of unknown outcome, and the key's value. Its
+ * size depends on the concurrency, not on the history's length.
  *
  * These pruning rules keep the result exact, because any valid order can be rearranged into one that is tried:
  *
@@ -42,8 +46,8 @@ const CHECK_EVERY = 1024;
  * - An open put whose value is never observed is placed before any other put, which overwrites it unnoticed. This
  *   requires a key with no appends and no rejected cas, because those could depend on the put's original position.
  * - An operation of unknown outcome is placed only if the next operation depends on it (`UnknownOutcomes`).
- * - A configuration is skipped if it has already failed with a subset of its spent operations. Any order that
- *   completes the new configuration would also have completed the failed one.
+ * - A configuration is skipped if it has already failed with a subset of its spent operations. Any order that completes
+ *   the new configuration would also have completed the failed one.
  * - A value that must still be observed is overwritten only if it can be restored (`Lookahead`).
  *
  * `unexplained` is an operation known not to fit into any order. If it is given, the search also collects the longest
@@ -174,7 +178,10 @@ class Search {
     });
   }
 
-  /** Returns false if the pruning rules require another open put to be placed first. */
+  /**
+   * Returns false if another put that could come next must precede this one, according to the pruning rules listed at
+   * `search`.
+   */
   #isFirstPut(put: number): boolean {
     if (this.#kinds[put] !== PUT) return true;
     const count = this.operations.length;
@@ -190,9 +197,9 @@ class Search {
   }
 
   /**
-   * Whether any possible next operation can observe `state`, the result of `operation`, whose outcome is unknown. A put
-   * cannot, nor can an operation that is not allowed in that state. Skipping unobserved operations is safe, because an
-   * order with the fewest unknown outcomes contains none.
+   * Whether it is worth placing `operation`, whose outcome is unknown and which would produce `state`. It is if some
+   * possible next operation is allowed in that state and is not a put, which would just overwrite it. Skipping it
+   * otherwise is safe, because a valid order stays valid without an unknown write that nothing observes.
    */
   #isOfUse(operation: number, state: number): boolean {
     const count = this.operations.length;

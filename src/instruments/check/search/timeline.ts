@@ -2,8 +2,9 @@ import { NONE } from './effects.ts';
 import type { HistoryOperation } from '../history/history.ts';
 
 /**
- * The calls and returns of the operations that returned, in their order, as a linked list. Operation i has its call at i
- * and its return at `count` + i. Operations that the search has placed are not in the list.
+ * A linked list of the call and return events of all successful operations, in history order. Node `i` is the call of
+ * operation `i`, and node `count + i` is its return. Both are unlinked when the search places the operation in its
+ * order.
  */
 export class SearchTimeline {
   readonly #next: Int32Array;
@@ -13,7 +14,7 @@ export class SearchTimeline {
   readonly #slots: Int32Array;
   /** The operations that returned, in the order of their returns. */
   readonly returned: Int32Array;
-  /** How many operations are open at once, at most. */
+  /** The maximum number of operations that are in progress at the same time. */
   readonly slotCount: number;
   readonly #count: number;
 
@@ -28,7 +29,7 @@ export class SearchTimeline {
     this.slotCount = this.#link();
   }
 
-  /** The first call or return that is left. */
+  /** Returns the first node of the list: the earliest call or return of an unplaced operation. */
   first(): number {
     return this.#next[this.#head] ?? NONE;
   }
@@ -44,14 +45,14 @@ export class SearchTimeline {
     return node - this.#count;
   }
 
-  /** The position of the first return that is left. */
+  /** Returns the history position of the earliest return that is still in the list. */
   firstReturn(): number {
     return this.operations[this.firstReturning()]?.return ?? 0;
   }
 
   /**
-   * Sets the bits of the operations that were called before the first remaining return. Returns the operation of that
-   * return.
+   * Finds the unplaced operation that returns first, and returns its index. Also fills the bit set `open` with the
+   * unplaced operations that were called before that return.
    */
   readOpen(open: Uint32Array): number {
     open.fill(0);
@@ -88,7 +89,7 @@ export class SearchTimeline {
     if (after !== NONE) this.#previous[after] = node;
   }
 
-  /** Links all calls and returns. Returns how many slots they need. */
+  /** Builds the linked list and assigns `#slots`. Returns the number of slots used. */
   #link(): number {
     const free: number[] = [];
     let slots = 0;

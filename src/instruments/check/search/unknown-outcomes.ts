@@ -2,12 +2,12 @@ import { APPEND, NONE, type Effects } from './effects.ts';
 import type { RegisterCall } from '../history/history.ts';
 
 /**
- * The operations of unknown outcome of one key. They stay open to the end, so there may be hundreds. Equal ones are
- * interchangeable, and are placed in the order of their calls. So the search tries each kind of operation once. All
- * puts of unobserved values are one kind.
+ * Tracks one key's operations of unknown outcome. They never return, so hundreds may be candidates at once. Operations
+ * with the same effect form a *kind*, and are interchangeable. The search therefore tries only the earliest unplaced
+ * operation of each kind. All puts of unobserved values form a single kind.
  */
 export class UnknownOutcomes {
-  /** The placed operations, as bits. */
+  /** A bit set of the operations of unknown outcome that the search has placed in its order. */
   readonly spent: Uint32Array;
   readonly #bits = new Map<number, number>();
   /** `#twins` maps each operation to the previous one of the same kind, and `#heirs` to the next one. */
@@ -16,12 +16,14 @@ export class UnknownOutcomes {
   /** For each operation, the position of the earliest call of the same kind. */
   readonly #kindCalls = new Map<number, number>();
   /**
-   * A linked list with one operation of each kind: the first that is not placed. The kinds stand in the order of their
-   * first calls. The list has no cas.
+   * A doubly linked list of the first unplaced operation of each kind, ordered by each kind's earliest call. It
+   * excludes cas operations, which are in `#cas`.
    */
   readonly #next = new Map<number, number>();
   readonly #previous = new Map<number, number>();
-  /** The cas operations, grouped by expected value. A cas has no effect on any other value. */
+  /**
+   * The cas operations, grouped by expected state, because only those that expect the current state can have an effect.
+   */
   readonly #cas = new Map<number, number[]>();
 
   constructor(

@@ -19,12 +19,13 @@ export type AcquireOperation = Extract<StoreOperation, { readonly f: 'acquire' }
 
 export const FREE: ModelLock = { holders: [], newest: 0, newestExclusive: 0 };
 
-/** The lock after the request was granted or rejected. Null: this response is impossible now. */
+/** Returns the lock's state after the request, or null if the recorded response is impossible in the current state. */
 export function acquire(
   lock: ModelLock,
   { input, outcome, output, applied }: AcquireOperation,
 ): ModelLock | null {
-  // A rejection is valid only while the lock is held. Waiting requests need no check, as they imply a holder.
+  // A rejection is valid only while the lock is held. Queued requests need not be modelled, because there is a queue
+  // only if there is a holder.
   if (outcome === 'ok' && !applied) return lock.holders.length > 0 ? lock : null;
   const token = outcome === 'ok' ? output : null;
   const { mode, steal } = input ?? { mode: 'exclusive', steal: false };

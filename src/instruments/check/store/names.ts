@@ -3,13 +3,16 @@ import { casParts } from '../history/models.ts';
 import type { RequestedChange, StoreItem } from '../history/store-request.ts';
 
 /**
- * A key's values, revisions and versions that appear in responses or conditions. No operation can tell the others
- * apart, so the model treats them as equal.
+ * The values and revisions of one key that appear in responses or conditions, and whether any condition tests its
+ * version. The model treats all other values and revisions as equal, because no operation can tell them apart.
  */
 interface Named {
   /** The values that operations read or expect. Null if the key has appends, in which case every value matters. */
   values: Set<string> | null;
-  /** The revisions of changes, with the value that a response has shown at each. */
+  /**
+   * Maps each observed revision of the key to the value read at that revision, or to null if only a condition mentions
+   * it.
+   */
   readonly revisions: Map<number, string | null>;
   hasVersions: boolean;
 }
@@ -35,14 +38,14 @@ export class StoreNames {
     this.#other = other;
   }
 
-  /** Whether any operation observes whether the key exists. */
+  /** Whether any operation can observe the key. If not, the model does not store it. */
   isRead(key: string): boolean {
     return (
       this.keepsAll || this.#named.has(key) || [...this.#prefixes].some((prefix) => key.startsWith(prefix))
     );
   }
 
-  /** The value itself if an operation names it, and otherwise a placeholder. */
+  /** Returns `value` if any operation can observe it, and otherwise the placeholder shared by all unobserved values. */
   valueOf(key: string, value: string): string {
     const named = this.#named.get(key);
     if (this.keepsAll) return value;
@@ -57,7 +60,10 @@ export class StoreNames {
     return this.#named.get(key)?.hasVersions === true;
   }
 
-  /** The possible revisions of a write whose response has none. Null stands for any revision not in the history. */
+  /**
+   * Returns the revisions to try for a write whose revision is unknown. Null stands for any revision that the history
+   * does not mention. If the revision is known, the result is just `[null]`.
+   */
   guessesFor(operation: HistoryOperation): readonly (number | null)[] {
     if (operation.outcome === 'ok' && operation.revision !== null) return [null];
     const guesses = new Set<number>();
@@ -98,7 +104,8 @@ export class StoreNames {
           if ('version' in condition) named.hasVersions = true;
         }
         for (const change of [...input.then, ...input.else]) if ('delete' in change) this.#of(change.delete);
-        // A transaction that changes nothing may share its revision with other operations.
+        // Reserve the revision only if the transaction puts a key. Otherwise it may have changed nothing, and returned
+        // another write's revision.
         const isChange = (applied ? input.then : input.else).some((change) => 'put' in change);
         if (outcome === 'ok' && revision !== null && isChange) this.#known.add(revision);
         return;

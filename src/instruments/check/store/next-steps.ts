@@ -13,7 +13,7 @@ export interface SearchStep {
   readonly state: Known;
 }
 
-/** A state that operations of unknown outcome alone can reach. */
+/** A state that the search can reach from the current one by applying only operations of unknown outcome. */
 interface Reached {
   readonly state: Known;
   /** The operations that lead to this state, each with its guessed revision. */
@@ -71,7 +71,10 @@ export class NextSteps {
     }
   }
 
-  /** The caller may place operations between steps, but must undo them before it resumes the generator. */
+  /**
+   * Yields each step that can follow the state `from`. The caller may place operations between steps, but must undo
+   * them before it resumes the generator.
+   */
   *after(from: Known): Generator<SearchStep> {
     const open = this.#open();
     const found = new Map<number, Reached[]>(open.map((operation) => [operation, []]));
@@ -107,7 +110,10 @@ export class NextSteps {
     }
   }
 
-  /** The operations with a response that were called before the first remaining return. */
+  /**
+   * Returns the completed operations that may come next: those called before the earliest remaining return, and
+   * permitted by `RevisionOrder`.
+   */
   #open(): number[] {
     const { timeline, revisionOrder } = this.parts;
     const open: number[] = [];
@@ -138,7 +144,10 @@ export class NextSteps {
     return found;
   }
 
-  /** The keys and locks that may have to change before the operation, and before those with the same revision. */
+  /**
+   * Returns the keys and locks that may have to change before `operation`, or another operation with the same revision,
+   * can be placed.
+   */
   #concernedBy(operation: number, state: ModelState): string[] {
     const { revision = null } = this.operations[operation] ?? {};
     const together = (revision === null ? null : this.#byRevision.get(revision)) ?? [operation];
@@ -183,7 +192,10 @@ export class NextSteps {
     });
   }
 
-  /** Whether another way reaches the same state with a subset of these operations. */
+  /**
+   * Whether this path is redundant, because one of `others` reaches the same keys and locks with a subset of its
+   * unknown operations and no higher revision.
+   */
   #isCovered({ state, spent }: Reached, others: readonly Reached[]): boolean {
     return others.some(
       (other) =>
@@ -193,7 +205,10 @@ export class NextSteps {
     );
   }
 
-  /** Whether deferring one of the unknown operations until after the completed one leads to the same state. */
+  /**
+   * Whether this path is redundant, because applying one of its operations of unknown outcome after the completed
+   * operation, instead of before it, leads to the same state.
+   */
   #canWait({ state, unknown, spent }: Reached, others: readonly Reached[]): boolean {
     return others.some((other) => {
       const left = unknown.length - other.unknown.length === 1 && (other.spent & ~spent) === 0n;

@@ -3,13 +3,16 @@ import type { HistoryOperation } from '../history/history.ts';
 
 const REVISIONS = 0;
 
-/** Revisions and tokens increase over time, so operations that returned one must be placed in ascending order. */
+/**
+ * Makes the search place operations in ascending order of the revision or fencing token that they returned, because
+ * both increase over time.
+ */
 export class RevisionOrder {
   readonly #groupOf: Int32Array;
   readonly #numbers: Float64Array;
   readonly #groups: Groups;
 
-  /** `except` is an operation known not to fit into any order. */
+  /** `except` is an operation to ignore, because it is already known not to fit into any valid order. */
   constructor(
     operations: readonly HistoryOperation[],
     isPlaced: Uint8Array,

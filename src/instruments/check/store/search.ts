@@ -27,7 +27,7 @@ export function searchStore(
   return new StoreSearch(operations, limits, unexplained).run();
 }
 
-/** A position in the order, and the steps still to try from there. */
+/** An entry of the backtracking stack: a partial order, and the untried steps that could extend it. */
 interface Choice {
   /** The step that led to this position. */
   readonly follower: SearchStep | null;

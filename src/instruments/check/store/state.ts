@@ -11,7 +11,7 @@ import type { RequestedChange, StoreCondition } from '../history/store-request.t
 
 interface StoredItem {
   readonly value: string;
-  /** The revision of the newest change. Null: no operation has named it. */
+  /** The revision of the key's last change, or null if it is unknown or no operation observes it. */
   readonly revision: number | null;
   /** How often the key was set since its creation. Always 1 if no condition tests it. */
   readonly version: number;
@@ -21,7 +21,10 @@ interface StoredItem {
 export interface ModelState {
   readonly items: ReadonlyMap<string, StoredItem>;
   readonly locks: ReadonlyMap<string, ModelLock>;
-  /** The highest revision so far. A fraction of 0.5 means that a change with an unknown revision followed it. */
+  /**
+   * The highest known revision so far, plus 0.5 if a change with an unknown revision followed it. The next known
+   * revision must then be strictly higher.
+   */
   readonly newest: number;
 }
 
@@ -30,8 +33,9 @@ export const EMPTY: ModelState = { items: new Map(), locks: new Map(), newest: 0
 type OperationOf<F> = Extract<StoreOperation, { readonly f: F }>;
 
 /**
- * The state after the operation. Null: its response is impossible in this state. If its outcome is unknown, only its
- * effect counts. `guess` is the revision of its changes if no response has named one.
+ * Returns the state after the operation, or null if the operation's response is impossible in `state`. An operation of
+ * unknown outcome is applied without checking a response. `guess` is the revision to assume for its changes if the
+ * response has none.
  */
 export function step(
   state: ModelState,

@@ -5,7 +5,7 @@ import { contentOf, EMPTY, step, type ModelState } from './state.ts';
 /** The estimated memory overhead of a stored state, in addition to its serialized form. */
 const OVERHEAD_BYTES = 500;
 
-/** A state that the search has met. */
+/** A model state that the search has reached, with an id for fast comparison. */
 export interface Known {
   readonly state: ModelState;
   /** An id for the state's keys and locks. States that differ only in their revision share it. */
@@ -15,7 +15,7 @@ export interface Known {
 /** Numbers the states of a search, so that it can compare them fast. */
 export class States {
   readonly #numbers = new Map<string, number>();
-  /** How often a state was computed. */
+  /** The number of state transitions computed so far. */
   steps = 0;
   /** An estimate of the memory for all states. */
   bytes = 0;
@@ -33,7 +33,7 @@ export class States {
     return state === from.state ? from : this.#known(state);
   }
 
-  /** Equal states have equal numbers. */
+  /** Returns an id for the whole state, including its revision. Equal states get the same id. */
   numberOf({ content, state }: Known): number {
     return this.#number(`${content} ${state.newest}`);
   }

@@ -1,22 +1,27 @@
 const CHUNK = 4096;
 const UNKNOWN = -1;
-/** Chunks this far from the newest one are dropped. The rest cover every comparison, in about two megabytes. */
+/**
+ * When a chunk is created, chunks at least this far from it are dropped. For a growing log, this limits the memory to
+ * about two megabytes.
+ */
 const KEPT_CHUNKS = 64;
 
 /**
- * Maps indexes to non-negative numbers. It forgets the indexes that are more than about 262,144 away from the one set
- * last.
+ * A sparse array of non-negative numbers. To bound its memory, it drops elements that are more than about 262,144
+ * indexes away from the last one set.
  */
 export class Column {
   readonly #chunks = new Map<number, Float64Array>();
 
-  /** Null: the number is unknown. */
+  /** Returns the number at `index`, or null if it was never set or has been dropped. */
   get(index: number): number | null {
     const value = this.#chunks.get(Math.floor(index / CHUNK))?.[index % CHUNK] ?? UNKNOWN;
     return value === UNKNOWN ? null : value;
   }
 
-  /** The indexes from `from` to `to`, in order. Ranges without any known number are left out. */
+  /**
+   * Yields the indexes between `from` and `to`, inclusive, in ascending order. It skips chunks that are not allocated.
+   */
   *within(from: number, to: number): Generator<number> {
     for (const number of [...this.#chunks.keys()].sort((a, b) => a - b)) {
       const end = Math.min(to + 1, (number + 1) * CHUNK);

@@ -16,17 +16,17 @@ type EventOf<Kind> = TraceEvent & { kind: Kind };
 
 interface TracedLeadership {
   readonly term: number;
-  /** The leader's first entry of its own term. */
+  /** The index of the first entry that the leader appended in this term, or Infinity if there is none yet. */
   firstIndex: number;
   readonly matchIndexes: Map<MemberId, number>;
 }
 
 /**
- * Checks that nodes store votes and entries before they rely on them. Such a bug does harm only if a node crashes
- * during a write, but the order of the node's events shows it without a crash.
+ * Checks that nodes store votes and entries before they rely on them. Breaking this rule loses data only if the node
+ * crashes during a write, but the order of its trace events reveals the bug even without a crash.
  *
- * A `write` event does not say what it covers, so it is assumed to cover all earlier votes and entries. That can hide a
- * violation, as a gap in the trace can, but neither causes a false one.
+ * A `write` event does not list its contents, so it is assumed to store all earlier votes and entries. This assumption,
+ * like a gap in the trace, can hide a violation but never causes a false report.
  */
 export class DurabilityChecker {
   readonly #nodes = new Map<MemberId, NodeDurability>();
@@ -41,20 +41,23 @@ export class DurabilityChecker {
   }
 }
 
-/** Follows consecutive events of one node. */
+/** Checks one node's events for as long as their sequence numbers have no gap. */
 class NodeDurability {
   nextSeq = 0;
-  /** An upper bound on the term of the node's last vote, or null if unknown. Only a later vote needs a new write. */
+  /**
+   * An upper bound on the term of the node's last vote, or null if unknown. Only a vote in a higher term is certain to
+   * be new, and so to require a write.
+   */
   #lastVoteTerm: number | null = null;
   #unwrittenVoteTerm: number | null = null;
-  /** The first entry that was appended since the last write. */
+  /** The lowest index appended since the last storage write, or Infinity if there is none. */
   #unwrittenIndex = Infinity;
   /**
    * The highest term of any append request received. Responses from earlier terms are not checked, because their
    * entries may have been replaced.
    */
   #appendTerm = 0;
-  /** The fewest nodes that can form a quorum. 0: unknown. */
+  /** A lower bound on the size of a quorum, or 0 if the configuration is unknown. */
   #quorumSize = 0;
   #leadership: TracedLeadership | null = null;
 

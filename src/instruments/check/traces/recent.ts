@@ -1,8 +1,7 @@
 /**
- * Keeps the values of the newest indexes: at least `kept` of them, and at most twice as many.
- *
- * It has two generations, and drops the older one as a whole. Deleting the oldest entry of a map one by one would be
- * slow: each search for the next one steps over all deleted ones.
+ * A map that keeps its most recently added entries: at least `kept`, and at most twice as many. It has two generations,
+ * and drops the older one all at once. Evicting single entries from a `Map` would be slow, because finding the oldest
+ * entry has to skip over all deleted ones.
  */
 export class Recent<T> {
   #newer = new Map<number, T>();
@@ -22,7 +21,7 @@ export class Recent<T> {
     this.#newer.set(index, value);
   }
 
-  /** The oldest entries come first. */
+  /** Iterates over the entries, oldest first. */
   *[Symbol.iterator](): Generator<[number, T]> {
     yield* this.#older;
     yield* this.#newer;

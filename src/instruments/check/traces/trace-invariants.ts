@@ -13,7 +13,7 @@ export interface EventReference {
 
 export interface TraceViolation {
   readonly text: string;
-  /** The events that show the violation. The last one broke the invariant. */
+  /** The events that demonstrate the violation, ending with the one that broke the invariant. */
   readonly events: readonly EventReference[];
 }
 
@@ -59,20 +59,23 @@ export interface TraceVerdict {
 }
 
 const MAX_VIOLATIONS = 20;
-/** At least this many entries are remembered. Older ones are no longer compared. */
+/** The minimum number of recent log entries that the checker remembers. Older entries may no longer be compared. */
 const KEPT_ENTRIES = 100_000;
-/** A smaller limit for live monitoring, which needs only recent events and competes with rendering. */
+/**
+ * The smaller number of entries kept for a live view, which needs only recent events and shares the CPU with
+ * rendering.
+ */
 const KEPT_LIVE = 10_000;
 
-/** The known state of one node. */
+/** A node's state, as reconstructed from its trace events. */
 interface NodeState {
   run: number;
   count: number;
-  /** The terms of the entries in its log. */
+  /** The term of each entry in the node's log, by index. */
   readonly terms: Column;
-  /** The last index of its log. Null: unknown, because events are missing. */
+  /** The last index of the node's log, or null if it is unknown because events are missing. */
   lastIndex: number | null;
-  /** The commit index within this run. Null: unknown. */
+  /** The node's commit index since its last restart, or null if it is unknown. */
   commitIndex: number | null;
 }
 
@@ -81,7 +84,7 @@ interface KnownEntry {
   readonly digest: number;
   readonly prevTerm: number | null;
   readonly by: EventReference;
-  /** An entry with the same index and another term. */
+  /** The next element of a linked list of entries that have the same index but different terms. */
   other: KnownEntry | null;
 }
 
@@ -100,8 +103,8 @@ interface Committed {
 }
 
 /**
- * Checks Raft's guarantees (Figure 3) on a trace. The events must come in causal order. Where events of a node are
- * missing, its log is unknown from there on.
+ * Checks Raft's guarantees (Figure 3) on a trace. Events must be fed in causal order. After a gap in a node's events,
+ * the checker discards what it knew about that node's log.
  */
 export class TraceInvariants {
   readonly #checked: Record<TraceInvariant, number> = {
@@ -115,13 +118,16 @@ export class TraceInvariants {
   readonly #violations = new Map<TraceInvariant, TraceViolation[]>();
   readonly #nodes = new Map<MemberId, NodeState>();
   readonly #leaders = new Map<number, EventReference>();
-  /** By node and term. */
+  /** The known votes, keyed by voter and then by term. */
   readonly #votes = new Map<MemberId, Map<number, KnownVote>>();
   /** The known entries by index. */
   readonly #entries: Recent<KnownEntry>;
   readonly #committed: Recent<Committed>;
 
-  /** `isSampled`: unimportant events may be missing between others, as in a live view. */
+  /**
+   * Set `isSampled` if the trace omits events that do not affect the log, as a live view does. Gaps in the sequence
+   * numbers are then ignored.
+   */
   constructor(
     private readonly isSampled = false,
     kept = isSampled ? KEPT_LIVE : KEPT_ENTRIES,
@@ -162,7 +168,7 @@ export class TraceInvariants {
     }
   }
 
-  /** Called when an unknown number of the node's events is missing. */
+  /** Discards what is known about a node's log and commit index. Call this when some of its events are missing. */
   forget(id: MemberId): void {
     const node = this.#nodes.get(id);
     if (node === undefined) return;
@@ -179,7 +185,10 @@ export class TraceInvariants {
     });
   }
 
-  /** The node's state before this event. A new run or a gap makes parts of it unknown. */
+  /**
+   * Returns the state of the event's node, after discarding any parts that a restart or a gap in its events has
+   * invalidated.
+   */
   #follow({ node: id, seq }: TraceEvent): NodeState {
     let node = this.#nodes.get(id);
     if (node === undefined) {
@@ -229,7 +238,7 @@ export class TraceInvariants {
     this.#checkCompleteness(node, event);
   }
 
-  /** The new leader must have the entries that were known as committed in an earlier term. */
+  /** Checks that a new leader has every entry that is known to have been committed in an earlier term. */
   #checkCompleteness({ terms, lastIndex }: NodeState, event: TraceEvent & { kind: 'role' }): void {
     let checked = 0;
     for (const [index, { term, inTerm, by }] of this.#committed) {

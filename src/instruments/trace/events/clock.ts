@@ -1,14 +1,14 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 
 /**
- * The maximum number of other nodes in a vector clock. Beyond it the oldest are dropped, which may lose the order
- * between some events, but never implies a wrong one.
+ * The maximum number of other nodes in a vector clock. Beyond this limit, the node added first is dropped. Some events
+ * may then appear concurrent, but never in the wrong order.
  */
 const MAX_OTHERS = 100;
 
 /** A node's own vector clock. */
 export class RunningClock {
-  /** The owner comes first. This array is never changed in place, because readings share it. */
+  /** The clock's nodes, starting with its owner. The array is never mutated, because the results of `read` share it. */
   #nodes: readonly MemberId[];
   #counts: number[];
   #places: Map<MemberId, number>;
@@ -19,7 +19,7 @@ export class RunningClock {
     this.#places = new Map([[owner, 0]]);
   }
 
-  /** Counts the owner's next event. */
+  /** Increments the owner's component, and returns it as the next event's sequence number. */
   tick(): number {
     const seq = (this.#counts[0] ?? 0) + 1;
     this.#counts[0] = seq;
@@ -30,7 +30,7 @@ export class RunningClock {
     return this.#counts[0] ?? 0;
   }
 
-  /** The clock as it is now. */
+  /** Returns an immutable snapshot of the clock. */
   read(): ClockReading {
     return { nodes: this.#nodes, counts: this.#counts.slice() };
   }
@@ -51,7 +51,7 @@ export class RunningClock {
   }
 }
 
-/** `counts[i]` is the number of the newest event of `nodes[i]`. */
+/** A snapshot of a vector clock. `counts[i]` is the sequence number of the latest known event of `nodes[i]`. */
 export interface ClockReading {
   readonly nodes: readonly MemberId[];
   readonly counts: readonly number[];

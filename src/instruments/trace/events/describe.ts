@@ -22,7 +22,7 @@ const ROLE_SENTENCES = {
   leader: 'leads',
 } as const;
 
-/** Describes an event in a few words, which follow the node's name. */
+/** Describes an event as a phrase to display after the node's name, such as "leads in term 3". */
 export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
   switch (event.kind) {
     case 'start':
@@ -95,7 +95,10 @@ function factsText(facts: MessageFacts, nameOf: NameOf): string {
   return said.length === 0 ? '' : ` (${said.join(', ')})`;
 }
 
-/** Describes a write's contents. Without entries or registers, it stored "its state": a term, vote or snapshot. */
+/**
+ * Describes a storage write's contents. A write without entries or registers holds a term, vote or snapshot, and is
+ * described as "its state".
+ */
 function writtenText({ entries, registers }: TraceEvent & { kind: 'write' }): string {
   const told = (count: number, one: string, more: string): string[] =>
     count === 0 ? [] : [`${count} ${count === 1 ? one : more}`];

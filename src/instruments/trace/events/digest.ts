@@ -6,9 +6,9 @@ const HEAD_BYTES = 16;
 const TAIL_BYTES = 8;
 
 /**
- * A digest of an entry's content. It distinguishes two entries with the same index and term. It has 30 bits, because
- * the engine would allocate an object for a larger number. It covers a command's length, its start (which holds the
- * session id and sequence number) and its end.
+ * Hashes an entry's payload, to detect different entries with the same index and term. For a command, it covers only
+ * the length, the start (with the session id and sequence number) and the end. The result has 30 bits, because
+ * JavaScript engines may allocate larger numbers on the heap.
  */
 export function payloadDigest(payload: Payload): number {
   if (payload.kind === 'noop') return NOOP_DIGEST;

@@ -3,17 +3,17 @@ import type { MessageType } from '../../../core/message.ts';
 import type { RaftRole } from '../../../core/raft/interface.ts';
 
 /**
- * Every event describes one thing that a node did. `seq` numbers the events of a node. `clock` is a vector clock
- * (Fidge 1988, Mattern 1989): for each node, it has the number of the newest event on which this one may depend. For
- * the event's own node, that is its own `seq`. So an event `a` happened before another event `b` exactly if
- * `b.clock[a.node] >= a.seq`.
+ * The fields common to all trace events. `seq` is the event's sequence number at its node. `clock` is a vector clock
+ * (Fidge 1988, Mattern 1989): for each node, it holds the `seq` of the latest event that may have influenced this one.
+ * For the event's own node, it holds the event's own `seq`. Event `a` therefore happened before another event `b` if
+ * and only if `b.clock[a.node] >= a.seq`.
  */
 export interface EventHeader {
   readonly seq: number;
   readonly node: MemberId;
-  /** Null: the node has no name yet. */
+  /** The node's display name, or null if it has none yet. */
   readonly name: string | null;
-  /** Milliseconds since 1970 by the node's own clock, with a fraction. */
+  /** Fractional milliseconds since 1970, by the node's own clock. */
   readonly time: number;
   readonly clock: VectorClock;
 }
@@ -22,12 +22,12 @@ export interface EventHeader {
 export type VectorClock = Readonly<Record<MemberId, number>>;
 
 /**
- * Each start of a node begins a run. The run's events are numbered from `run * RUN_LENGTH + 1`. So no number is used
- * twice, even if the end of an earlier run was lost with its process.
+ * The number of sequence numbers reserved for each run of a node. A run's events are numbered from
+ * `run * RUN_LENGTH + 1`, so no number is reused even if a crash lost the previous run's last events.
  */
 export const RUN_LENGTH = 2 ** 32;
 
-/** The run of an event, counted from 1. 0 is not a run. */
+/** Returns the run that an event's sequence number belongs to. Runs are numbered from 1. */
 export function runOf(seq: number): number {
   return Math.floor(seq / RUN_LENGTH);
 }
@@ -37,7 +37,7 @@ export function countOf(seq: number): number {
   return seq % RUN_LENGTH;
 }
 
-/** The small fields of a message: indexes, terms, and whether a vote was granted. */
+/** The scalar message fields that a trace records, such as indexes, terms and whether a vote was granted. */
 export type MessageFacts = Readonly<Record<string, number | string | boolean | null>>;
 
 /** The actions that the fault proxy can take on an outgoing message. */
@@ -70,8 +70,8 @@ export type TraceDetail =
       readonly facts: MessageFacts;
     }
   /**
-   * `sent` is the number of the sender's event, and `sentAt` its time by the sender's clock. Null: the sender keeps
-   * no trace.
+   * The node received a message. `sent` is the `seq` of the matching `send` event, and `sentAt` is its time by the
+   * sender's clock. Both are null if the sender has tracing disabled.
    */
   | {
       readonly kind: 'receive';
@@ -90,9 +90,9 @@ export type TraceDetail =
       readonly sent: number;
     }
   /**
-   * The node has appended entries `first` to `first + terms.length - 1`. `prevTerm` is the term of the entry before
-   * them; null: it is compacted. `digests` identify the contents (`payloadDigest`). The entries are durable only
-   * after a later `write` event.
+   * The node has appended entries `first` to `first + terms.length - 1`. `prevTerm` is the term of the preceding entry,
+   * or null if that entry was compacted. `digests` identify the contents (`payloadDigest`). The entries are durable
+   * only after a later `write` event.
    */
   | {
       readonly kind: 'append';
@@ -108,7 +108,8 @@ export type TraceDetail =
   /** The state machine has applied entries `from` to `to`. */
   | { readonly kind: 'apply'; readonly from: number; readonly to: number }
   /**
-   * An `installed` snapshot replaces the log up to `index`, and any later entries that do not follow the snapshot.
+   * The node took or installed a snapshot. An installed snapshot replaces the log up to `index`, or the whole log if
+   * that has no entry with this index and term.
    */
   | {
       readonly kind: 'snapshot';
@@ -117,7 +118,8 @@ export type TraceDetail =
       readonly origin: 'taken' | 'installed';
     }
   /**
-   * The configuration of entry `index` is now in force. `outgoing`: the voters of the old configuration, while joint.
+   * The node now uses the configuration in entry `index`. `outgoing` lists the old voters of a joint configuration, and
+   * is otherwise null.
    */
   | {
       readonly kind: 'configuration';
@@ -126,7 +128,7 @@ export type TraceDetail =
       readonly learners: readonly string[];
       readonly outgoing: readonly string[] | null;
     }
-  /** A write is durable, `ms` after the storage received it. */
+  /** A storage write became durable. `ms` is how long it took. */
   | { readonly kind: 'write'; readonly ms: number; readonly entries: number; readonly registers: number }
   /**
    * This node's clients started a burst of operations. `operations` is their count, `first` is the number of the first
@@ -139,7 +141,7 @@ export type TraceDetail =
       readonly f: string;
       readonly keys: readonly string[];
     }
-  /** The operations ended together, with the same result. The quickest took `leastMs`, and the slowest `mostMs`. */
+  /** A batch of client operations ended with the same outcome. The fastest took `leastMs`, and the slowest `mostMs`. */
   | {
       readonly kind: 'result';
       readonly first: number;
@@ -152,12 +154,15 @@ export type TraceDetail =
       readonly reason: string | null;
     }
   /**
-   * The ids of the fault rules that are now in force at this node. `own`: those that name this member, or no member
-   * at all.
+   * The node's fault rules changed. `rules` lists the ids of all active rules, and `own` those that name this member or
+   * apply to all members.
    */
   | { readonly kind: 'faults'; readonly rules: readonly string[]; readonly own: readonly string[] }
   | { readonly kind: 'paused' | 'resumed' | 'campaign' }
-  /** The tab slept: nothing ran for `ms`. A device whose clock is set forward looks the same. */
+  /**
+   * The tab did not run for `ms`, for example because the device slept. Setting the device's clock forward also causes
+   * this event.
+   */
   | { readonly kind: 'gap'; readonly ms: number }
   /** The leader stepped down because it could not reach a majority. */
   | { readonly kind: 'quorum-lost'; readonly term: number }

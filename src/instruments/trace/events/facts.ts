@@ -1,7 +1,10 @@
 import type { Message } from '../../../core/message.ts';
 import type { MessageFacts } from './event.ts';
 
-/** The contents of a message, without the long parts: entries, values and names. */
+/**
+ * Extracts the message fields that a trace records. Large fields, such as entries and values, are omitted or only
+ * counted.
+ */
 export function messageFacts(message: Message): MessageFacts {
   switch (message.type) {
     case 'preVoteRequest':

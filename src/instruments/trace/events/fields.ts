@@ -2,8 +2,8 @@ import { MESSAGE_TYPES } from '../../../core/message.ts';
 import { PROXY_ACTS, type EventKind } from './event.ts';
 
 /**
- * The type of an event's field. `count` is an integer from 0. `ms` is milliseconds from 0, to the microsecond.
- * `facts` is `MessageFacts`. `counts`, `digests` (32 bits each) and `texts` are lists.
+ * The type of an event's field. `count` is a non-negative integer. `ms` is a non-negative time in milliseconds, with
+ * microsecond precision. `facts` is `MessageFacts`. `counts`, `digests` (32 bits each) and `texts` are arrays.
  */
 export type FieldType =
   | 'count'

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import { countOf, RUN_LENGTH, runOf, type TraceEvent } from './event.ts';
 
-/** Events `from` to `to` of a node's run are missing. They are counted from 1. */
+/** An inclusive range of missing events in one run of a node. Events are numbered from 1 within the run. */
 export interface Gap {
   readonly node: MemberId;
   readonly run: number;
@@ -11,15 +11,15 @@ export interface Gap {
 
 /** The highest event numbers known for one run of a node. */
 interface Run {
-  /** The newest event in the trace. */
+  /** The number of the run's last event that is present in the trace. */
   last: number;
-  /** The newest event that any event mentions. */
+  /** The run's highest event number that any vector clock or `receive` event refers to. */
   mentioned: number;
 }
 
 /**
- * Finds missing events in a trace: skipped numbers, and absent events on which others depend. Events before a node's
- * first one are not a gap, because the node's bounded buffer has dropped them.
+ * Finds missing events in a trace: skipped sequence numbers, and absent events that other events refer to. Events
+ * before a node's first recorded one are not reported, because its bounded buffer is expected to drop old events.
  */
 export class Gaps {
   readonly #gaps: Gap[] = [];
@@ -43,12 +43,13 @@ export class Gaps {
     if (event.kind === 'receive' && event.sent !== null) this.#mention(event.from, event.sent);
   }
 
-  /** All gaps, also those of nodes without any event in the trace. */
+  /** Returns all gaps, including those of nodes that are referred to but have no events in the trace. */
   list(): Gap[] {
     const tails: Gap[] = [];
     for (const [node, runs] of this.#runs)
       for (const [run, { last, mentioned }] of runs)
-        // Ignore runs before the node's first event in the trace. Its buffer has dropped them, which is not a gap.
+        // Ignore runs before the node's first recorded event, because its bounded buffer is expected to drop old
+        // events.
         if (mentioned > last && run >= (this.#firstRun.get(node) ?? 0))
           tails.push({ node, run, from: last + 1, to: mentioned });
     return [...this.#gaps, ...tails];

@@ -1,9 +1,14 @@
 const END_BYTES = 16;
 const START = [0x811c9dc5, 0x1b873593] as const;
 
-/** A hash of everything that happens in a run, in order. Two runs of one seed must have the same hash. */
+/**
+ * An incremental, order-sensitive 64-bit hash. The simulator uses it to check that two runs of one seed are identical.
+ */
 export class TraceHash {
-  /** The hash's low and high words. A typed array avoids the heap allocation that plain fields need for most values. */
+  /**
+   * The hash's low and high words. They are in a typed array because a plain field may store a 32-bit number on the
+   * heap.
+   */
   readonly #words = Int32Array.from(START);
 
   /** Starts a new hash. */
@@ -89,7 +94,7 @@ export class TraceHash {
   }
 }
 
-/** Four bytes as one number. Bytes beyond the end count as zeros. */
+/** Reads a little-endian 32-bit integer at offset `at`. Bytes beyond the end count as zeros. */
 export function wordAt(bytes: Uint8Array, at: number): number {
   return (
     (bytes[at] ?? 0) |

@@ -67,7 +67,7 @@ export function parseEvent(line: string): ParsedEvent {
   return reason === null ? { ok: true, event: value as unknown as TraceEvent } : { ok: false, reason };
 }
 
-/** Parses all lines and leaves out the invalid ones. `problem` describes the first of those. */
+/** Parses a trace, skipping invalid lines. `problem` describes the first invalid line, or is null if there is none. */
 export function parseTrace(text: string): { readonly events: TraceEvent[]; readonly problem: string | null } {
   const events: TraceEvent[] = [];
   let problem: string | null = null;

@@ -15,14 +15,14 @@ const MAX_KEYS = 5;
 const MAX_SHARED_KEY = 64;
 
 /**
- * The key of an operation, or the encoded transaction that contains it. Most transactions are never decoded, because
- * their keys do not go into an event.
+ * An operation's key, or the encoded transaction that contains it. A transaction is decoded only if the event has room
+ * for its key.
  */
 export type Key = string | null | Uint8Array;
 
 type Outcome = (TraceDetail & { kind: 'result' })['outcome'];
 
-/** Operations with consecutive numbers, and the keys of the first few. */
+/** A batch of consecutively numbered operations that share one trace event. `keys` lists only the first few keys. */
 interface Burst {
   readonly time: number;
   readonly first: number;
@@ -34,7 +34,7 @@ interface Burst {
 interface Answered extends Burst {
   readonly outcome: Outcome;
   readonly reason: string | null;
-  /** When the earliest and the latest of the operations were requested. */
+  /** `firstAsked` and `lastAsked` are the earliest and latest start times of the batch's operations. */
   firstAsked: number;
   lastAsked: number;
 }
@@ -55,8 +55,8 @@ export class OperationTrace {
   ) {}
 
   /**
-   * Records the start of an operation. The returned function takes its result, records the client's response and passes
-   * that to `done`.
+   * Records the start of an operation, and returns a callback for its result. The callback converts the result with
+   * `responseOf`, records the response, and passes it to `done`.
    */
   follow<T, R extends Answer>(
     f: string,
@@ -74,7 +74,7 @@ export class OperationTrace {
     };
   }
 
-  /** Records the collected operations, before the next event of another kind. */
+  /** Writes the pending batch to the trace. Call this before recording any other event, to keep the events in order. */
   settle(): void {
     const asked = this.#asked;
     const answered = this.#answered;
@@ -114,7 +114,7 @@ export class OperationTrace {
     if (asked > open.lastAsked) open.lastAsked = asked;
   }
 
-  /** The event that can still include this response. Null: there is none. */
+  /** Returns the pending batch of responses if this response can join it, and otherwise null. */
   #answeredLike(number: number, f: string, outcome: Outcome, reason: string | null): Answered | null {
     const open = this.#answered;
     if (open === null || number !== open.first + open.operations) return null;
@@ -133,7 +133,7 @@ export class OperationTrace {
   }
 }
 
-/** Adds one operation to the event. */
+/** Adds one operation to the batch, and lists its key if there is room. */
 function count(burst: Burst, key: Key): void {
   burst.operations += 1;
   const { keys } = burst;

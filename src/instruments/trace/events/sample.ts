@@ -3,13 +3,13 @@ import type { TraceEvent } from './event.ts';
 /** One batch of a node's events for a live view. */
 export interface Sample {
   readonly events: TraceEvent[];
-  /** How many events were dropped. Merged events do not count. */
+  /** The number of events that sampling dropped, excluding those that were merged into others. */
   readonly skipped: number;
 }
 
 type Kind = TraceEvent['kind'];
 
-/** The kinds of events that may occur thousands of times a second. All others are rare, and are never dropped. */
+/** The kinds of event that sampling may drop, because they can occur thousands of times a second. */
 const FREQUENT: ReadonlySet<Kind> = new Set<Kind>(['send', 'receive', 'proxy', 'write', 'invoke', 'result']);
 
 export function isFrequent({ kind }: TraceEvent): boolean {
@@ -35,10 +35,13 @@ export function sample(events: readonly TraceEvent[], limit: number): Sample {
   return { events: kept, skipped: merged.length - kept.length };
 }
 
-/** Merges consecutive appends, commits and applies of each kind. All other events keep their places. */
+/**
+ * Merges `append`, `commit` and `apply` events with earlier ones of the same kind that cover adjacent log indexes. All
+ * other events keep their order.
+ */
 function merge(events: readonly TraceEvent[]): TraceEvent[] {
   const merged: TraceEvent[] = [];
-  /** For each kind, the position of the last event that can still absorb another one. */
+  /** For each kind, the index in `merged` of the event into which the next one may be merged. */
   const open = new Map<Kind, number>();
   for (const event of events) {
     const at = open.get(event.kind);
@@ -57,7 +60,8 @@ function merge(events: readonly TraceEvent[]): TraceEvent[] {
 }
 
 /**
- * Joins two events under the header of the first, so that the numbers still increase. Null: they are not consecutive.
+ * Merges two events that cover adjacent log indexes, or returns null if they cannot be merged. The result keeps the
+ * header of `a`, so that sequence numbers stay in order.
  */
 function join(a: TraceEvent, b: TraceEvent): TraceEvent | null {
   if (a.kind === 'append' && b.kind === 'append' && b.first === a.first + a.terms.length)

@@ -10,7 +10,7 @@ import {
 } from '../events/event.ts';
 import { FIELDS, type FieldType } from '../events/fields.ts';
 
-/** The first byte of a block. It determines the format of the rest. */
+/** The format version, which is stored in the first byte of each block. */
 const BLOCK_VERSION = 4;
 const MAX_TEXT_BYTES = 64 * 1024;
 const MAX_ITEMS = 100_000;
@@ -66,8 +66,8 @@ export class BlockWriter {
   }
 
   /**
-   * Whether an event with this name and clock can be added. The block's header holds the node's name and the nodes of
-   * the clock for all its events.
+   * Whether an event with this node name and vector clock can join the block. The name and the clock's list of nodes
+   * are stored once, in the header, so they must be the same for all events.
    */
   fits(name: string | null, clock: ClockReading): boolean {
     return name === this.name && clock.nodes === this.clock.nodes;
@@ -100,7 +100,10 @@ export class BlockWriter {
     return this.#writer.finish();
   }
 
-  /** Writes the counts of other nodes that have changed. The node's own count follows from the event's number. */
+  /**
+   * Writes the vector clock components that have changed since the previous event. The node's own component is omitted,
+   * because it equals the event's sequence number.
+   */
   #writeClock(counts: readonly number[]): void {
     let changed = 0;
     for (let place = 1; place < counts.length; place += 1)
@@ -201,7 +204,7 @@ export function isReadable(bytes: Uint8Array): boolean {
   return bytes[0] === BLOCK_VERSION;
 }
 
-/** The events of a block. Throws `DecodeError` for bytes that no `BlockWriter` has written. */
+/** Decodes a block's events. Throws a `DecodeError` if the block is malformed or has another format version. */
 export function readBlock(bytes: Uint8Array): TraceEvent[] {
   const reader = new Reader(bytes);
   const version = reader.byte();

@@ -8,9 +8,12 @@ import type { TraceChunk, TraceStore } from './store.ts';
 
 /** The longest time that an event is buffered before it is stored. Buffered events are lost in a crash. */
 const FLUSH_PERIOD_MS = 250;
-/** At this number of waiting events, a separate task encodes them after the node's current work. */
+/** Once this many events are buffered, a separate task is scheduled to encode them. */
 const ENOUGH_WAITING = 32;
-/** At this number of waiting events, they are encoded immediately. A busy node may never become idle. */
+/**
+ * Once this many events are buffered, they are encoded synchronously, because a busy node may not get to the scheduled
+ * task.
+ */
 const MAX_WAITING = 1000;
 const MAX_BLOCK_BYTES = 48 * 1024;
 /** How many of the newest blocks stay in memory for live views. */
@@ -18,7 +21,7 @@ const MAX_RECENT_BLOCKS = 8;
 /** Limits on the number and age of the events buffered for a live view, which normally polls much sooner. */
 const MAX_WATCHED = 20_000;
 const MAX_WATCHED_MS = 5000;
-/** The length of one page of lines, in characters, so that a data channel can carry it. */
+/** The maximum number of characters in a `TracePage`, chosen so that it fits into a data channel message. */
 const MAX_PAGE_LENGTH = 24_000;
 
 /** A page of JSON lines. `next` is the `seq` to continue after, or null if no later events are stored yet. */
@@ -26,8 +29,8 @@ export interface TracePage {
   lines: string;
   next: number | null;
   /**
-   * The number of the node's newest event. A running node may record faster than its reader asks, so a reader stops at
-   * the `newest` of its first page. A tab of 0.4.0 or earlier does not send it.
+   * The `seq` of the node's latest event. A reader should stop at the value in its first page, because a running node
+   * may record events faster than they are read. Absent if the tab runs release 0.4.0 or older.
    */
   newest?: number;
 }
@@ -54,7 +57,10 @@ export class TraceLog {
   #waiting: Waiting[] = [];
   #block: BlockWriter | null = null;
   #recent: TraceChunk[] = [];
-  /** The events buffered for a live view, or null if there is none. `next` is the first event it has not received. */
+  /**
+   * The events buffered for a live view, or null if no view is polling. `next` is the `seq` of the first event that the
+   * view has not received.
+   */
   #watched: { readonly events: TraceEvent[]; readonly next: number; readonly since: number } | null = null;
   /** The time of the newest event. */
   #time = 0;
@@ -100,7 +106,7 @@ export class TraceLog {
     this.#keep(seq, name, time, clock, detail);
   }
 
-  /** The events in memory with a higher number than `after`, oldest first. The store may have older ones. */
+  /** Returns the events in memory whose `seq` is greater than `after`, oldest first. It does not read the store. */
   recent(after: number): TraceEvent[] {
     this.#settle();
     const kept = this.#watched;
@@ -153,8 +159,9 @@ export class TraceLog {
   }
 
   /**
-   * The next page of stored events after event `after`, oldest first. It spans blocks, because a quiet node stores four
-   * small ones a second, and a reader with a longer round trip would never catch up.
+   * Returns a page of stored events whose `seq` is greater than `after`, oldest first. A page can span several blocks.
+   * Even a quiet node stores four small blocks a second, so a reader on a slow link could never catch up at one block
+   * per request.
    */
   page(after: number): TracePage {
     let next: number | null = null;

@@ -22,7 +22,7 @@ interface Handles {
 }
 
 const ROOT = 'tabraft-trace';
-/** The run (8 bytes) and the current file (1 byte). */
+/** The size of the header file: the run number (8 bytes) and the index of the current data file (1 byte). */
 const HEAD_BYTES = 9;
 /** The header of each chunk: its length (4 bytes) and the number of its last event (8 bytes). */
 const CHUNK_HEAD_BYTES = 12;
@@ -32,8 +32,9 @@ export async function deleteStoredTrace(clusterId: string, memberId: MemberId): 
 }
 
 /**
- * Opens or creates a node's trace in OPFS, and starts a run. Two files are written in turn, each up to half of
- * `maxBytes`. So emptying one file drops the oldest events. The caller must have checked `whyNoPrivateFiles`.
+ * Opens or creates a node's trace in OPFS, and starts a new run. The trace alternates between two files of up to
+ * `maxBytes / 2` each. When one is full, the other is emptied and reused, which drops the oldest events. The caller
+ * must first check that OPFS is available (`whyNoPrivateFiles`).
  */
 export async function openOpfsTrace(
   clusterId: string,
@@ -54,7 +55,7 @@ class OpfsTrace implements TraceStore {
   readonly run: number;
   #current: 0 | 1;
   #size: number;
-  /** The oldest chunk comes first. */
+  /** The positions of all stored chunks, oldest first. */
   #places: Place[];
 
   constructor(
@@ -110,8 +111,8 @@ class OpfsTrace implements TraceStore {
   }
 
   /**
-   * Stores the run's number durably. An event number that was sent to other nodes must never be used again. One write
-   * replaces the whole head, so that it is never half written.
+   * Writes and flushes the header file. The run number must be durable, or a restarted node could reuse sequence
+   * numbers that other nodes have already seen. A single write replaces the whole header, to avoid a partial update.
    */
   #writeHead(): void {
     const bytes = new Uint8Array(HEAD_BYTES);
@@ -135,7 +136,7 @@ function readHead(head: FileSystemSyncAccessHandle): { run: number; file: 0 | 1 
   return { run, file: isThere && bytes.getUint8(8) === 1 ? 1 : 0 };
 }
 
-/** The complete chunks of a file. */
+/** Yields the position of each chunk in a file, stopping at an incomplete one. */
 function* placesIn(handle: FileSystemSyncAccessHandle, file: 0 | 1): Generator<Place> {
   const size = handle.getSize();
   const head = new DataView(new ArrayBuffer(CHUNK_HEAD_BYTES));

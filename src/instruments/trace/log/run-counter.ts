@@ -12,7 +12,7 @@ interface CounterSchema extends DBSchema {
 const databaseName = (clusterId: string, memberId: MemberId): string =>
   `tabraft-trace/${clusterId}/${memberId}`;
 
-/** Begins a run and returns its number, which is stored by then. */
+/** Increments the node's run counter, and resolves with the new value once it is stored. */
 export async function countRun(clusterId: string, memberId: MemberId): Promise<number> {
   const db = await openDB<CounterSchema>(databaseName(clusterId, memberId), 1, {
     upgrade: (created) => void created.createObjectStore('runs'),

@@ -7,20 +7,20 @@ import type { Stamp } from './tracer.ts';
 const MAX_NODES = 128;
 
 /**
- * The form of the stamp before a message: none, only the changes, or the whole clock. Times are sent as whole
- * microseconds.
+ * The tag that starts each encoded stamp (a message's trace metadata). `none` means no stamp, `news` carries only the
+ * changed components of the vector clock, and `whole` carries all of them.
  */
 const FORMS = { none: 0, news: 1, whole: 2 } as const;
 
 /**
- * Encodes the stamps for one ordered link. A stamp holds only the changed parts of the vector clock, because the
- * receiver remembers the rest (Singhal and Kshemkalyani 1992). Each node is named once, and later referred to by its
- * position in the list of named nodes.
+ * Encodes the stamps (trace metadata) of the messages on one ordered link. Only the changed components of the vector
+ * clock are sent, because the receiver already has the rest (Singhal and Kshemkalyani 1992). Each node's id is sent
+ * once, and afterwards replaced by a small index.
  */
 export class StampWriter {
   readonly #places = new Map<MemberId, number>();
   readonly #sent: number[] = [];
-  /** The nodes in the last written stamp, with their counts. */
+  /** The vector clock components in the last written stamp. `onSent` marks them as sent. */
   #written: (readonly [MemberId, number])[] = [];
 
   write(writer: Writer, stamp: Stamp | null): void {
@@ -65,8 +65,8 @@ export class StampWriter {
 }
 
 /**
- * Writes a whole stamp, for a message that others may overtake. It does not depend on earlier stamps, and later ones
- * do not depend on it.
+ * Writes a stamp with the whole vector clock, for a message that may arrive out of order. The stamp does not depend on
+ * earlier ones, and later ones do not depend on it.
  */
 export function writeWholeStamp(writer: Writer, stamp: Stamp | null): void {
   writer.byte(stamp === null ? FORMS.none : FORMS.whole);
@@ -116,7 +116,7 @@ export class StampReader {
   }
 }
 
-/** The stamps of one link, for both of its directions. */
+/** Creates the stamp encoder and decoder for one peer link. */
 export function traceStamps(): LinkStamps<Stamp> {
   const written = new StampWriter();
   const received = new StampReader();

@@ -3,30 +3,28 @@ import { formatEvent } from '../events/event.ts';
 
 /** Consecutive events of one node, as a block (block.ts). */
 export interface TraceChunk {
-  /** The number of the last event. */
+  /** The `seq` of the chunk's last event. */
   readonly last: number;
   readonly bytes: Uint8Array<ArrayBuffer>;
 }
 
-/**
- * Keeps a node's events beyond the life of its process. Its size is limited: the newest events replace the oldest.
- */
+/** Stores a node's trace events across restarts. When its size limit is reached, it drops the oldest events. */
 export interface TraceStore {
   /** The number of this run, which is higher than that of any earlier run of this node. */
   readonly run: number;
   /** Adds a chunk. A crash of the machine may lose it, which leaves a gap. Throws if the chunk cannot be stored. */
   append(chunk: TraceChunk): void;
-  /** The oldest chunk that has an event with a higher number than `after`. */
+  /** Returns the oldest chunk with an event whose `seq` is greater than `after`, or null if there is none. */
   next(after: number): TraceChunk | null;
   close(): void;
 }
 
-/** A trace that ends with the process. It serves nodes whose data is in memory, and browsers without OPFS. */
+/** An in-memory trace store, for nodes with in-memory storage and for browsers without OPFS. */
 export class MemoryTrace implements TraceStore {
   #chunks: TraceChunk[];
   #length: number;
 
-  /** `earlier` is the trace of the previous run. Null: there was none. */
+  /** If `earlier`, the previous run's trace, is given, this trace starts with a copy of its events. */
   constructor(
     private readonly maxBytes: number,
     earlier: MemoryTrace | null = null,

@@ -8,7 +8,7 @@ import { TraceLog } from './log.ts';
 import { OperationTrace } from '../events/operations.ts';
 import type { TraceStore } from './store.ts';
 
-/** Travels with a message, and describes the event in which the message was sent. */
+/** The trace metadata attached to a message: the sequence number, time and vector clock of its `send` event. */
 export interface Stamp {
   readonly seq: number;
   readonly time: number;
@@ -16,8 +16,8 @@ export interface Stamp {
 }
 
 /**
- * The minimum interval between comparisons with the device's clock, which detect sleep. It is short because a message
- * recorded after waking, but before the `gap` event, would appear to contradict the sleep.
+ * The minimum interval between checks for device sleep. It is short so that the `gap` event is recorded before any
+ * message after waking. Such a message would otherwise be given the clock offset from before the sleep.
  */
 const COMPARE_PERIOD_MS = 1;
 /** The smallest clock jump that counts as sleep. A smaller one may just be a clock adjustment. */
@@ -26,10 +26,10 @@ const LEAST_SLEEP_MS = 1000;
 export interface TracerDeps {
   /** Milliseconds since 1970, with a fraction. Never runs backwards, but may stand still while the device sleeps. */
   now(): number;
-  /** The device's clock, which also counts during sleep. Absent: `now` always counts. */
+  /** Reads the device's wall clock, which keeps running during sleep. Omit it if `now` never stops. */
   deviceNow?(): number;
   after(delayMs: number, callback: () => void): () => void;
-  /** Called once, when events can no longer be stored. `reason` is for people. */
+  /** Called once, with a human-readable reason, when events can no longer be stored. */
   onFailure(reason: string): void;
 }
 
@@ -40,7 +40,7 @@ export class Tracer {
   /** The node's display name, once it has one. */
   name: string | null = null;
   readonly #clock: RunningClock;
-  /** The time of the last event, and when to compare the clocks again. */
+  /** `#time` is the time of the last event. `#comparesAt` is when the next check for device sleep is due. */
   #time = 0;
   #comparesAt = Number.NEGATIVE_INFINITY;
   /** How far `deviceNow` was ahead of `now` at the last comparison. */
@@ -65,7 +65,7 @@ export class Tracer {
     return this.#log;
   }
 
-  /** The number of the newest event. */
+  /** The sequence number of the latest event. */
   get seq(): number {
     this.operations.settle();
     return this.#clock.seq;
@@ -75,13 +75,13 @@ export class Tracer {
     return this.deps.now();
   }
 
-  /** `time`: when the event happened. By default, now. */
+  /** Records an event that happened at `time`, which defaults to now. */
   record(detail: TraceDetail, time = this.deps.now()): void {
     this.operations.settle();
     this.#tell(time, detail);
   }
 
-  /** Records that a message is sent. The returned stamp travels with it. */
+  /** Records a `send` event, and returns the stamp to attach to the message. */
   sent(message: Message): Stamp {
     const time = this.deps.now();
     const { to, type } = message;
@@ -115,8 +115,8 @@ export class Tracer {
   }
 
   /**
-   * Records a sleep that this node's clock has not counted. If all tabs have slept, only these events show when the
-   * cluster resumed.
+   * Records a `gap` event if the device's clock has jumped ahead of `now`, which indicates sleep. If all tabs slept
+   * together, their messages do not reveal the sleep, so these events are the only evidence of it.
    */
   #compareClocks(time: number): void {
     this.#comparesAt = time + COMPARE_PERIOD_MS;

@@ -1,16 +1,16 @@
 /**
- * Estimates how far one clock is ahead of another, and detects when that changes.
+ * Estimates how far one clock is ahead of another, and detects when that offset changes.
  *
  * Each run of a node has its own clock: the device's time at the start of the run, plus `performance.now()`. The clocks
- * of two devices may differ by any amount. Outside Windows, most browsers also stop `performance.now()` while the
- * device sleeps, against its specification (w3c/hr-time#115). So the difference between two clocks changes over time.
+ * of two devices may differ by any amount. The offset also changes over time, because outside Windows most browsers
+ * stop `performance.now()` while the device sleeps, contrary to its specification (w3c/hr-time#115).
  *
- * Messages in both directions bound the difference (Cristian 1989; NTP, RFC 5905). Suppose that a message leaves A at
- * `s` by A's clock, and reaches B at `r` by B's clock. Then B is ahead of A by at most `r - s`. A message from B to A
- * gives the other bound. The fastest messages give the tightest bounds.
+ * Messages in both directions bound the offset (Cristian 1989; NTP, RFC 5905). Suppose that a message leaves A at `s`
+ * by A's clock, and reaches B at `r` by B's clock. Then B is ahead of A by at most `r - s`. A message from B to A gives
+ * the lower bound. The fastest messages give the tightest bounds.
  *
- * A message that contradicts the bounds seems to arrive before it was sent. Its receiver's clock has then stopped for a
- * while, and only new messages count. Clocks that drift apart cause the same contradiction from time to time.
+ * A message that contradicts the bounds appears to arrive before it was sent. This means that the receiver's clock has
+ * stopped for a while, or that the clocks have drifted apart. The old bounds are then discarded.
  */
 export class ClockLead {
   least = Number.NEGATIVE_INFINITY;

@@ -4,9 +4,9 @@ import { firstAt } from '../../../shared/base/first-at.ts';
 import { SIGN_MS, type Offset } from './offsets.ts';
 
 /**
- * Offsets are estimates, so a message may appear to arrive just before it was sent. Its arrival is then moved by at
- * most this much. A larger error means that the receiver's clock offset has changed, or that a clock is broken. A
- * broken clock must not distort the times of other nodes.
+ * The maximum correction that moves an event after its cause. Clock offsets are estimates, so a message may appear to
+ * arrive just before it was sent. A larger error means that an offset has changed or a clock is broken. It is not
+ * corrected this way, so that one broken clock cannot distort the times of other nodes.
  */
 const MAX_MOVED_MS = 1000;
 const MAX_MOVED_SENDS = 10_000;
@@ -21,15 +21,15 @@ export interface EventTimes {
 
 interface Stretch {
   readonly seq: number;
-  /** The time of the stretch's first event, by the node's own clock. */
+  /** The time of the first event to which this offset applies, by the node's own clock. */
   readonly since: number;
   readonly offsetMs: number;
 }
 
 interface Node {
-  /** Sorted by the `seq` of their first events. */
+  /** The periods in which the node's clock offset was constant, sorted by the `seq` of their first events. */
   stretches: Stretch[];
-  /** The last event, by the node's own clock and by the common one. */
+  /** The time of the node's last event: `ownTime` by its own clock, and `time` by the reference clock. */
   ownTime: number;
   time: number;
 }
@@ -99,8 +99,9 @@ export class CommonTime {
   }
 
   /**
-   * Applies the node's next clock offset from this event on, if that explains why its message appears `earlyMs` too
-   * early. The offset may have changed shortly before the event at which the estimate places it.
+   * Handles a message that appears to arrive `earlyMs` before it was sent. The receiver's clock offset may have changed
+   * earlier than estimated. If the next offset explains the error, this applies it from this event onwards and returns
+   * the corrected time. Otherwise it returns null.
    */
   #leap({ stretches }: Node, { seq, time }: TraceEvent, earlyMs: number): number | null {
     const at = stretches.findIndex((stretch) => stretch.seq > seq);

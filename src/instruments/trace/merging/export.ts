@@ -7,7 +7,7 @@ import { parseTrace } from '../events/lines.ts';
 import { mergeByCausality } from './merge.ts';
 import { ClockOffsets } from './offsets.ts';
 
-/** A span of time, both ends included: milliseconds since the epoch. */
+/** An inclusive time range, in milliseconds since the epoch. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -15,12 +15,12 @@ export interface Span {
 
 export const EVER: Span = { from: 0, to: Number.POSITIVE_INFINITY };
 
-/** An event, and when it happened by the reader's clock. */
+/** Identifies an event, and gives its time by the caller's clock. */
 export type Seen = Pick<TraceEvent, 'node' | 'seq' | 'time'>;
 
 /**
- * Merges the traces of several nodes, and returns the events within `span`. Each trace consists of JSON lines with
- * increasing numbers. If `seen` gives one event's time on the caller's clock, all times are converted to that clock.
+ * Merges the traces of several nodes, and formats the events between `from` and `to`. Each trace consists of JSON lines
+ * in `seq` order. If `seen` gives one event's time by the caller's clock, all times are converted to that clock.
  */
 export function exportTrace(
   texts: readonly string[],
@@ -56,7 +56,7 @@ export function exportTrace(
   return lines.join('');
 }
 
-/** Selects the events within `span` from a merged trace of JSON lines. */
+/** Formats the events between `from` and `to` of an already merged trace of JSON lines. */
 export function exportRange(text: string, { from, to }: Span, format: TraceFormatName): string {
   const names = new Names();
   const { events } = parseTrace(text);

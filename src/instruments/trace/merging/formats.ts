@@ -3,7 +3,7 @@ import type { EventTimes } from './common-time.ts';
 import { describeTraceEvent, type Names } from '../events/describe.ts';
 import { countOf, formatEvent, runOf, type TraceEvent } from '../events/event.ts';
 
-/** Writes a merged trace, event by event, in some format. A format may remember earlier events. */
+/** An output format for a merged trace. An instance may keep state between events, so use it for only one trace. */
 export interface TraceFormat {
   /** The text before the first event. */
   readonly head: string;
@@ -36,24 +36,25 @@ function textFormat(names: Names): TraceFormat {
   };
 }
 
-/** The time as text, to the microsecond. */
+/** Formats a timestamp as an ISO 8601 string with microseconds. */
 export function textTime(time: number): string {
   const microseconds = String(Math.floor((time % 1) * 1000)).padStart(3, '0');
   return new Date(time).toISOString().replace('Z', `${microseconds}Z`);
 }
 
-/** Indents all lines after the first, so that a text of several lines stays one block. */
+/** Indents every line after the first, so that a multi-line string reads as one entry. */
 export function indented(text: string): string {
   return text.replace(/\n(?!$)/g, '\n    ');
 }
 
 /**
- * The format that ShiViz reads with its default expression: `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`. ShiViz wants
- * the events of each host counted from 1 without a gap. So the clocks here count only the events in this output.
+ * The format that ShiViz reads with its default expression: `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`. ShiViz
+ * requires each host's events to be numbered from 1 without gaps, so the vector clocks are renumbered to count only the
+ * events in this output.
  */
 class ShivizFormat implements TraceFormat {
   readonly head = '';
-  /** The numbers of the events written so far, by node. */
+  /** For each node, the sequence numbers of the events written so far. */
   readonly #seqs = new Map<MemberId, number[]>();
   readonly #hosts = new Map<MemberId, string>();
 
@@ -72,10 +73,7 @@ class ShivizFormat implements TraceFormat {
     return `${text}\n${this.#hostOf(event.node)} ${JSON.stringify(clock)}\n`;
   }
 
-  /**
-   * How many written events of the node have a number up to `seq`. Events that are missing from the trace do not
-   * count.
-   */
+  /** Counts the node's events that have been written and whose sequence number is at most `seq`. */
   #countUpTo(node: MemberId, seq: number): number {
     const seqs = this.#seqs.get(node) ?? [];
     let low = 0;

@@ -1,14 +1,15 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import type { TraceEvent } from '../events/event.ts';
 
-/** The events of one node, with increasing numbers. */
+/** The events of one node, in `seq` order. */
 export type EventStream = Iterator<TraceEvent>;
 
 export interface MergeOptions {
-  /** An event's time, comparable between nodes. It decides the order where causality does not. */
+  /** Returns an event's time on a clock shared by all nodes. It is used to order concurrent events. */
   readonly timeOf: (event: TraceEvent) => number;
   /**
-   * Called when the clocks contradict each other, so that no event can be first. The merge then takes the earliest one.
+   * Called if the vector clocks are contradictory, so that every remaining event depends on another one. The merge
+   * continues with the event that has the earliest time.
    */
   readonly onContradiction: (event: TraceEvent) => void;
 }
@@ -21,8 +22,8 @@ interface Head {
 }
 
 /**
- * Merges all events into one order. No event comes before one that happened before it; otherwise the time decides.
- * Only the next event of each node is in memory.
+ * Merges the nodes' events into one sequence that respects the happened-before relation. Concurrent events are ordered
+ * by time. Only the next event of each node is held in memory.
  */
 export function* mergeByCausality(
   streams: ReadonlyMap<MemberId, EventStream>,
@@ -64,13 +65,13 @@ function earliest(heads: readonly Head[]): Head | null {
 }
 
 export interface StreamProblems {
-  /** The event is a duplicate, because files overlap. */
+  /** Called for each skipped duplicate event, as occurs when files overlap. */
   readonly onRepeated: (event: TraceEvent) => void;
-  /** The event follows one with a higher number, and is skipped. */
+  /** Called for each event that is skipped because it follows one with a higher `seq`. */
   readonly onMisplaced: (event: TraceEvent) => void;
 }
 
-/** Joins the events of one node from several files. Each file must have increasing numbers. */
+/** Merges one node's events from several files. Each file must be in `seq` order. */
 export function* joinStreams(
   streams: readonly EventStream[],
   { onRepeated, onMisplaced }: StreamProblems,

@@ -4,20 +4,35 @@ import { ClockLead } from './clock-offset.ts';
 
 /** For each sender and receiver, only the fastest message in each period of this length is kept. */
 const CELL_MS = 1000;
-/** If a message's apparent delay drops by more than this, its receiver has slept, so the message is always kept. */
+/**
+ * A drop in apparent message delay of more than this suggests that the receiver slept. The messages before and after
+ * the drop are then both kept, even within one `CELL_MS` period.
+ */
 const LEAST_SLEEP_MS = 1000;
-/** After a device wakes, a message from a device that stayed awake reveals the sleep within this time. */
+/**
+ * The assumed maximum time between a device waking and the first incoming message that reveals its changed clock
+ * offset.
+ */
 export const SIGN_MS = 500;
-/** Messages that appear to arrive before they were sent are attributed to one sleep if they are this close together. */
+/**
+ * Timing contradictions (messages that appear to arrive before they were sent) within this interval are attributed to a
+ * single sleep.
+ */
 const ONE_SLEEP_MS = 2000;
-/** A longer interval between events counts as a pause. A running node with peers records events more often. */
+/**
+ * An interval between a node's events counts as a pause if it exceeds this. A running node with peers records events
+ * more often.
+ */
 const PAUSE_MS = 400;
-/** How long after a pause its `gap` event may come, because the node may record other events first. */
+/**
+ * The maximum delay between the end of a pause and the `gap` event that reports it. The node may record other events in
+ * between.
+ */
 const NOTICING_MS = 1000;
 const MAX_ROUNDS = 16;
 /**
- * The uncertainty of a sleep that the node itself reports. The report may be wrong, because a clock that is set forward
- * looks the same. So messages are better evidence.
+ * The uncertainty assigned to a sleep duration that the node itself reports. It is large so that estimates from
+ * messages take priority, because a node cannot tell sleep from its clock being set forward.
  */
 const OWN_WORD_MS = 1000;
 
@@ -30,9 +45,7 @@ export interface Offset {
   readonly since: number;
   /** How many milliseconds this clock is ahead of the reference clock. */
   readonly offsetMs: number;
-  /**
-   * The largest possible error of `offsetMs`. Null: it is unknown, because messages did not travel in both directions.
-   */
+  /** The maximum error of `offsetMs`, or null if it is unknown because messages did not travel in both directions. */
   readonly uncertaintyMs: number | null;
 }
 
@@ -44,11 +57,14 @@ interface Process {
   lastTime: number;
   /** The most recent pause between events, on the node's own clock. */
   pause: { readonly from: number; readonly to: number };
-  /** When the node noticed that its clock had stood still, and for how long. */
+  /** The sleeps that the node reported in `gap` events. `ms` is how long its clock was stopped. */
   readonly sleeps: (Jump & { readonly ms: number })[];
 }
 
-/** The first event after the clock stood still, and its time by that clock. */
+/**
+ * A point at which a node's clock offset changed: the `seq` and local time of the first event after the clock was
+ * stopped.
+ */
 interface Jump {
   readonly seq: number;
   readonly time: number;
@@ -79,7 +95,7 @@ interface Stretch {
 
 interface Link {
   readonly to: Stretch;
-  /** How much further ahead the other clock is. */
+  /** How far the clock of `to` is ahead of the clock of the stretch that has this link. */
   readonly aheadMs: number;
   readonly uncertaintyMs: number;
 }
@@ -97,10 +113,10 @@ const delayOf = ({ sentAt, receivedAt }: Passage): number => receivedAt - sentAt
  */
 export class ClockOffsets {
   readonly #processes = new Map<MemberId, Map<number, Process>>();
-  /** By sender and receiver, in the order of the receiver's events. */
+  /** The sampled message timings, keyed by sender and then by receiver, in order of arrival. */
   readonly #passages = new Map<Process, Map<Process, Passage[]>>();
 
-  /** The events of each node must come in their order. The order between nodes does not matter. */
+  /** Adds an event. Each node's events must be added in order, but different nodes may be interleaved in any way. */
   add(event: TraceEvent): void {
     const { node, seq, time } = event;
     const to = this.#process(node, seq);
@@ -136,9 +152,9 @@ export class ClockOffsets {
   }
 
   /**
-   * Returns the offset of every stretch of every clock. Each offset follows the path from the reference with the least
-   * uncertainty. The reference is the process that has exchanged messages with the most others. A tie goes to the
-   * median clock, because one device may have the wrong year.
+   * Returns each clock's offset from the reference clock, for every stretch between sleeps. Offsets between pairs of
+   * clocks are summed along the path with the least uncertainty. The reference is the run that exchanged messages with
+   * the most others. Ties are broken by taking the median clock, to avoid a device whose date is far off.
    */
   estimate(): Offset[] {
     const stretches = this.#stretches();
@@ -162,7 +178,10 @@ export class ClockOffsets {
       });
   }
 
-  /** Divides each process where its clock stood still, and links the stretches that have exchanged messages. */
+  /**
+   * Splits each run into stretches at the points where its clock stopped, and estimates the offset between each pair of
+   * stretches that exchanged messages in both directions.
+   */
   #stretches(): Map<Process, Stretch[]> {
     const processes = [...this.#processes.values()].flatMap((runs) => [...runs.values()]);
     const jumps = this.#findJumps();
@@ -194,8 +213,9 @@ export class ClockOffsets {
   }
 
   /**
-   * Finds the points at which each clock stopped. One sleep contradicts the timing of messages with every other
-   * process, so each round adds a jump only for the first contradiction, and the next round checks whether any remain.
+   * Finds the points at which each clock stopped. A single sleep makes messages from every peer appear to arrive too
+   * early. Each pass therefore adds only one jump for contradictions within `ONE_SLEEP_MS`, and the next pass checks
+   * whether any remain.
    */
   #findJumps(): Jumps {
     const jumps = new Map<Process, Jump[]>();
@@ -224,7 +244,8 @@ export class ClockOffsets {
   }
 
   /**
-   * For each pair of processes, their messages in both directions. They are in the order of the first process's events.
+   * For each pair of processes with messages in both directions, returns one of the two, and the messages in the order
+   * in which it sent or received them.
    */
   #pairs(): [Process, Passage[]][] {
     const pairs: [Process, Passage[]][] = [];
@@ -242,8 +263,9 @@ export class ClockOffsets {
   }
 
   /**
-   * Guesses the offset of a stretch without messages in both directions. It takes the offset of a neighbouring stretch
-   * of the same clock. Without one, it takes the smallest offset that the messages in one direction allow.
+   * Guesses the offset of a stretch that no two-way message exchange connects to the reference. It uses the offset of a
+   * nearby stretch of the same run if one is known, and otherwise the value closest to zero that one-way messages
+   * allow.
    */
   #guess(
     stretch: Stretch,
@@ -290,9 +312,9 @@ function noteSleep(
     sleeps.push({ seq, time, ms: sleptMs });
 }
 
-/** The messages that seem to arrive before they were sent. */
+/** Yields the messages that appear to arrive before they were sent, even after allowing for the known `jumps`. */
 function* contradictions(one: Process, passages: readonly Passage[], jumps: Jumps): Generator<Passage> {
-  /** How far the other clock is ahead of the first one, for each pair of stretches. */
+  /** Bounds on how far the other process's clock is ahead of that of `one`, for each pair of stretches. */
   const leads = new Map<string, ClockLead>();
   for (const passage of passages) {
     const { from, to, sent, received } = passage;
@@ -309,7 +331,7 @@ function* contradictions(one: Process, passages: readonly Passage[], jumps: Jump
   }
 }
 
-/** The number of jumps up to this event. */
+/** Counts the jumps up to the event `seq`, which gives the index of the stretch that contains the event. */
 function placeIn(jumps: readonly Jump[] = [], seq: number): number {
   let place = jumps.length;
   while (place > 0 && (jumps[place - 1]?.seq ?? 0) > seq) place -= 1;
@@ -344,7 +366,10 @@ function stretchAt(stretches: readonly Stretch[] | undefined, seq: number): Stre
   return found;
 }
 
-/** Chooses the reference clock among each run's first stretch. Later stretches lag by the time spent asleep. */
+/**
+ * Chooses the reference clock. Only the first stretch of each run is eligible, because later ones lag by the time spent
+ * asleep.
+ */
 function referenceOf(stretches: readonly Stretch[]): Stretch | undefined {
   const firsts = stretches.filter(({ from }) => from === 0);
   const most = Math.max(...firsts.map(({ links }) => links.length));

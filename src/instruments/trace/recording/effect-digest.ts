@@ -8,7 +8,7 @@ import { toJson } from './plain.ts';
 
 type AnyEffect = Effect | RegisterEffect;
 
-/** The code of each kind of effect in a recording. A code never changes its meaning. */
+/** The numeric code for each kind of effect in a recording. Existing codes must never be reassigned. */
 export const EFFECT_CODES: Readonly<Record<AnyEffect['type'], number>> = {
   persist: 0,
   send: 1,
@@ -25,12 +25,13 @@ export const EFFECT_CODES: Readonly<Record<AnyEffect['type'], number>> = {
 };
 
 /**
- * A digest that tells two lists of effects apart. It covers everything, with these exceptions:
+ * Hashes a list of effects, so that a replay can check that it produces the same ones. For speed, large data is hashed
+ * only in part:
  *
- * - Entries that are sent or applied count only with their index and term.
- * - A command that is written counts only with its length, its start (with its session and number) and its end. The
+ * - Sent and applied entries contribute only their index and term.
+ * - A stored command contributes only its length, its start (with the session id and sequence number) and its end. The
  *   recorded input holds the whole command.
- * - A snapshot counts with its checksum, because reading tens of megabytes would keep the node waiting.
+ * - A snapshot contributes only its metadata, which includes a checksum, and the start and end of its data.
  */
 export function effectDigest(effects: readonly AnyEffect[]): string {
   const hash = new TraceHash();
@@ -113,7 +114,10 @@ function addSnapshot(hash: TraceHash, { metadata, data }: HeldSnapshot): void {
   if (data !== null) hash.ends(data);
 }
 
-/** Hashes the entries' indexes and terms. If the first and last have the same term, those two determine the rest. */
+/**
+ * Hashes the entries' indexes and terms. If the first and last entries have the same term, only those two are hashed,
+ * because they determine the rest.
+ */
 function addPlaces(hash: TraceHash, entries: readonly LogEntry[]): void {
   hash.number(entries.length);
   const [first] = entries;

@@ -2,8 +2,8 @@ import { IntegerMap } from '../../../core/common/integer-map.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 
 /**
- * Converts plain data to JSON. A value that JSON cannot express becomes an object with a single special key. None of
- * the recorded data has keys that start with a dollar sign.
+ * Converts plain data to JSON. A value that JSON cannot express becomes an object with one key, such as `$bytes` or
+ * `$map`. This is unambiguous, because no recorded data has keys that start with a dollar sign.
  */
 
 export function toJson(value: unknown): string {
@@ -17,7 +17,7 @@ export function toJson(value: unknown): string {
   });
 }
 
-/** Throws a `SyntaxError` for text that `toJson` cannot have written. */
+/** Parses the output of `toJson`. Throws a `SyntaxError` for invalid input. */
 export function fromJson(text: string): unknown {
   try {
     return JSON.parse(text, revive);

@@ -18,7 +18,7 @@ export interface RecordingHeader {
   readonly version: number;
   readonly node: MemberId;
   readonly name: string | null;
-  /** Null: the node has no registers. */
+  /** The options of the node's quorum registers, or null if it has none. */
   readonly registerOptions: RegisterOptions | null;
 }
 
@@ -28,15 +28,15 @@ export interface RecordedStep {
   readonly core: 'raft' | 'abd';
   /** Milliseconds since 1970. */
   readonly time: number;
-  /** The number of the newest trace event after the step. 0: the node keeps no trace. */
+  /** The `seq` of the latest trace event after this step, or 0 if tracing is disabled. */
   readonly seq: number;
   readonly inputs: readonly unknown[];
-  /** The kind of each effect. `digest` covers their contents. */
+  /** The type of each effect. The effects' contents are stored only as a hash, in `digest`. */
   readonly effects: readonly string[];
   readonly digest: string;
 }
 
-/** The recording of a core stopped here, because its inputs came too fast. */
+/** Marks the point at which a core's recording was paused, because its inputs arrived too fast. */
 export interface RecordedIdle {
   readonly type: 'rest';
   readonly core: 'raft' | 'abd';
@@ -44,13 +44,13 @@ export interface RecordedIdle {
   readonly since: number;
 }
 
-/** The state of a core at some time. `image` returns it as plain data. */
+/** A copy of a core's state. `image` returns it as plain data, and `bytes` estimates its size. */
 interface State {
   readonly image: () => unknown;
   readonly bytes: number;
 }
 
-/** A state and the steps after it. */
+/** A part of a recording that can be replayed on its own: an initial state and the steps that followed it. */
 interface Segment {
   /** Milliseconds since 1970. */
   readonly begunAt: number;
@@ -59,14 +59,17 @@ interface Segment {
   inputs: number;
 }
 
-/** A pause of the recording. Inputs are only counted then. */
+/** The state of a paused recording, which only counts inputs to measure their rate. */
 interface Rest {
   /** The start of the pause, in milliseconds since 1970. */
   readonly since: number;
-  /** The start of the current measurement, in milliseconds since 1970. `inputs` counts from then on. */
+  /**
+   * The start of the current measurement of the input rate, in milliseconds since 1970. `inputs` counts the inputs
+   * since then.
+   */
   readonly begunAt: number;
   inputs: number;
-  /** Recording resumes once a measurement has no more inputs than this. */
+  /** Recording resumes once there are at most this many inputs per `REST_MS`. */
   readonly mostInputs: number;
 }
 
@@ -74,9 +77,12 @@ type AnyEffect = Effect | RegisterEffect;
 
 const EFFECT_TYPES = new Map(Object.entries(EFFECT_CODES).map(([type, code]) => [code, type]));
 
-/** The number of segments. It is small, because each segment's initial state retains memory that the node released. */
+/**
+ * The number of segments into which the memory limit is divided. It is small, because each segment's initial state
+ * keeps data alive that the node itself has released.
+ */
 const SEGMENTS = 2;
-/** The recording pauses if inputs arrive so fast that it would cover less than this time. */
+/** The recording pauses if inputs arrive so fast that they would fill its memory limit in less than this time. */
 const MIN_HELD_MS = 10_000;
 /** The shortest pause of the recording, and the interval at which the input rate is measured during a pause. */
 const REST_MS = 5000;
@@ -99,7 +105,7 @@ class CoreRecording {
     this.#segments = [this.#begin(time)];
   }
 
-  /** Adds a step that was just done. `time`: milliseconds since 1970. */
+  /** Records a step that has just run. `time` is in milliseconds since 1970. */
   add(
     time: number,
     seq: number,
@@ -146,7 +152,10 @@ class CoreRecording {
     yield toJson(rest);
   }
 
-  /** Starts a new segment when the newest one is full, or pauses the recording. */
+  /**
+   * Starts a new segment, and drops old ones that exceed the memory limit. If the last segment filled too quickly, it
+   * pauses the recording instead.
+   */
   #turn(time: number, { begunAt, steps, inputs }: Segment): void {
     if (steps.length * MIN_HELD_MS > this.maxBytes * (time - begunAt)) {
       const mostBytes = (this.maxBytes * REST_MS) / MIN_HELD_MS;
@@ -166,7 +175,8 @@ class CoreRecording {
   #onRest(rest: Rest, time: number, inputs: number): void {
     rest.inputs += inputs;
     if (time - rest.begunAt < REST_MS) return;
-    // Compare the rates: without input, a measurement lasts much longer than `REST_MS`.
+    // Compare rates rather than counts. This runs only when an input arrives, so the measurement may have lasted much
+    // longer than `REST_MS`.
     if (rest.inputs * REST_MS > rest.mostInputs * (time - rest.begunAt)) {
       this.#rest = { ...rest, begunAt: time, inputs: 0 };
       return;
@@ -175,8 +185,8 @@ class CoreRecording {
   }
 
   /**
-   * Drops all segments, after the node has replaced a large snapshot or the recording has paused. The old segments
-   * would keep the former snapshot or the replaced log in memory.
+   * Drops all segments, and restarts the recording from the current state. This happens after a pause, and after a
+   * large snapshot, when the old segments would keep the previous snapshot or log in memory.
    */
   #startAnew(time: number): void {
     this.#rest = null;
@@ -184,10 +194,7 @@ class CoreRecording {
     this.#segments = [this.#begin(time, this.#segments[0]?.steps)];
   }
 
-  /**
-   * Starts a segment. It reuses the buffer of a dropped one, because allocating large buffers keeps the garbage
-   * collector busy.
-   */
+  /** Starts a segment. Pass a dropped segment's buffer as `steps` to reuse it, which reduces garbage collection. */
   #begin(time: number, steps = new Writer()): Segment {
     steps.clear();
     return { begunAt: time, state: this.state(), steps, inputs: 0 };
@@ -233,7 +240,7 @@ function effectType(code: number): string {
   return type;
 }
 
-/** Records the inputs of both cores of a node, for a replay. */
+/** Records the inputs of a node's two cores, Raft and the quorum registers (`abd`), so that they can be replayed. */
 export class Recording {
   readonly #raft: CoreRecording;
   readonly #abd: CoreRecording | null;

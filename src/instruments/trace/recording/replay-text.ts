@@ -12,7 +12,7 @@ import type { ParsedRecording, ReplayedStep } from './replay.ts';
 
 type NameOf = (id: MemberId) => string;
 
-/** The number of log entries that the text shows. */
+/** The maximum number of log entries that `describeState` lists. */
 const SHOWN_ENTRIES = 12;
 
 /** Describes a step: each input and each effect on a line of its own. */

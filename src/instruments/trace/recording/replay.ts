@@ -22,7 +22,7 @@ import {
 export interface ParsedRecording {
   readonly header: RecordingHeader;
   readonly raft: RaftImage;
-  /** Null: the node has no registers. */
+  /** The initial state of the quorum registers, or null if the node has none. */
   readonly registers: RegistersImage | null;
   readonly steps: readonly RecordedStep[];
   readonly rests: readonly RecordedIdle[];
@@ -66,7 +66,10 @@ const LineSchema = v.variant(
 
 const LINE_END = /\r\n|\r|\n/;
 
-/** Checks only the structure of the file. Invalid states or inputs show when they are replayed. */
+/**
+ * Parses a recording, and validates only its structure. Invalid states or inputs are not detected until they are
+ * replayed.
+ */
 export function parseRecording(text: string): ParseOutcome {
   let header: RecordingHeader | null = null;
   const states = new Map<RecordedStep['core'], unknown>();
@@ -103,7 +106,7 @@ function jsonOf(line: string): unknown {
   }
 }
 
-/** One replayed step. `isSame`: its effects equal the recorded ones. */
+/** The result of replaying one step. `isSame` is true if its effects match the recorded digest. */
 export interface ReplayedStep {
   /** The number of the step in the whole recording, counted from 1. */
   readonly number: number;
@@ -145,7 +148,7 @@ export class Replay {
     return allMembers(configuration).find((member) => member.id === id)?.name ?? id;
   };
 
-  /** Runs the next step. Null: there is none left. Throws what the core throws. */
+  /** Replays the next step, or returns null if none is left. Errors from the core propagate to the caller. */
   next(): ReplayedStep | null {
     const recorded = this.#steps[this.#done];
     if (recorded === undefined) return null;

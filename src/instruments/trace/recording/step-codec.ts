@@ -6,7 +6,10 @@ import { fromJson, toJson } from './plain.ts';
 
 type AnyInput = Input | RegisterInput;
 
-/** Frequent inputs have a binary form of their own. All others are JSON. A tag never changes its meaning. */
+/**
+ * The first byte of each encoded input. Frequent inputs have their own binary encoding, and all others use JSON.
+ * Existing tags must never be reassigned.
+ */
 const TAGS = {
   json: 0,
   message: 1,
@@ -19,7 +22,7 @@ const TAGS = {
   sessionCommand: 8,
 } as const;
 
-/** No limit is needed, because this process wrote the data itself. */
+/** Disables the reader's length limit. This is safe because this process wrote the data itself. */
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
 
 export function writeInput(writer: Writer, input: AnyInput): void {
@@ -32,7 +35,7 @@ export function writeInput(writer: Writer, input: AnyInput): void {
       writer.integer(input.sequence);
       return;
     case 'message':
-      // Fall back to JSON, because the message codec omits `growth`, which the driver measures.
+      // Fall back to JSON to preserve the `growth` field, which the driver adds and the message codec would omit.
       if (input.message.type === 'forwardRequest' && 'growth' in input.message.operation) break;
       writer.byte(TAGS.message);
       writeMessage(writer, input.message);
@@ -67,7 +70,7 @@ export function writeInput(writer: Writer, input: AnyInput): void {
   writer.text(toJson(input));
 }
 
-/** Byte arrays in the result are views of the reader's data. */
+/** Decodes one input. Byte arrays in the result may share memory with the reader's buffer. */
 export function readInput(reader: Reader): AnyInput {
   const tag = reader.byte();
   switch (tag) {

@@ -21,7 +21,10 @@ export function entryIn({ node, first, terms, time, seq }: EventOf<'append'>, at
   return { node, index: first + at, term: terms[at] ?? 0, time, seq };
 }
 
-/** Explains what happened to the entry. */
+/**
+ * Determines from the trace whether the entry was committed, was lost or is still undecided, and explains that to the
+ * user.
+ */
 export function fateOf(
   events: readonly TraceEvent[],
   { node: leader, index, term, time }: Stored,

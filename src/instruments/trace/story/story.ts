@@ -8,12 +8,12 @@ import { troubleOf } from './trouble.ts';
 
 /** The client's record of an operation that got no response. Times are on the same clock as the trace events. */
 export interface Unanswered {
-  /** The member that got the operation. */
+  /** The member to which the client submitted the operation. */
   readonly node: MemberId;
   readonly key: string | null;
   readonly from: number;
   readonly to: number;
-  /** The member's leader at that time. Null: it had none. */
+  /** The leader that this member knew at the time, or null if it knew none. */
   readonly leader: MemberId | null;
   readonly term: number;
 }
@@ -60,14 +60,17 @@ export function storyOf(events: readonly TraceEvent[], asked: Unanswered, tellin
   return { sentences: [way, ...causes, ...sentences], event, entry: { index, term: storedIn } };
 }
 
-/** Explains the operation of a result event. Null: its outcome is known, or the trace does not show who led then. */
+/**
+ * Explains a `result` event whose outcome is `unknown`. Returns null for other events, or if the trace does not show
+ * who was the leader when the operation started.
+ */
 export function storyOfResult(
   events: readonly TraceEvent[],
   result: TraceEvent,
   telling: Telling,
 ): TraceStory | null {
   if (result.kind !== 'result' || result.outcome !== 'unknown') return null;
-  // Registers have no log that could explain the outcome.
+  // Skip quorum register operations, because explanations rely on the Raft log, which they do not use.
   if (result.f.startsWith('register')) return null;
   const { node, time, mostMs, keys } = result;
   const from = time - mostMs;
@@ -80,7 +83,7 @@ export function storyOfResult(
   return storyOf(events, { node, key: keys[0] ?? null, from, to: time, leader, term }, telling);
 }
 
-/** Whether this event reports that an operation on the key got no response. */
+/** Whether this event reports an `unknown` outcome that may belong to the operation on `key` that ended at `to`. */
 export function isResultOf(
   event: TraceEvent,
   { key, to }: Pick<Unanswered, 'key' | 'to'>,
@@ -90,8 +93,9 @@ export function isResultOf(
 }
 
 /**
- * The period in which the node had the operation. Its client may have taken longer, for example to set and clear a
- * fault.
+ * Returns the period during which the node handled the operation. The client's own period may be longer, for example
+ * because it includes setting and clearing a fault. That period is the fallback unless exactly one `result` event
+ * matches.
  */
 function timeAtNode(events: readonly TraceEvent[], asked: Unanswered): Span {
   const [only, another] = events
@@ -102,7 +106,7 @@ function timeAtNode(events: readonly TraceEvent[], asked: Unanswered): Span {
     : { from: only.time - only.mostMs, to: only.time };
 }
 
-/** The entries that the leader has appended in this period, except those that are known not to be writes. */
+/** Returns the entries that the leader appended in this period, excluding no-ops and configuration changes. */
 function writesDuring(
   events: readonly TraceEvent[],
   { from, to }: Span,

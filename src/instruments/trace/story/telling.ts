@@ -1,10 +1,10 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import type { TraceEvent } from '../events/event.ts';
 
-/** Why an operation ended as unknown. */
+/** A human-readable explanation of why an operation's outcome is `unknown`. */
 export interface TraceStory {
   readonly sentences: readonly string[];
-  /** The operation's event in the timeline. Null: none is known. */
+  /** The trace event that represents the operation in the timeline, or null if none was found. */
   readonly event: { readonly node: MemberId; readonly seq: number } | null;
   /** The log entry that the leader appended for the operation. Null if there is none, or if it is unknown. */
   readonly entry: { readonly index: number; readonly term: number } | null;

@@ -8,7 +8,7 @@ import { troubleOf } from './trouble.ts';
 /** The client's record of a write that got no response. Times are on the same clock as the trace events. */
 export interface TriedWrite {
   readonly key: string;
-  /** Identifies the write's entry in events. All attempts have the same digest. */
+  /** The `payloadDigest` by which `append` events identify the write's log entry. It is the same for all attempts. */
   readonly digest: number;
   readonly tries: readonly Try[];
 }
@@ -19,7 +19,10 @@ interface Try {
   readonly to: number;
 }
 
-/** Explains what happened to the write's entry. If it has none, explains why the contacted nodes did not store it. */
+/**
+ * Explains what happened to the write's log entry. If the trace has no such entry, explains why the contacted nodes may
+ * not have stored the write.
+ */
 export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, telling: Telling): TraceStory {
   const { tries, digest } = write;
   const { nameOf } = telling;
@@ -53,7 +56,10 @@ export function storyOfTries(events: readonly TraceEvent[], write: TriedWrite, t
   };
 }
 
-/** The entries that leaders have appended for the write, one for each request that arrived. Null: there are none. */
+/**
+ * Returns the distinct log entries with this digest, or null if there are none. Each attempt that reached a leader may
+ * have added one.
+ */
 function storedAs(events: readonly TraceEvent[], digest: number): readonly Stored[] | null {
   const entries = new Map<string, Stored>();
   const leaders = new Map<number, MemberId>();
@@ -83,7 +89,7 @@ function choose(
   );
 }
 
-/** The event in which a node reports that the write got no response. Null: there is none. */
+/** Returns the event in which a node reported the write's outcome as `unknown`, or null if there is none. */
 function resultOf(events: readonly TraceEvent[], { key, tries }: TriedWrite): TraceStory['event'] {
   for (const { node, from, to } of tries) {
     const found = events.find(

@@ -3,7 +3,9 @@ import type { TraceEvent } from '../events/event.ts';
 import type { Span } from '../merging/export.ts';
 import { SLACK_MS, type Telling } from './telling.ts';
 
-/** Explains why the node could not work. */
+/**
+ * Describes the problems that affected the node between `from` and `to`: fault rules, pauses, downtime and quorum loss.
+ */
 export function troubleOf(
   events: readonly TraceEvent[],
   node: MemberId,
@@ -44,10 +46,13 @@ export function troubleOf(
   return told;
 }
 
-/** A node that records no event for this long is not running. */
+/** A node that records no event for this long is assumed to be down. */
 const GONE_MS = 1500;
 
-/** Shortens a rule's id for people: `isolate:B:out` becomes “isolate B”. */
+/**
+ * Returns a display name for the first fault rule that affects the node. For example, `isolate:B:out` becomes “isolate
+ * B”.
+ */
 function ruleName(event: TraceEvent): string {
   const [id = ''] = event.kind === 'faults' ? event.own : [];
   const isolated = /^isolate:(.+):(?:in|out)(?::transient)?$/.exec(id)?.[1];

@@ -3,8 +3,8 @@ import { crc32 } from '../../../core/raft/checksum.ts';
 import { checkTerms } from '../../contract/invitation-terms.ts';
 
 /**
- * Checks the keys under `GUESTS` in a backup, because members trust their state. The values are secrets, so error
- * messages never quote them.
+ * Validates a backup's invitation data (the keys under `GUESTS`), because members trust that data once it is restored.
+ * The values are secrets, so error messages never quote them.
  */
 
 const ID = /^[\w-]{22}$/;
@@ -14,7 +14,10 @@ const SECRET = /^[\w-]{43}$/;
 
 type Fields = Partial<Record<string, unknown>>;
 
-/** Detects corruption that looks valid but could break a link or readmit a removed guest. Ignores key order. */
+/**
+ * Computes an order-independent checksum of the invitation data. It detects corruption that would pass validation but
+ * could break a guest link or readmit a removed guest.
+ */
 export function checksumOfInvitations(items: ReadonlyMap<string, string>): number {
   const encoder = new TextEncoder();
   let sum = 0;
@@ -33,7 +36,10 @@ export function checkInvitations(items: ReadonlyMap<string, string>, checksum: u
   return null;
 }
 
-/** Deletes the revoked invitations, and adds the guest removals of the others. Ignores the keys of unrelated rooms. */
+/**
+ * Applies `revocations` to a backup's `items`. An invitation's key deletes that invitation and its guest removals. A
+ * guest removal's key is added if its invitation still exists. All other keys are ignored.
+ */
 export function applyRevocations(items: Map<string, string>, revocations: readonly string[]): void {
   const revoked = new Set(revocations);
   for (const key of items.keys()) if (revoked.has(parentOfRemoval(key) ?? key)) items.delete(key);
@@ -43,7 +49,7 @@ export function applyRevocations(items: Map<string, string>, revocations: readon
   }
 }
 
-/** The key of the invitation from which a guest was removed. Null: `key` is not a removal. */
+/** If `key` records a guest's removal, returns the key of that guest's invitation. Otherwise returns null. */
 function parentOfRemoval(key: string): string | null {
   const isRemoval = key.startsWith(INVITATIONS_PREFIX) && REMOVAL.test(key.slice(INVITATIONS_PREFIX.length));
   return isRemoval ? key.slice(0, key.lastIndexOf('/')) : null;
@@ -74,7 +80,7 @@ function matches(pattern: RegExp, text: unknown): boolean {
   return typeof text === 'string' && pattern.test(text);
 }
 
-/** A value that is not a JSON object has no fields. */
+/** Parses a JSON object. For any other input, it returns an object in which the expected fields are missing. */
 function fieldsIn(value: string): Fields {
   try {
     return Object(JSON.parse(value)) as Fields;

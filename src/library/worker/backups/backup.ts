@@ -30,11 +30,15 @@ const CHUNK_SIZE = 1024 * 1024;
 /** An upper bound on the prefix that reserved keys add to an app-supplied string, such as a timer's id. */
 const RESERVED_PREFIX_BYTES = 64;
 /**
- * A cluster can exceed its limit: by an eighth through the concurrent writes of followers, and by a little more through
- * writes that are not applied yet (`size-limit.ts`). Its backup must still open.
+ * The size limit for restored data. It exceeds `MAX_STATE_BYTES`, so that the backup of an overfull cluster can be
+ * restored. Concurrent writes from followers can overfill a cluster by an eighth, and writes that are not yet applied
+ * by a little more (`size-limit.ts`).
  */
 const MAX_RESTORED_BYTES = (MAX_STATE_BYTES * 4) / 3;
-/** A higher revision in a header is ignored, so that the restored room's revisions stay safe integers. */
+/**
+ * The revision in a backup's header is ignored unless it is below this limit, so that the restored room's revisions
+ * stay safe integers.
+ */
 const MAX_REVISION = 2 ** 44;
 
 /** Writes a captured state as a backup. The node keeps running meanwhile. */
@@ -69,7 +73,10 @@ export async function writeBackup(
   return new Blob([...chunks, text], { type: 'application/x-ndjson' });
 }
 
-/** Throws a `BackupError`. All keys of the app get revision 1. */
+/**
+ * Parses a backup into a new room's initial state, in which all the app's keys have revision 1. Throws a `BackupError`
+ * if the file is invalid.
+ */
 export async function readBackup(
   { file, app, revocations = [] }: Backup & RestoreOptions,
   config: RoomConfig,
@@ -86,7 +93,7 @@ type BackupRecord = Partial<Record<string, unknown>>;
 class BackupReader {
   readonly #values = new KeyValueMachine();
   readonly #machine = new SessionMachine(this.#values);
-  /** The keys under `GUESTS`. They are stored last. */
+  /** The invitation data (the keys under `GUESTS`), buffered until `finish` adds it to the state. */
   readonly #invitations = new Map<string, string>();
   #invitationChars = 0;
   #hasInvitations = false;
@@ -101,7 +108,7 @@ class BackupReader {
     this.#machine.voting = config.voting ?? null;
   }
 
-  /** Returns the record's problem. Null: it has none. */
+  /** Processes the next record. Returns an error message, or null if the record is valid. */
   take(record: BackupRecord): string | null {
     if (this.#stage === 'end') return 'there is more after the last line';
     if (this.#stage === 'header') return this.#takeHeader(record);
@@ -163,7 +170,7 @@ class BackupReader {
     const count = this.#values.size + this.#invitations.size;
     if (keys !== count) return `it should have ${String(keys)} keys, and has ${count}`;
     const problem = this.#hasInvitations ? checkInvitations(this.#invitations, checksum) : null;
-    // The problem is not specific to this line, so the message has no line number.
+    // Throw instead of returning the problem, because the caller would add a misleading line number.
     if (problem !== null) throw rejection(`its invitations are damaged: ${problem}`);
     return null;
   }
@@ -175,8 +182,9 @@ class BackupReader {
 }
 
 /**
- * Where a restored room's log starts. A watch can recognize a revision of another room only if this room never uses it.
- * The gap avoids the original's revisions, and the random offset those of other rooms restored from its backups.
+ * Chooses a restored room's first log index so that its revisions do not overlap those of related rooms. A watch can
+ * then detect that it was given a revision from another room. The gap skips the original room's revisions, and the
+ * random offset separates rooms restored from the same original.
  */
 function firstIndexAfter(exportedRevision: number, randomId: string): number {
   const offset = crc32(new TextEncoder().encode(randomId)) % (REVISION_GAP / 2);
@@ -189,7 +197,10 @@ function rejection(problem: string): BackupError {
   return new BackupError(`The backup cannot be restored: ${problem}.`);
 }
 
-/** Reads one JSON object a line, or one JSON array of them. Stops at the first problem that `take` returns. */
+/**
+ * Calls `take` for each record of a file that has one JSON object per line, or is one JSON array. Throws a
+ * `BackupError` as soon as `take` returns an error message.
+ */
 async function readRecords(file: Blob, take: (record: object) => string | null): Promise<void> {
   const splitter = new LineSplitter();
   let decoder: TextDecoder | undefined;

@@ -10,16 +10,15 @@ import { copyOf, type ReadCopy, type StoredCopies } from './stored-copies.ts';
 
 /**
  * Replaces a node's abandoned copy (its stored log and state) with one that its page has fetched from another node. The
- * fetched copy is stored as a new member, because the old member may have forgotten a vote or an entry. Two copies have
- * "parted" if Raft could not have produced both, as after a browser's profile was copied
- * (docs/decisions/copied-replicas.md).
+ * fetched copy is stored under a new member id, because the old member may have lost a vote or an entry that others
+ * rely on. This can happen when a browser profile is copied or reverted (docs/decisions/copied-replicas.md).
  */
 export class Adoption {
   readonly adopted: ReadCopy;
   #needed: readonly MemberId[] = [];
   readonly #peers: ReturnType<CopyGuard['peers']>;
 
-  /** Call it before the node closes, because it reads the summaries of the node's peer links. */
+  /** Create the instance before closing the node, because closing discards the peer summaries that are read here. */
   constructor(
     private readonly guard: CopyGuard,
     private readonly stored: StoredCopies,
@@ -30,8 +29,9 @@ export class Adoption {
   }
 
   /**
-   * Stores the fetched copy as `newMember`, and only then replaces the node's own member, so that a crash never leaves
-   * the browser without a replica. `newMember` is null for a stand-in, which has no tab to continue in.
+   * Stores the fetched copy as `newMember`, and only then deletes or overwrites the old member `own`, so that a crash
+   * never leaves the browser without a replica. `newMember` is null for a stand-in, because no tab would run a new
+   * member.
    */
   async replaceOwn(own: MemberId, newMember: MemberId | null): Promise<void> {
     const { stored, copy, guard } = this;
@@ -43,8 +43,8 @@ export class Adoption {
       try {
         await this.replace(own, guard.own);
       } catch (error) {
-        // If the old member is a needed voter, it still has its replica. Delete the new member to free space for a
-        // retry.
+        // A needed voter is overwritten atomically, so its replica has survived the error. The new member can therefore
+        // be deleted, which frees space for a retry.
         if (this.#needed.includes(own)) await stored.delete(newMember);
         throw error;
       }
@@ -52,26 +52,28 @@ export class Adoption {
   }
 
   /**
-   * Deletes an old member, whose lock the caller holds. If its vote is still needed, it gets the fetched copy instead.
+   * Deletes an old member or, if the cluster still needs its vote, overwrites its replica with the fetched copy. The
+   * caller must hold the member's lock.
    */
   async replace(member: MemberId, { term }: CopyHistory): Promise<void> {
     const { stored, copy } = this;
     if (!this.#needed.includes(member)) return stored.delete(member);
-    // The member may have voted in this term. A vote for itself keeps it from granting another one.
+    // The member may already have voted in this term. Record a vote for itself, so that it cannot vote again.
     const hardState = { ...copy.hardState, term: Math.max(term, copy.hardState.term), votedFor: member };
     await stored.replace(member, { ...copy, hardState });
   }
 
   /**
-   * The lost voters without which the adopted history could never elect a leader. They get the copy too, so that
-   * stand-ins (extra workers that run closed members) can hand their votes over.
+   * Returns the lost voters that the adopted history needs in order to elect a leader. `replace` gives them the fetched
+   * copy instead of deleting them, so that stand-ins can run them and hand over their votes.
    *
-   * A linked voter is lost if its copy is abandoned or has parted from the adopted one. Any other voter is lost if it
-   * is among the `members` of this browser, or has elected a leader that only the abandoned history has.
+   * A connected voter counts as lost if its copy is abandoned or has diverged from the adopted one. An unconnected
+   * voter counts as lost if it is one of this browser's `members`, or voted for a leader that appears only in the
+   * abandoned history.
    */
   neededVoters(members: readonly MemberId[]): MemberId[] {
     const { own } = this.guard;
-    // A mark is a leader's first entry, and lists the voters that elected it. The marks differ from `index` on.
+    // Collect the voters that elected a leader after the histories diverged at `index`. Each leader's mark lists them.
     const { index } = differenceOf(own, this.adopted.history);
     const electors = this.#isOtherSide(own)
       ? own.marks.flatMap((mark) => (mark.index < index ? [] : mark.voters))
@@ -81,7 +83,8 @@ export class Adoption {
       if (runs.length === 0) return members.includes(id) || electors.includes(shortId(id));
       return runs.every(({ summary }) => summary.isAbandoned || this.#isOtherSide(summary));
     };
-    // The last configuration may be uncommitted, so the one before counts too. A joint one has two sets of voters.
+    // Check the last two configurations, because the last one may be uncommitted. Return the lost voters of every voter
+    // set that has no majority without them.
     return storedConfigurations(this.copy)
       .slice(-2)
       .flatMap(({ configuration }) => electorates(configuration))

@@ -9,24 +9,24 @@ import { encodeSummary } from './summary-codec.ts';
  * entry of each leader, which identifies that leader's run. `CopyGuard` compares the summaries, and sets `verdict`.
  */
 export class ComparedLink {
-  /** Whether the other node compares copies. Null: its page has not said so yet. */
+  /** True if the peer's release compares copies. Null until that is known. */
   compares: boolean | null = null;
   /** The other node's newest summary. */
   summary: CopySummary | null = null;
   verdict: CopyVerdict = 'shared';
-  /** Each function delivers a message that has arrived before the first summary. */
+  /** Callbacks that deliver the messages held back while waiting for the peer's first summary. */
   readonly early: (() => void)[] = [];
   #difference: { readonly of: readonly object[]; readonly value: MarkDifference } | null = null;
   #lastSent: CopySummary | null = null;
 
-  /** `send` returns false if the link has not taken the summary. */
+  /** `send` transmits an encoded summary to the peer, and returns false if the link rejects it. */
   constructor(
     private readonly own: OwnHistory,
     readonly member: MemberId,
     private readonly send: (summary: Uint8Array) => boolean,
   ) {}
 
-  /** The other node's first summary may still come, so its messages cannot be judged yet. */
+  /** True while the peer's first summary is still expected. Its Raft messages are held back until then. */
   get awaitsSummary(): boolean {
     return this.summary === null && this.compares !== false;
   }
@@ -42,14 +42,15 @@ export class ComparedLink {
     return this.#difference.value;
   }
 
-  /** Sends a summary unless the last one had the current marks. False: the link has refused it. */
+  /** Sends a summary if this node's marks have changed since the last one. Returns false if the link rejects it. */
   sendIfMarksChanged(isAbandoned: boolean): boolean {
     return this.#lastSent?.marks === this.own.marks || this.#sendSummary(isAbandoned);
   }
 
   /**
-   * Sends a summary if its term, commit index, last index, marks or `isAbandoned` has changed. The guard calls this
-   * when the verdict changes or is in doubt, because the other node then needs more than the marks to reach its own.
+   * Sends a summary if this node's term, commit index, last index, marks or `isAbandoned` has changed since the last
+   * one. `CopyGuard` calls this when the verdict has changed or may change, because the peer's verdict then depends on
+   * all these fields.
    */
   sendIfChanged(isAbandoned: boolean): void {
     const lastSent = this.#lastSent;
@@ -59,8 +60,8 @@ export class ComparedLink {
   }
 
   /**
-   * False: the link has refused the summary. A node that is not known to compare copies may run an earlier release, and
-   * gets none. That counts as success, so that Raft's messages still go to it.
+   * Sends a summary, and returns false if the link rejects it. Nothing is sent unless the peer is known to compare
+   * copies, because it may run an earlier release. The result is then true, so that Raft messages are still sent.
    */
   #sendSummary(isAbandoned: boolean): boolean {
     if (this.compares !== true) return true;

@@ -1,10 +1,11 @@
 import { MARKED_TERMS, type LeaderMark } from './marks.ts';
 
 /**
- * The rules for comparing two copies (each a member's log and state, running or only stored) of one cluster. A browser
- * profile that was copied or reverted can lead a term twice, which Raft's own checks miss. So each leader's first entry
- * is a "mark" with a random number of its run, and logs that share a mark are equal up to it
- * (docs/decisions/copied-replicas.md).
+ * The rules for comparing two copies of one cluster. A copy is a member's log and state.
+ *
+ * If a browser profile is copied or reverted, its member can become leader twice in the same term, which Raft does not
+ * detect. Each leader therefore starts with a "mark": an entry with a random number chosen when its node started. Logs
+ * that share a mark are equal up to that entry (docs/decisions/copied-replicas.md).
  */
 
 /** The history of one copy, at one moment. */
@@ -19,13 +20,16 @@ export interface CopyHistory {
   readonly marks: readonly LeaderMark[];
 }
 
-/** Where two lists of marks first differ. */
+/** The result of comparing the marks of two copies. */
 export interface MarkDifference {
-  /** The log index of the first mark that only one of the copies has. Infinity: there is none. */
+  /** The log index of the first mark that only one of the copies has, or Infinity if their marks are equal. */
   readonly index: number;
-  /** The copies may differ from this entry on. Only a common mark proves that earlier entries are equal. */
+  /**
+   * The first index at which the logs may differ. It is `index` if the copies share a mark, and otherwise 1, because
+   * only a shared mark proves that earlier entries are equal.
+   */
   readonly doubtedFrom: number;
-  /** Some term has had two leaders. */
+  /** True if the copies have different marks for the same term, which means that the term had two leaders. */
   readonly hasTwoLeaders: boolean;
 }
 
@@ -48,8 +52,9 @@ export function differenceOf(one: CopyHistory, other: CopyHistory): MarkDifferen
 }
 
 /**
- * Whether the copies contradict a safety property of Raft (Figure 3). Those hold across time, so the two histories may
- * be from different moments. Uncommitted ends may differ without that, unless a term has had two leaders.
+ * Whether the two copies together violate a safety property of Raft (Figure 3). The histories need not be captured at
+ * the same moment, because the properties hold across time. Logs that differ only in uncommitted entries have not
+ * diverged, unless a term had two leaders.
  */
 export function haveDiverged(one: CopyHistory, other: CopyHistory, difference: MarkDifference): boolean {
   const { index, hasTwoLeaders } = difference;
@@ -68,8 +73,8 @@ function contradictsCommit(one: CopyHistory, other: CopyHistory, index: number):
 }
 
 /**
- * Whether a copy may have changed the users' data since it diverged from another one. Each message needs a verdict, so
- * this hashes nothing. `Discarder` applies the full test, `hasOwnWrites`, before a copy is discarded.
+ * Whether a copy may have changed user data since it diverged from another one. This compares only indexes, because it
+ * can run for every message. Before a copy is discarded, `Discarder` also compares content hashes (`hasOwnWrites`).
  */
 export function hasWrittenSince({ lastWrite }: CopyHistory, { doubtedFrom }: MarkDifference): boolean {
   return lastWrite >= doubtedFrom;
@@ -80,33 +85,34 @@ export function compareEnds(one: CopyHistory, other: CopyHistory): number {
   return one.lastTerm - other.lastTerm || one.lastIndex - other.lastIndex;
 }
 
-/** What a running node tells another one about its copy. */
+/** The description of its copy that a node sends to each peer. */
 export interface CopySummary extends CopyHistory {
-  /** The random number of the sender's run. */
+  /** The random number that the sender chose when it started. */
   readonly run: number;
-  /** The sender has abandoned its copy, and waits for its page to fetch another one. */
+  /** True if the sender has abandoned its copy, and is waiting for its page to fetch another one. */
   readonly isAbandoned: boolean;
   /** The last term in which the receiver is known to have voted. */
   readonly votedTerm: number;
-  /** The receiver is known to have stored the log up to here. */
+  /** The index up to which the receiver is known to have stored the log. */
   readonly storedIndex: number;
 }
 
 /**
- * What a node concludes from another's summary.
+ * The result of comparing this node's copy with a peer's summary.
  *
- * - `shared`: both have one history. Only such nodes exchange Raft messages.
- * - `parted`: the histories contradict each other. This node abandons its copy, and loses no write by that.
- * - `behind`: this node abandons its copy, because it has forgotten a vote or an entry, or another node runs the same
- *   member with a log that is at least as new.
- * - `prevails`: the other node must abandon its copy.
+ * - `shared`: the nodes have the same history. Only in this case do they exchange Raft messages.
+ * - `parted`: the histories have diverged. This node has no writes since then, and must abandon its copy.
+ * - `behind`: this node must abandon its copy, because it has lost a vote or an entry, or because the peer runs the
+ *   same member with a log that is at least as new.
+ * - `prevails`: the peer must abandon its copy.
  * - `forked`: each copy has writes that the other lacks, so the user must choose.
  */
 export type CopyVerdict = 'shared' | 'parted' | 'behind' | 'prevails' | 'forked';
 
 /**
- * Decides which of two linked nodes, if any, must abandon its copy. They never both do so for each other: a node
- * compares its present log with an earlier one of the other node, and an abandoned log no longer grows.
+ * Decides which of two linked nodes, if any, must abandon its copy. Each node runs this separately, but they never both
+ * give way to each other. A node gives way only if its current log loses against the peer's earlier summary. Its log
+ * then stops growing, so it cannot win a later comparison.
  */
 export function judgeCopy(
   own: CopyHistory & Pick<CopySummary, 'run'>,
@@ -117,14 +123,15 @@ export function judgeCopy(
   if (other.isAbandoned) return 'prevails';
   if (haveDiverged(own, other, difference)) {
     if (hasWrittenSince(own, difference)) return hasWrittenSince(other, difference) ? 'forked' : 'prevails';
-    // If neither has writes, the longer log prevails: lock tokens are log indexes, and must keep rising. `run` breaks a
-    // tie.
+    // If neither copy has new writes, keep the longer log, because lock tokens are log indexes and must not decrease.
+    // The random `run` breaks a tie.
     const isShorter = (own.lastIndex - other.lastIndex || own.run - other.run) < 0;
     return hasWrittenSince(other, difference) || isShorter ? 'parted' : 'prevails';
   }
-  // A copied profile runs one member twice, which could vote twice. Only the node with the newer log continues.
+  // After a browser profile is copied, two nodes can run the same member and vote twice. Only the node with the newer
+  // log may continue.
   if (isSameMember) return (compareEnds(own, other) || own.run - other.run) < 0 ? 'behind' : 'prevails';
-  // This disk was reverted if it lacks a vote or an entry that the other log shows it once had.
+  // Detect reverted storage: this node lacks a vote or an entry that, according to the peer's log, it once stored.
   const hasForgottenVote = own.term < other.votedTerm;
   const hasForgottenEntry = Math.min(own.lastIndex, difference.index - 1) < other.storedIndex;
   return hasForgottenVote || hasForgottenEntry ? 'behind' : 'shared';

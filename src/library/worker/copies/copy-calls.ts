@@ -73,7 +73,8 @@ export function createCopyCalls(
     },
     adoptCopy: async (bytes, newMember, target) => {
       assert(guard.isAbandoned, 'only a copy that was given up is replaced');
-      // `Adoption` reads the peer links, so it is created first. Closing then frees the storage that it replaces.
+      // Create `Adoption` while the node is open, because it reads the peer links. Then close the node, so that its
+      // storage can be replaced.
       const adoption = new Adoption(guard, stored, decodeLogCopy(bytes));
       await node.close();
       const survivor = await fingerprinter.take(adoption.adopted.state);
@@ -83,7 +84,7 @@ export function createCopyCalls(
           adoption.replaceOwn(core.raft.id, newMember as MemberId | null),
         ),
       ];
-      // A closed replica of the side that the user has left would bring the fork back.
+      // Also discard this browser's closed replicas from the rejected side, because they would bring the fork back.
       if (guard.wasRejectedByUser)
         await stored.forEachDiverged(adoption.adopted.history, async (member, { state, history }) => {
           results.push(await discarder.discard(state, terms, () => adoption.replace(member, history)));

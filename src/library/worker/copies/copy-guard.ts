@@ -8,45 +8,47 @@ import { compareEnds, hasWrittenSince, haveDiverged, judgeCopy, type CopySummary
 import { OwnHistory } from './own-history.ts';
 import { decodeSummary } from './summary-codec.ts';
 
-/** While two logs differ, their nodes renew their summaries this often. */
+/** How often a node repeats the comparison, and sends an updated summary, while its log differs from a peer's. */
 const REVIEW_MS = 250;
-/** How many messages may wait for a link's first summary. More are dropped. */
+/** The maximum number of messages buffered until a link's first summary arrives. Further messages are dropped. */
 const MAX_EARLY = 1000;
 
 /**
- * Why a node abandons its copy. `parted`: its history contradicts another node's, and has no writes of its own.
- * `behind`: it has forgotten a vote or an entry, or another node runs the same member. `rejected`: the user chose the
- * other side of a fork.
+ * The reason why a node abandons its copy.
+ *
+ * - `parted`: its history has diverged from a peer's, and has no writes since then.
+ * - `behind`: it has lost a vote or an entry, or another node runs the same member.
+ * - `rejected`: the user chose the other side of a fork.
  */
 type AbandonReason = 'parted' | 'behind' | 'rejected';
 
 interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
   readonly clock: Clock;
-  /** The random number of this run. */
+  /** The random number that this node chose when it started. */
   readonly run: number;
-  /** `isApart` or `status` has changed. */
+  /** Called when the guard's `status`, or the result of `isApart`, has changed. */
   onChange(): void;
 }
 
 /**
- * Lets a node communicate only with nodes that share its history. A copied or reverted browser profile can put
- * different entries at one index and term, and Raft would mix such logs. On a conflict, one node abandons its copy (its
- * stored log and state). If both have writes of their own, that is a fork, and the user chooses
- * (docs/decisions/copied-replicas.md).
+ * Lets a node communicate only with nodes that share its history. A copied or reverted browser profile can produce
+ * different entries with the same index and term, and Raft would mix such logs. On a conflict, one node abandons its
+ * copy (its stored log and state). If each has writes that the other lacks, the room has forked, and the user chooses a
+ * side (docs/decisions/copied-replicas.md).
  *
- * Nodes compare summaries, which list their marks: the first entry of each leader. A summary precedes the first message
- * on a peer link, and the first one after each new mark. Links keep their order, so each message is judged by the
- * history that it is from. Each `id` below names a peer link.
+ * Nodes exchange summaries, which list their marks (each leader's first entry). A node sends a summary before its first
+ * message on a link, and again before the next message whenever its marks change. Links preserve order, so the receiver
+ * knows which history each message belongs to. Every `id` parameter identifies a peer link.
  */
 export class CopyGuard {
   readonly own: OwnHistory;
-  /** The status reported to the page. Null if all peers share this node's history and it keeps its copy. */
+  /** The status reported to the page. Null if all peers share this node's history and its copy is not abandoned. */
   status: CopiesStatus | null = null;
   readonly #links = new Map<string, ComparedLink>();
   #reason: AbandonReason | null = null;
   /**
-   * Another history has had writes that this one will never get. The page reports a fork if it then cannot fetch a
-   * copy.
+   * True once the node has seen a diverged copy with writes that its own lacks. If the page then fails to fetch a
+   * replacement copy, it reports a fork.
    */
   #lacksWrites = false;
   #cancelReview: (() => void) | null = null;
@@ -55,12 +57,12 @@ export class CopyGuard {
     this.own = new OwnHistory(deps, deps.run);
   }
 
-  /** This node no longer takes part in Raft. It runs only until its page has fetched another copy. */
+  /** True if this node has withdrawn from Raft. It keeps running only until its page has fetched another copy. */
   get isAbandoned(): boolean {
     return this.#reason !== null;
   }
 
-  /** The copy is abandoned because the user chose the other side of a fork. */
+  /** True if the copy was abandoned because the user chose the other side of a fork. */
   get wasRejectedByUser(): boolean {
     return this.#reason === 'rejected';
   }
@@ -71,7 +73,7 @@ export class CopyGuard {
     return this.isAbandoned || link?.verdict !== 'shared' || link.member === this.deps.raft.id;
   }
 
-  /** The other nodes that have sent a summary. `Adoption` finds out from them which voters are lost. */
+  /** Returns each peer's latest summary. `Adoption` uses them to find the voters whose copies are no longer usable. */
   peers(): { readonly member: MemberId; readonly summary: CopySummary }[] {
     return [...this.#links.values()].flatMap(({ member, summary }) =>
       summary === null ? [] : { member, summary },
@@ -88,9 +90,9 @@ export class CopyGuard {
   }
 
   /**
-   * Records whether the other node compares copies, which earlier releases do not. Its page's capabilities or its first
-   * summary tell that, whichever comes first. If so, it gets this node's summary. The messages that were held back are
-   * handled once no summary is awaited.
+   * Records whether the peer compares copies, which earlier releases do not. This is known from the peer's announced
+   * capabilities or its first summary, whichever arrives first. If the peer does compare, this node sends it a summary.
+   * Buffered messages are then processed, unless the peer's summary is still expected.
    */
   setCompares(id: string, compares: boolean): void {
     const link = this.#links.get(id);
@@ -102,8 +104,8 @@ export class CopyGuard {
   }
 
   /**
-   * Judges the other node's copy by its new summary. A summary proves that its sender compares copies, so `setCompares`
-   * then replies if needed, and handles the messages that were held back. Throws `DecodeError`.
+   * Compares a peer's new summary with this node's copy, replies with a summary if necessary, and processes any
+   * buffered messages. Throws a `DecodeError` if the bytes are invalid.
    */
   onSummary(id: string, bytes: Uint8Array): void {
     const link = this.#links.get(id);
@@ -114,11 +116,12 @@ export class CopyGuard {
   }
 
   /**
-   * Call it before each message: it first sends a summary if the marks have changed. False: the message must be
-   * dropped.
+   * Call this before sending each message. It first sends a summary if this node's marks have changed. Returns false if
+   * the caller must drop the message.
    */
   maySend(id: string): boolean {
-    // While a snapshot replaces the state, the marks cannot be read. Only replies to observers are sent then.
+    // Skip the summary while a snapshot is being installed, because the marks cannot be read. The only messages sent
+    // during that time are replies to observers.
     if (this.deps.driver.isRestoring) return true;
     const link = this.#links.get(id);
     if (link === undefined) return false;
@@ -144,15 +147,16 @@ export class CopyGuard {
     this.#judge(link);
     if (this.isApart(id)) return;
     if (!this.hasForgotten(link, message)) deliver();
-    // A leader of an earlier release cannot send a copy. The page then wipes this member, as if it had been removed.
+    // The leader runs an earlier release, so it cannot supply a replacement copy. Just withdraw from Raft, which makes
+    // the page wipe this member as if it had been removed.
     else if (link.summary === null) this.deps.driver.withdraw();
     else this.abandon('behind');
   }
 
   /**
-   * Whether the message proves that this node has lost entries. A heartbeat commits only entries that its receiver has
-   * acknowledged, so this log must have them. It lacks them if it ends earlier, or differs from the leader's by then. A
-   * heartbeat of an old term is ignored, as in Raft.
+   * Whether the message proves that this node has lost entries. A heartbeat's commit index covers only entries that the
+   * receiver has acknowledged. Entries were therefore lost if this log ends before that index, or differs from the
+   * leader's log at or before it. Heartbeats from old terms are ignored, as in Raft.
    */
   hasForgotten(link: ComparedLink, message: Message): boolean {
     if (message.type !== 'heartbeat' || message.term < this.own.term) return false;
@@ -160,7 +164,7 @@ export class CopyGuard {
     return message.commitIndex > this.own.lastIndex || message.commitIndex >= differsAt;
   }
 
-  /** The node permanently stops voting, leading and writing. The review tells the other nodes and the page. */
+  /** Permanently stops this node from voting, leading and writing, and notifies its peers and its page. */
   abandon(reason: AbandonReason): void {
     if (this.isAbandoned) return;
     this.#reason = reason;
@@ -174,9 +178,8 @@ export class CopyGuard {
   }
 
   /**
-   * Renews the link's verdict, and abandons this copy if the verdict demands it. Schedules a review while it is in
-   * doubt. `shared`: both nodes have one history. `prevails`: the other node must abandon its copy. `forked`: both have
-   * writes of their own. For `parted` and `behind`, see `AbandonReason`.
+   * Recomputes the link's verdict (see `CopyVerdict`), and abandons this copy if the verdict is `parted` or `behind`.
+   * If the verdict may still change, it schedules another comparison.
    */
   #judge(link: ComparedLink): void {
     const { summary, member, verdict: before } = link;
@@ -207,7 +210,7 @@ export class CopyGuard {
     return differs || verdict !== 'shared' || this.isAbandoned;
   }
 
-  /** Judges all links again, and sends a current summary on those in doubt. It runs on a timer, and from `abandon`. */
+  /** Recomputes every link's verdict, and sends an updated summary on each link whose verdict may still change. */
   #review(): void {
     this.#cancelReview?.();
     this.#cancelReview = null;
@@ -254,12 +257,13 @@ export class CopyGuard {
   }
 
   /**
-   * Whether the other node's copy can replace this one. In a fork, it must be of the other side. Otherwise it must have
-   * prevailed over this history, or, if this copy is `behind`, share the history and be at least as up to date.
+   * Whether the peer's copy can replace this one. In a fork, the peer must be on the other side. Otherwise, a diverged
+   * peer must have won the comparison. A peer with the same history qualifies if this copy was abandoned as `behind`
+   * and the peer's log is at least as up to date.
    */
   #isSource(link: ComparedLink, summary: CopySummary): boolean {
     if (summary.isAbandoned) return false;
-    // A copy that is not abandoned has sources too: the user may yet choose the other side.
+    // List the other side of a fork even before this copy is abandoned, because the user may still choose that side.
     if (this.#reason === null || this.wasRejectedByUser) return link.verdict === 'forked';
     if (haveDiverged(this.own, summary, link.differenceFrom(summary))) return link.verdict === 'parted';
     return this.#reason === 'behind' && compareEnds(summary, this.own) >= 0;

@@ -9,8 +9,8 @@ import type { Fingerprinter } from './fingerprinter.ts';
 import type { ReplicaState } from './replica-state.ts';
 
 /**
- * Recovery discards every replica through this class. A mistake in fork detection therefore costs a restore, and not
- * the data (docs/decisions/recovery.md).
+ * Saves a replica's unique writes as a rollback before the replica is discarded. All recovery code uses this class, so
+ * if fork detection makes a mistake, the user can still restore the data (docs/decisions/recovery.md).
  */
 export class Discarder {
   constructor(
@@ -19,8 +19,9 @@ export class Discarder {
   ) {}
 
   /**
-   * Saves the replica as a rollback, unless the survivor provably has all of its writes. Only then calls `remove`. A
-   * caller without `remove` abandons the replica itself, after the result `discarded` or `dropped`.
+   * Saves the replica as a rollback, unless `terms.survivor` provably has all its writes or `terms` says to keep it.
+   * Then calls `remove` if the result is `discarded` or `dropped`. A caller that omits `remove` must act on those
+   * results itself.
    */
   async discard(
     replica: ReplicaState,

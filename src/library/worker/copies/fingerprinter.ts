@@ -8,8 +8,8 @@ import { marksInState } from './marks.ts';
 import type { ReplicaState } from './replica-state.ts';
 
 /**
- * WebCrypto cannot hash a stream, so each chunk starts with the hash of the previous one. All releases must use this
- * size.
+ * The chunk size for hashing. WebCrypto cannot hash a stream, so each chunk is prefixed with the hash of the previous
+ * one. The size affects the digest, so it must be the same in all releases.
  */
 const CHUNK_CHARS = 1024 * 1024;
 
@@ -18,16 +18,19 @@ interface CachedDigest {
   readonly digest: Promise<string>;
 }
 
-/** Takes the fingerprints of replicas. It hashes a running replica again only after a write. */
+/** Computes the fingerprints of replicas. A replica's digest is cached until its next write. */
 export class Fingerprinter {
   readonly #digests = new WeakMap<KeyValueMachine, CachedDigest>();
 
   constructor(private readonly platform: Pick<RoomWorkerPlatform, 'inShortTasks' | 'sha256'>) {}
 
-  /** Captures the state synchronously, so the caller may change it without awaiting the result. */
+  /**
+   * Computes a fingerprint. The state is captured synchronously, so the caller may change it before the promise
+   * settles.
+   */
   async take(state: ReplicaState): Promise<Fingerprint> {
     const { values } = state;
-    // The oldest cluster versions have no revisions, so any entry may be their last write.
+    // The oldest cluster versions do not track revisions, so assume that the last applied entry was a write.
     const lastWrite = values.hasRevisions ? values.lastWrite : state.index;
     const cached = this.#digests.get(values);
     const digest = cached?.lastWrite === lastWrite ? cached.digest : this.digestOf(values);
@@ -37,14 +40,20 @@ export class Fingerprinter {
     return { lastWrite, leaders, bases, digest: await digest };
   }
 
-  /** The digest that the data had at an earlier revision. Null: the state no longer has all changes since then. */
+  /**
+   * Returns the digest that the data had at an earlier revision, or null if the change history no longer reaches back
+   * that far.
+   */
   async digestAt(values: KeyValueMachine, revision: number): Promise<string | null> {
     const changes = values.hasRevisions ? values.changesFrom(revision + 1) : null;
     if (changes === null) return null;
     return this.digestOf(values, new Map(changes.toReversed().map(({ key, previous }) => [key, previous])));
   }
 
-  /** Hashes the user data in key order. Ephemeral keys end with their tab anyway, so they do not count. */
+  /**
+   * Hashes the user data in key order. Ephemeral keys are skipped, because they disappear when their tab closes.
+   * `replaced` overrides the values of some keys, with null for a missing key.
+   */
   async digestOf(
     values: KeyValueMachine,
     replaced: ReadonlyMap<string, string | null> = new Map(),
@@ -77,7 +86,8 @@ function leadersOf({ values, index: lastIndex, term: lastTerm }: ReplicaState): 
   const marks = marksInState(values, lastTerm);
   return marks.map(({ index, term, run }, at) => {
     const next = marks[at + 1];
-    // A later leader without a mark runs 0.4.0 or older, and its first entry is unknown.
+    // If the last term has no mark, its leader ran release 0.4.0 or older, and the start of that term is unknown. The
+    // last span then covers only its own mark.
     const end = next === undefined ? (term === lastTerm ? lastIndex : index) : next.index - 1;
     return { term, run, lastIndex: index + ((end - index) % REVISION_GAP) };
   });

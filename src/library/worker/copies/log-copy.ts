@@ -10,7 +10,7 @@ import type { HardState, LogEntry, RaftSnapshot } from '../../../core/raft/log-e
 import { configurationUpTo } from '../../../core/raft/state.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
 
-/** A node's state and log. Another node of the cluster adopts them when it has had to abandon its own. */
+/** A node's state and log, as sent to another node that must replace its abandoned replica. */
 export interface LogCopy {
   readonly hardState: HardState;
   readonly snapshot: RaftSnapshot;
@@ -19,9 +19,9 @@ export interface LogCopy {
 }
 
 /**
- * Encodes a fresh snapshot of the applied state, and the entries after it. Another node fetches this to replace its own
- * copy. Null: this node has applied nothing yet, or its log no longer knows the term of the last applied entry
- * (`delivered`).
+ * Encodes a fresh snapshot of the applied state, and the entries after it. Another node fetches the result to replace
+ * its own copy. Returns null if this node has applied nothing yet, or if its log no longer has the term of the last
+ * applied entry (`raft.delivered`).
  */
 export function encodeLogCopy({ raft, machine }: Pick<Replica, 'raft' | 'machine'>): Uint8Array | null {
   const { log } = raft;
@@ -40,9 +40,9 @@ export function encodeLogCopy({ raft, machine }: Pick<Replica, 'raft' | 'machine
 }
 
 /**
- * Decodes a fetched copy, for this node to store. The sender's vote is not copied, because it is not the adopter's.
- * Only the snapshot is known to be committed. Throws if the bytes cannot be parsed, or the snapshot's checksum is
- * wrong.
+ * Decodes a fetched copy, so that this node can store it. The result records no vote, because the sender's vote belongs
+ * to another member. Its commit index is the snapshot's, because later entries may be uncommitted. Throws if the bytes
+ * cannot be parsed, or the snapshot's checksum is wrong.
  */
 export function decodeLogCopy(bytes: Uint8Array): LogCopy {
   const reader = new Reader(bytes);

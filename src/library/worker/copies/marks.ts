@@ -11,9 +11,9 @@ import type { Raft } from '../../../core/raft/state.ts';
 import { decodeEnvelope, encodeEnvelope } from '../../../core/session/envelope.ts';
 
 /**
- * A browser profile that was copied or reverted can lead a term for a second time, so a term does not identify a
- * history. Each leader therefore starts its term with a mark, which nodes compare. A mark is a write of a reserved key,
- * so snapshots keep it, and so do nodes of earlier releases (docs/decisions/copied-replicas.md).
+ * A leader's first entry, which nodes compare to detect diverged logs. The term alone is not enough, because a member
+ * whose browser profile was copied or reverted can lead the same term twice. A mark is an ordinary write to a reserved
+ * key, so both snapshots and nodes of earlier releases preserve it (docs/decisions/copied-replicas.md).
  */
 export interface LeaderMark {
   readonly index: number;
@@ -24,12 +24,13 @@ export interface LeaderMark {
 
 export interface StoredMark extends LeaderMark {
   /**
-   * The `shortId` of each member that has voted for this leader. A voter whose term is lower has forgotten that vote.
+   * The `shortId` of each member that voted for this leader. If one of them later has a term below this mark's, its
+   * storage has lost that vote.
    */
   readonly voters: readonly string[];
 }
 
-/** A state keeps the marks of this many terms. */
+/** The number of most recent terms whose marks are kept in the key-value state. */
 export const MARKED_TERMS = 512;
 
 export const shortId = (member: string): string => member.slice(0, 8);
@@ -38,8 +39,8 @@ export const shortId = (member: string): string => member.slice(0, 8);
 const keyOf = (term: number): string => `${MARKS}${term % MARKED_TERMS}`;
 
 /**
- * The first entry of a new leader: its mark. It is a no-op under cluster versions that would show the reserved key to
- * apps.
+ * Returns a new leader's first entry, which writes its mark. Returns a no-op entry instead if the cluster version is
+ * too old to hide the reserved key from apps.
  */
 export function firstEntryOf(raft: Raft, run: number): Payload {
   if (versionInForce(raft) < RANGE_VERSION) return { kind: 'noop' };
@@ -63,8 +64,8 @@ export function marksInState(values: Pick<KeyValueMachine, 'item'>, lastTerm: nu
 }
 
 /**
- * All marks of a copy: those in its state (`applied`), followed by the later ones in its unapplied `entries`. Only a
- * term's first entry can be a mark. The list is cut to as many as a state keeps.
+ * Returns all marks of a copy: the `applied` ones from its state, followed by those in its unapplied `entries`. Only a
+ * term's first entry can be a mark. The result is limited to the last `MARKED_TERMS` marks.
  */
 export function withMarksOf(entries: readonly LogEntry[], applied: readonly StoredMark[]): StoredMark[] {
   const marks = [...applied];
@@ -80,9 +81,9 @@ export function withMarksOf(entries: readonly LogEntry[], applied: readonly Stor
 }
 
 /**
- * The index of the last of these unapplied entries that may change the users' data in `values`, or 0. A write counts
- * even if its condition will fail. Deleting a key, or making it ephemeral, counts only if that key may be a persistent
- * one.
+ * Returns the index of the last unapplied entry in `entries` that may change the user data in `values`, or 0 if there
+ * is none. Conditions are not evaluated, so a write counts even if it will fail. Deleting a key, or making it
+ * ephemeral, counts only if the key may be persistent at that point.
  */
 export function lastWriteIn(entries: readonly LogEntry[], values: Pick<KeyValueMachine, 'item'>): number {
   const written = new Set<string>();
@@ -108,16 +109,18 @@ export function lastWriteIn(entries: readonly LogEntry[], values: Pick<KeyValueM
   return lastWrite;
 }
 
-/** Parses the value of a mark's key into a list of one mark. Empty: the key holds the mark of another term. */
+/**
+ * Parses a stored mark, and returns it as a one-element array. The array is empty if the mark belongs to another term,
+ * which is possible because terms reuse keys.
+ */
 function parseMark(text: string, index: number, term: number): StoredMark[] {
   const [marked, run, ...voters] = text.split(' ');
   return Number(marked) === term ? [{ index, term, run: Number(run) >>> 0, voters }] : [];
 }
 
 /**
- * The key-value instructions of an entry. This file searches them for marks and writes. Empty: it is not a transaction.
- * An envelope wraps a command with its session's data. One of kind `epochs` holds a command for the quorum registers
- * instead.
+ * Decodes the key-value instructions of an entry. Returns an empty array if the entry is not a key-value transaction.
+ * That includes envelopes of kind `epochs`, whose commands are for the quorum registers.
  */
 function instructionsOf(payload: Payload): Instruction[] {
   if (payload.kind !== 'command') return [];

@@ -8,19 +8,19 @@ import { lastWriteIn, marksInState, shortId, withMarksOf, type StoredMark } from
 
 /**
  * A live view of this node's log, for the comparison that detects copied or reverted browser profiles. Logs are
- * compared by their marks: each leader's first entry, which names the members that elected it and its `run` (a random
- * number that a node draws when it starts).
+ * compared by their marks (see `LeaderMark`).
  *
- * The disk records the commit index late. So the page also notes the last applied write (the "seen" write), and passes
- * it to the member's next run (docs/decisions/copied-replicas.md).
+ * The stored commit index can lag behind the applied writes. The page therefore records the last applied write
+ * separately, and passes it to the member's next run. This is called the "seen" write
+ * (docs/decisions/copied-replicas.md).
  */
 export class OwnHistory implements CopyHistory {
   #marks: readonly StoredMark[] = [];
-  /** The last term of the log that `#marks` describes. Only an entry of another term changes the marks. */
+  /** The log's last term when `#marks` was computed. The cached marks stay valid until the last term changes. */
   #markedTerm = 0;
-  /** The last write that earlier runs of this member have seen. The log may lack it. */
+  /** The last write that this member applied in an earlier run. Its entry may be missing from the stored log. */
   #seen: SeenWrite = { index: 0, term: 0 };
-  /** The disk or the page records that the writes up to here are committed. */
+  /** The highest index that is already recorded as committed, either in the node's storage or by the page. */
   #notedIndex: number;
 
   constructor(
@@ -47,7 +47,8 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * The index of the last entry that may change the users' data. A seen write counts even if it never reached the disk.
+   * The index of the last entry that may change user data. This includes a write applied in an earlier run (`#seen`),
+   * even if its entry was never stored.
    */
   get lastWrite(): number {
     const { index } = this.#seen;
@@ -56,8 +57,8 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * A later leader has committed another entry in the place of the write that this member has seen. The page then
-   * reports a fork.
+   * True if a write that this member applied in an earlier run has been replaced by a later leader's committed entry.
+   * The page then reports a fork.
    */
   get hasLostWrite(): boolean {
     const { index, term } = this.#seen;
@@ -65,8 +66,8 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * Takes the write that the page noted in an earlier run, and tells Raft that it is committed. Call it before the
-   * first peer link opens, so that no leader overwrites the entry as uncommitted.
+   * Sets the last write that this member applied in an earlier run, and tells Raft that it is committed. Call this
+   * before the first peer link opens, or a leader could treat the entry as uncommitted and overwrite it.
    */
   setSeen(write: SeenWrite): void {
     this.#seen = write;
@@ -75,9 +76,9 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * The last applied write, for the page to note. Null: the page or the disk already records it as committed, or the
-   * log has dropped its entry for a snapshot. The node calls this after each batch of inputs. It gets only the batch's
-   * last write, and never the same one twice.
+   * Returns the last applied write, so that the page can record it as committed. The node calls this after each batch
+   * of inputs. Returns null if the write was already recorded or returned, or if its entry has been compacted into a
+   * snapshot.
    */
   takeNewWrite(): SeenWrite | null {
     const index = this.node.values.lastWrite;
@@ -88,12 +89,12 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * The marks in the state and the log, oldest first. The array keeps its identity until the log's last term changes,
-   * so callers can cache by it.
+   * The marks in the state and the log, oldest first. The same array is returned until the log's last term changes, so
+   * callers can use it as a cache key.
    */
   get marks(): readonly StoredMark[] {
     const { lastTerm } = this;
-    // While a snapshot is being installed, the log has it and the state does not. The old marks stay until both do.
+    // Keep the old marks while a snapshot is being installed, because the state does not match the log yet.
     if (lastTerm !== this.#markedTerm && !this.node.driver.isRestoring) {
       this.#markedTerm = lastTerm;
       this.#marks = withMarksOf(this.#unapplied(), marksInState(this.node.values, lastTerm));
@@ -102,22 +103,25 @@ export class OwnHistory implements CopyHistory {
   }
 
   /**
-   * The run of the leader that wrote an entry. Undefined: it left no mark, or the mark has been dropped. Watches use
-   * this to detect that they have resumed on a different history.
+   * Returns the `run` of the last mark at or before `index`, which identifies the leader that wrote the entry. Returns
+   * undefined if no such mark is kept. Watches use this to detect that they have resumed on a different history.
    */
   runAt(index: number): number | undefined {
     return this.marks.findLast((mark) => mark.index <= index)?.run;
   }
 
   /**
-   * Describes this log to the linked `member`, which compares it with its own. `isAbandoned`: this node has abandoned
-   * its log, and waits for its page to fetch another. `votedTerm` and `storedIndex` are the term in which this log
-   * shows that the member voted, and the index that it stored. If the member is behind either, its disk was reverted.
+   * Builds the summary that the peer `member` compares with its own log. `isAbandoned` is true if this node has
+   * abandoned its copy.
+   *
+   * The summary includes what this log proves about the peer: that it voted in `votedTerm`, and stored the entries up
+   * to `storedIndex`. If the peer is behind either value, its storage was reverted.
    */
   summaryFor(member: string, isAbandoned: boolean): CopySummary {
     const { term, commitIndex, lastIndex, lastTerm, lastWrite, marks, run } = this;
     const votedTerm = marks.findLast(({ voters }) => voters.includes(shortId(member)))?.term ?? 0;
-    // If the committed configuration has no quorum without the member, the member must have stored its entry.
+    // If every quorum of the committed configuration includes the peer, the peer must have stored that configuration's
+    // log entry.
     const { index, configuration } = configurationUpTo(this.node.raft, commitIndex);
     const storedIndex = isQuorum(electorates(configuration), (id) => id !== member) ? 0 : index;
     return {

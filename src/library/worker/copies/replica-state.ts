@@ -13,7 +13,10 @@ export interface ReplicaState {
   readonly term: number;
 }
 
-/** Applies the whole log. Entries that are not known to be committed may still be acknowledged writes. */
+/**
+ * Builds a stored replica's state by applying its whole log. This includes the entries beyond the stored commit index,
+ * because they may be acknowledged writes.
+ */
 export function stateOfStored({ stored, state, ahead }: Loaded): ReplicaState {
   const { snapshot, entries } = stored;
   if (snapshot?.data) state.machine.restore(snapshot.data);
@@ -30,7 +33,10 @@ export function stateOfBootstrap({ data, index, term, lastWrite }: BootstrapStat
   return { ...state, index, term };
 }
 
-/** Converts a replica into a new cluster's initial state, or null if it is empty. Apps have no quorum registers. */
+/**
+ * Converts a replica into a new cluster's initial state, or returns null if the replica is empty. `registers` is always
+ * empty, because apps do not use quorum registers.
+ */
 export function bootstrapOf(
   { machine, values, index, term }: ReplicaState,
   timeMs: number,

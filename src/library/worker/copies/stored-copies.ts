@@ -15,7 +15,7 @@ const NOTHING = (): void => undefined;
 export interface ReadCopy {
   readonly state: ReplicaState;
   readonly history: CopyHistory;
-  /** The log time of its last command. */
+  /** The log time of the copy's last command. */
   readonly timeMs: number;
 }
 
@@ -25,7 +25,10 @@ export interface ReadCopy {
  * of `read`, `create`, `replace` or `delete` must hold the member's lock.
  */
 export class StoredCopies {
-  /** The last write that each closed copy has applied, as its page noted it. The stored commit index may be lower. */
+  /**
+   * The last write that each closed member applied, as recorded by its page. The member's stored commit index may lag
+   * behind this write.
+   */
   readonly seen = new Map<MemberId, SeenWrite>();
 
   constructor(
@@ -34,7 +37,7 @@ export class StoredCopies {
     private readonly kind: StorageKind,
   ) {}
 
-  /** The copies of any cluster in this browser. */
+  /** Returns a `StoredCopies` for the given cluster, which defaults to this one. */
   of(clusterId = this.clusterId): StoredCopies {
     return clusterId === this.clusterId ? this : new StoredCopies(this.platform, clusterId, this.kind);
   }
@@ -43,7 +46,7 @@ export class StoredCopies {
     return (await this.platform.listMembers(this.clusterId, this.kind)) as MemberId[];
   }
 
-  /** Runs `work` under the member's lock. Null: a worker holds that lock. */
+  /** Runs `work` while holding the member's lock. Returns null without waiting if the lock is already held. */
   async ifClosed<T>(member: MemberId, work: () => Promise<T>): Promise<T | null> {
     const release = await this.platform.acquireLock(memberLock(this.clusterId, member), 0);
     return release === null ? null : work().finally(release);
@@ -57,9 +60,9 @@ export class StoredCopies {
     const { stored } = loaded;
     const copy = copyOf(loaded);
     const { history } = copy;
-    // The disk records commits late, so the `seen` write counts as committed, even if its entry never reached the disk.
-    // That holds only if the log has the write's term there. Otherwise its entries may not be those that led to the
-    // write.
+    // The stored commit index can lag, so extend the history to the last write that the page recorded (`seen`), even if
+    // that entry was never stored. Do so only if the last stored entry at or before that index has the write's term.
+    // Otherwise the stored entries may belong to a different history.
     const { index = 0, term } = this.seen.get(member) ?? {};
     const reached = stored.entries.findLast((entry) => entry.index <= index)?.term ?? history.lastTerm;
     if (index <= history.commitIndex || reached !== term) return copy;
@@ -81,7 +84,10 @@ export class StoredCopies {
     }
   }
 
-  /** Runs `work` for each intact closed copy that contradicts `history`, under its lock. */
+  /**
+   * Runs `work` for each readable copy that is not running and has diverged from `history`, while holding that member's
+   * lock.
+   */
   async forEachDiverged(
     history: CopyHistory,
     work: (member: MemberId, closed: ReadCopy) => Promise<void>,
@@ -99,9 +105,8 @@ export class StoredCopies {
   }
 
   /**
-   * Stores a copy that was fetched from another node as `member`, which must not be stored yet. A node calls this when
-   * it gives up its own history and adopts that one. It writes one batch, so a crash leaves all of it or an empty
-   * member. After an error, it deletes that empty member.
+   * Creates the new `member` from a copy that was fetched from another node. The copy is written in one batch, so a
+   * crash leaves either the whole copy or an empty member. If the write fails, the member is deleted.
    */
   async create(member: MemberId, copy: LogCopy): Promise<void> {
     try {
@@ -113,7 +118,8 @@ export class StoredCopies {
   }
 
   /**
-   * Gives a stored member a fetched copy in one batch. After a crash or an error, it has either that copy or its own.
+   * Overwrites a stored member's replica with a fetched copy. The write is atomic, so a crash or an error leaves either
+   * the old replica or the new one.
    */
   async replace(member: MemberId, copy: LogCopy): Promise<void> {
     await this.#use(member, false, (storage) => writeCopy(storage, copy));
@@ -124,8 +130,8 @@ export class StoredCopies {
   }
 
   /**
-   * Opens the member's storage for the duration of `use`. `isNew` creates it. The handlers do nothing, because no node
-   * runs on this storage.
+   * Opens the member's storage, calls `use`, and closes the storage again. If `isNew` is true, the storage is created.
+   * The handlers do nothing, because there is no running node to notify.
    */
   async #use<T>(memberId: MemberId, isNew: boolean, use: (storage: Storage) => Promise<T>): Promise<T> {
     const handlers = { onLost: NOTHING, onNotice: NOTHING, freeSpace: () => Promise.resolve() };

@@ -11,7 +11,8 @@ import type { Fingerprinter } from './fingerprinter.ts';
 import { stateOfBootstrap } from './replica-state.ts';
 
 /**
- * Turns a replica of the room `secret` into the initial state of a successor, which records that room as its ancestor.
+ * Turns a replica into the initial state of a successor room, and records the old room as an ancestor. `secret` is the
+ * old room's secret.
  */
 export async function successorStateOf(
   source: BootstrapState,
@@ -25,7 +26,8 @@ export async function successorStateOf(
   const content = { id, digest: fingerprint.digest, lastWrite: fingerprint.lastWrite };
   const val = JSON.stringify([...parseAncestors(values.get(ANCESTORS_KEY)), { secret, base, content }]);
   const { clusterVersion } = machine;
-  // Older cluster versions would show the key to the app. The page stores it after their upgrade.
+  // Write the ancestor list only if the cluster version hides reserved keys from the app. Otherwise the page writes it
+  // once the cluster has upgraded.
   if (clusterVersion >= RANGE_VERSION) {
     const at = { clusterVersion, revision: index, hasSession: () => false };
     values.apply(encodeTransaction([{ op: 'SET', key: ANCESTORS_KEY, val }]), at);
@@ -34,8 +36,8 @@ export async function successorStateOf(
 }
 
 /**
- * Tabs of 0.6.0 and older compare their keys with this sum before they join. It can collide, so nothing else relies on
- * it.
+ * Computes the checksum that tabs of release 0.6.0 and older compare with their own data before they join a successor.
+ * Collisions are possible, so it is used for nothing else.
  */
 function checksumOf(values: KeyValueMachine): number {
   const encoder = new TextEncoder();

@@ -26,8 +26,8 @@ export function encodeSummary(summary: CopySummary): Uint8Array {
 }
 
 /**
- * Reads what `encodeSummary` wrote. Throws `DecodeError`. It ignores further bytes, so that a later release may add
- * fields.
+ * Decodes the output of `encodeSummary`, or throws a `DecodeError`. Trailing bytes are ignored, so that a later release
+ * can add fields.
  */
 export function decodeSummary(bytes: Uint8Array): CopySummary {
   const reader = new Reader(bytes);
@@ -45,10 +45,7 @@ export function decodeSummary(bytes: Uint8Array): CopySummary {
   };
 }
 
-/**
- * Adds up the differences that `encodeSummary` wrote. `count` rejects more marks than a node keeps. `>>> 0` makes `run`
- * unsigned.
- */
+/** Reads at most `MARKED_TERMS` marks. Each index and term is encoded as the difference from the previous mark's. */
 function readMarks(reader: Reader): LeaderMark[] {
   const marks: LeaderMark[] = [];
   for (let left = reader.count(MARKED_TERMS); left > 0; left -= 1) {

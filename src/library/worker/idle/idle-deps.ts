@@ -9,7 +9,7 @@ import type { Lease } from '../../../node/session/lease.ts';
 
 export type IdleMessage = PingMessage & { readonly rest: IdleNote };
 
-/** The parts of a node that quiescence involves. */
+/** The node components that are needed to enter and leave quiescence. */
 export interface IdleDeps {
   readonly clock: Clock;
   readonly raft: Raft;

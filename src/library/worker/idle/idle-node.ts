@@ -3,11 +3,17 @@ import { isSettled } from '../../../core/raft/quiescence.ts';
 import { RENEW_MS, type ConfirmTerm } from '../../../node/session/lease.ts';
 import type { IdleDeps, IdleMessage } from './idle-deps.ts';
 
-/** How long a member delays its pong. Rounds therefore renew leases at the same interval as normal renewals. */
+/**
+ * How long a quiescent member waits before answering the leader's ping, which sets the length of a ping round. Rounds
+ * replace lease renewals, so they use the same interval.
+ */
 export const ROUND_MS = RENEW_MS;
-/** After its pong, a member waits this long for the next round. That is less than any election timeout. */
+/**
+ * How long a member waits after its pong for the leader's next ping, before it wakes. This is shorter than any election
+ * timeout.
+ */
 export const GRACE_MS = 600;
-/** The nonce of a ping that only wakes its receiver. No round and no other ping has it. */
+/** The nonce reserved for pings whose only purpose is to wake the receiver. */
 export const WAKE_NONCE = 0;
 /**
  * How long a woken follower waits before waking the other members. A message from the leader cancels the wait, because
@@ -15,11 +21,14 @@ export const WAKE_NONCE = 0;
  */
 const TELL_MS = 100;
 
-/** What a node knows from its last pong. */
+/** Describes the last ping round that this node responded to. */
 interface Responded {
   readonly term: number;
   readonly round: number;
-  /** Confirm the lease terms that start at this pong and at the previous one, respectively. */
+  /**
+   * `confirm` extends this node's lease by a duration measured from the last pong. `confirmEarlier` measures from the
+   * pong before that.
+   */
   readonly confirm: ConfirmTerm;
   readonly confirmEarlier: ConfirmTerm | null;
 }
@@ -28,11 +37,12 @@ interface Responded {
 export class IdleNode {
   #responded: Responded | null = null;
   /**
-   * When the node wakes, log time resumes from this moment: the leader's last ping, or a follower's last pong while
-   * quiescent. The pong of the preparation round does not count, because other leases may have been renewed after it.
+   * The moment from which `idleMs` measures the log time that passed during quiescence. For a leader, this is its last
+   * ping. For a follower, it is its last pong while quiescent, or else the start of quiescence. The pong of the
+   * preparation round is not used, because other leases may have been renewed after it.
    */
   #logTimeFrom = 0;
-  /** Cancels the next pong, the wait for the next round, or the pings that wake the others. */
+  /** Cancels the pending timer, which sends the next pong, detects an overdue round, or wakes the other members. */
   #cancel = (): void => undefined;
 
   constructor(
@@ -45,8 +55,8 @@ export class IdleNode {
     if (ping.rest.index === 0) {
       this.wake();
       this.#responded = null;
-      // The election timeout depends on the round trip, which is not measured during quiescence, so measure it now. The
-      // pong arrives before the first round.
+      // Measure the round-trip time now, because the election timeout depends on it and measurements stop during
+      // quiescence. The result arrives before the first quiescent round.
       void this.deps.pinger.ping(ping.from, GRACE_MS);
       this.deps.lease.renewNow(() => this.#respond(ping));
     } else if (this.mayQuiesce(ping)) this.#quiesce(ping);
@@ -93,9 +103,9 @@ export class IdleNode {
   }
 
   /**
-   * How long the lease lasts, measured from this node's second-to-last pong. The round after that pong has completed,
-   * so every member has since waited `ROUND_MS` and still followed this leader. At that pong, the leader's log time was
-   * the time of the newest entry.
+   * How long this node's lease is guaranteed to last, measured from its second-to-last pong. A full round has completed
+   * since that pong, so all participants still followed this leader `ROUND_MS` later. The leader then reset its log
+   * time to that of the newest entry, at which the lease has `leftMsOf` remaining (docs/decisions/idle-rooms.md).
    */
   leaseMs(): number {
     const { machine, lease } = this.deps;
@@ -140,7 +150,10 @@ export class IdleNode {
     if (raft.leadership === null) this.#sendWake(raft.membership.linked);
   }
 
-  /** Call it after a message that the leader sends to all members, and that wakes them. */
+  /**
+   * Cancels the pending `wakeOthers`. Call this on receiving a message that the leader sends to all members, because
+   * that message already wakes them.
+   */
   onLeaderHeard(): void {
     if (!this.deps.driver.isQuiescent) this.#cancel();
   }

@@ -4,7 +4,10 @@ import type { IdleDeps, IdleMessage } from './idle-deps.ts';
 
 /** A room becomes quiescent after this long without work. */
 export const QUIET_MS = 5000;
-/** Quiescence must begin within this time of its preparation, while the leases are still fresh. */
+/**
+ * The maximum time from the start of the preparation round, in which members renew their leases, to the start of
+ * quiescence. The limit ensures that the leases are still fresh.
+ */
 const PREPARE_MS = 1500;
 /**
  * A room stays awake if a member's round trip exceeds this, because an election would use up a lease's remaining time.
@@ -24,7 +27,7 @@ interface Round {
   readonly index: number;
   readonly members: readonly MemberId[];
   readonly startedAt: number;
-  /** The lease of each member that has responded. */
+  /** The lease id reported by each member that has responded in this round. */
   readonly leases: Map<MemberId, number>;
 }
 
@@ -48,7 +51,7 @@ export class IdleRounds {
     return this.#round?.members.includes(member) === true;
   }
 
-  /** Ends the current round. The next one waits until the room has been quiet again. */
+  /** Cancels the current round, and restarts the wait of `QUIET_MS` before the room may become quiescent. */
   onWork(): void {
     this.#round = null;
     this.#workedAt = this.deps.clock.now();
@@ -78,7 +81,10 @@ export class IdleRounds {
     if (members !== null) this.#start(0, members);
   }
 
-  /** Starts the next round, once this one is complete. A room that prepares may still wait for the last entries. */
+  /**
+   * Starts the next round if all members have responded and the room is still idle. If it is not idle, a quiescent room
+   * wakes. A preparation round stays open instead, because the last entries may still be replicating.
+   */
   #continue(round: Round): void {
     const { raft, driver, clock } = this.deps;
     if (!this.isComplete(round)) return;
@@ -106,15 +112,18 @@ export class IdleRounds {
   }
 
   /**
-   * Whether every lease that owns something was reported in this round. If not, the room must stay awake, so that log
-   * time advances and the departed tab's lease expires.
+   * Whether every lease that owns a lock or an ephemeral key was reported in this round. If not, its tab is absent, and
+   * the room must stay awake so that log time advances and the lease expires.
    */
   hasEachOwnerResponded({ leases }: Round): boolean {
     const responded = new Set(leases.values());
     return [...this.deps.values.owners()].every((lease) => responded.has(lease));
   }
 
-  /** Returns null if the room must stay awake. Every reachable tab must take part. */
+  /**
+   * Returns the members that take part in the ping rounds, or null if the room must stay awake. It stays awake unless
+   * every reachable tab can take part.
+   */
   #membersToQuiesce(): MemberId[] | null {
     const { raft, pinger } = this.deps;
     const members = this.deps.isNeeded() ? null : membersToQuiesce(raft);

@@ -4,8 +4,8 @@ import { IdleRounds, type RoundsDeps } from './idle-rounds.ts';
 import { IdleNode, WAKE_NONCE } from './idle-node.ts';
 
 /**
- * An idle room becomes quiescent: one round of pings replaces heartbeats, other pings and lease renewals
- * (docs/decisions/idle-rooms.md). Any input to the core wakes a node.
+ * Makes an idle room quiescent: periodic ping rounds replace heartbeats, ordinary pings and lease renewals
+ * (docs/decisions/idle-rooms.md). Any input to the Raft core wakes the node.
  */
 export class Quiescence {
   readonly #node: IdleNode;
@@ -22,12 +22,12 @@ export class Quiescence {
     this.#node = new IdleNode({ ...deps, send }, () => this.#rounds.onWork());
   }
 
-  /** Call it after each turn of the driver. */
+  /** Lets a leader check whether the room can become quiescent. Call this after each turn of the driver. */
   onTurn(): void {
     if (!this.#isClosed) this.#rounds.onTurn();
   }
 
-  /** Call it at any sign that a tab has joined or left, or that the network has changed. */
+  /** Ends quiescence. Call this at any sign that a tab has joined or left, or that the network has changed. */
   wake(): void {
     this.#node.wake();
     this.#rounds.onWork();
@@ -39,14 +39,14 @@ export class Quiescence {
     const { type, from } = message;
     if (type === 'ping' || type === 'pong') {
       if (message.rest !== undefined) {
-        // The core must first take the messages that came before this one.
+        // Defer this message, so that the Raft core first processes those that arrived before it.
         clock.soon(() => this.#onRound(message as IdleMessage));
         return true;
       }
       if (message.nonce === WAKE_NONCE || !pinger.isReachable(from)) this.wake();
       return message.nonce === WAKE_NONCE;
     }
-    // The responses to the last heartbeats may arrive after quiescence has begun.
+    // Drop late responses to the last heartbeats and appends, so that they do not wake a quiescent leader.
     const isResponse =
       (type === 'heartbeatResponse' || type === 'appendResponse') && message.term === raft.term;
     if (isResponse && driver.isQuiescent && this.#rounds.includes(from)) return true;

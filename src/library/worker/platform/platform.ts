@@ -3,7 +3,7 @@ import type { WorkerPlatform } from '../../../node/platform/platform.ts';
 import { rollbackDatabase } from '../../rollbacks/rollback-database.ts';
 import type { RollbackStore } from '../../rollbacks/rollbacks.ts';
 
-/** A room's worker also hashes replicas, and saves discarded ones as rollbacks. */
+/** Adds the platform services that a room's worker needs to hash replicas and save rollbacks. */
 export interface RoomWorkerPlatform extends WorkerPlatform {
   readonly rollbacks: RollbackStore;
   readonly sha256: (data: Uint8Array<ArrayBuffer>) => Promise<ArrayBuffer>;

@@ -73,8 +73,8 @@ export class Departures {
   }
 
   /**
-   * Returns the round-trip time of writes. Until a new link to the leader has been measured, the value does not
-   * decrease, because default timeouts are derived from it.
+   * Returns the round-trip time of writes. While the link to the leader has no measurement yet, the result never falls
+   * below the previous one, so that the default timeouts derived from it do not become too short.
    */
   #measureRoundTrip(): number {
     const { core, pinger } = this.deps;
@@ -97,13 +97,15 @@ export class Departures {
     if (hint.type === 'presence') {
       const isNew = this.#roster.onAnnouncement(member, hint.page, hint.presence);
       if (isNew && member !== raft.id && raft.leader === null && isOfVoter(member)) driver.hurry(null);
-      // Reread this browser's members, because a tab that opened and closed unnoticed may have stored one.
+      // The sender shares this browser, so list the stored members again. A tab that opened and closed unnoticed may
+      // have added one.
       if (member !== raft.id && hint.presence.stored.includes(raft.id)) this.#siblings.refresh();
     } else if (hint.type === 'disconnected') {
       this.#roster.onDisconnected(member, hint.page);
     } else {
       if (this.#roster.onGoodbye(member, hint.page) && member === raft.leader) driver.hurry(member);
-      // Every node that releases the lease appends an entry. To limit duplicates, learners in other browsers skip this.
+      // Release the closed tab's lease only if this node is a voter or shares that tab's browser. This limits
+      // duplicates, because each release appends a log entry.
       if (hint.lease !== null && (hint.isLocal || isOfVoter(raft.id))) this.#leases.add(hint.lease);
       if (hint.isLocal) this.#siblings.refresh();
     }
@@ -179,8 +181,9 @@ export class Departures {
 }
 
 /**
- * Where the log of a successor room began, or null. Only its first snapshot shows that, and is recognized by ending
- * with the creator's configuration.
+ * Returns the position at which a successor room's log began, or null if it is unknown. Only the room's first snapshot
+ * has that position. It is recognized by its last entry: a configuration in which only the creator has been assigned a
+ * name.
  */
 function originOf({ snapshot }: Raft): VotingStatus['origin'] {
   const { index, term = 0, configurationIndex, configuration } = snapshot?.metadata ?? {};
@@ -189,8 +192,9 @@ function originOf({ snapshot }: Raft): VotingStatus['origin'] {
 }
 
 /**
- * The sets of voters that can elect a leader. A voter campaigns with its newest configuration. A learner also includes
- * the committed configuration, which may be the only one that the voters have.
+ * Returns the sets of voters that can elect a leader. If this node is a voter, they come from its newest configuration,
+ * with which it would campaign. Otherwise the committed configuration is included too, because the voters may not have
+ * received the newest one.
  */
 function ballotOf(raft: Raft, keepers: readonly MemberId[]): VotingStatus['ballot'] {
   const known = new Set([configurationInForce(raft)]);

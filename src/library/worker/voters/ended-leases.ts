@@ -9,11 +9,14 @@ import type { Request } from '../../../node/session/session.ts';
 
 /** The maximum number of leases to release early. Further leases expire by themselves. */
 const MAX_LEASES = 256;
-/** The pause after a release. A follower needs a moment to apply it, and would otherwise request it again. */
+/**
+ * The minimum delay between two requests to release the same lease. It gives a follower time to apply the first one,
+ * and so avoids a needless repeat.
+ */
 const PAUSE_MS = 500;
 /**
- * The maximum number of releases per lease. A lease that keeps acquiring keys is still in use by a tab of the browser
- * from which this profile was copied.
+ * The maximum number of times that a lease is released. If it keeps acquiring keys, it is still in use: this browser
+ * profile is a copy, and the tab is still open in the original.
  */
 const MAX_RELEASES = 2;
 
@@ -32,9 +35,9 @@ interface EndedLeasesDeps {
 }
 
 /**
- * Releases the locks and ephemeral keys of closed tabs, so that other tabs need not wait for the lease that owns them
- * to expire. A lease's id is a log index, so late news of a closed tab cannot hit a later lease. A lease is watched
- * until it has expired, because a write of its tab may still be in flight.
+ * Releases the locks and ephemeral keys of closed tabs, so that other tabs need not wait for their leases to expire.
+ * Lease ids are log indexes and are never reused, so a late goodbye cannot affect a newer lease. Each lease is watched
+ * until it expires, because a write still in flight may give it another key or lock.
  */
 export class EndedLeases {
   readonly #leases = new Map<number, WatchedLease>();
@@ -42,8 +45,8 @@ export class EndedLeases {
   constructor(private readonly deps: EndedLeasesDeps) {}
 
   /**
-   * Starts to watch a lease, and releases what it owns at once if a leader is known. Call it when its page has aborted
-   * its locks, or is gone.
+   * Starts watching a lease, and releases its locks and ephemeral keys as soon as a leader is known. Call this only
+   * after the page that held the lease has aborted its locks or closed.
    */
   add(lease: number): void {
     if (this.#leases.size < MAX_LEASES && !this.#leases.has(lease))
@@ -52,8 +55,8 @@ export class EndedLeases {
   }
 
   /**
-   * Runs after each batch of inputs, and from `add`. While a leader is known, it releases what the watched leases still
-   * own. It forgets those that have expired or reached `MAX_RELEASES`.
+   * Releases any locks and keys that the watched leases still own, and stops watching leases that have expired or
+   * reached `MAX_RELEASES`. It runs after each batch of inputs, and does nothing while there is no leader.
    */
   onTurn(): void {
     const { raft, values, machine } = this.deps;
@@ -61,7 +64,8 @@ export class EndedLeases {
       if (watched.isInFlight || raft.leader === null) continue;
       if (watched.releases >= MAX_RELEASES) this.#leases.delete(lease);
       else if (values.isOwner(lease)) this.#release(lease, watched);
-      // A lease is a session. If the entry that opened it is applied and the session is missing, it has expired.
+      // Stop watching an expired lease. A lease is a session whose id is the index of the entry that opened it, so it
+      // has expired if that entry is applied and the session no longer exists.
       else if (raft.appliedIndex >= lease && machine.lastAppliedOf(lease) === null)
         this.#leases.delete(lease);
     }

@@ -23,14 +23,15 @@ export class HandOver {
   ) {}
 
   /**
-   * Call it before the tab closes or stops its node. Resolves once staying longer would not move this member's vote or
-   * leadership, or after `timeoutMs`, even if nothing has moved.
+   * Waits for the leader to move this member's vote and leadership. Call this before the tab closes or stops its node.
+   * Resolves once waiting longer would not help, or after `timeoutMs` at the latest.
    */
   async yield(timeoutMs: number): Promise<void> {
     const { raft, clock, request } = this.deps;
     const deadline = clock.now() + timeoutMs;
-    // The leader may be promoting this member while its departure intent is in flight. A round trip later, the log
-    // shows that. The read serves only as that round trip, and leaves most of the time for the hand-over.
+    // The leader may promote this member before it learns that the tab is closing. Wait for one round trip to the
+    // leader, by making a read, so that any such promotion appears in the log. The short timeout leaves most of the
+    // time for the handover.
     if (raft.leader !== null && raft.leadership === null)
       await new Promise((resolve) => request({ kind: 'read' }, timeoutMs / 4, resolve));
     while (this.#hasSomethingToHandOver() && clock.now() < deadline) await sleep(clock, POLL_MS);
@@ -52,11 +53,12 @@ export class HandOver {
       }
       if (raft.observers.parent !== null) return 'removed'; // This tab only observes, and is no member.
       const hasVote = isVoter(configuration, raft.id);
-      // Take this browser's closed members off the list of keepers first. Keepers are browsers that stay open and hold
-      // all votes. Once this member is removed, no tab knows that its browser has left.
+      // Before requesting the removal, take this browser's closed members off the keeper list. Afterwards, no tab would
+      // know that this browser has left.
       const { listsStaleCopy } = keepers;
       if (listsStaleCopy) keepers.store();
-      // A leader of an earlier release moves a vote only if it is asked to remove the voter.
+      // Normally, wait until the leader has moved this member's vote. A leader of an earlier release moves it only when
+      // asked to remove the voter, so in that case ask immediately.
       const mayRequestRemoval =
         raft.leader !== null && !listsStaleCopy && (!hasVote || !placesVotes(raft, raft.leader));
       if (mayRequestRemoval) {
@@ -71,10 +73,10 @@ export class HandOver {
   }
 
   /**
-   * The last member calls this before it closes. As leader, it may just have removed other leaving tabs, and sent each
-   * a notice of that. Its page's goodbye takes another channel, and could overtake the notice. A ping follows the
-   * notice on the same peer link, so this waits until each reachable peer has answered one, has disconnected or has
-   * timed out.
+   * Pings every reachable peer, and waits until each has responded, disconnected or timed out. The last member calls
+   * this before closing, because it may just have sent removal notices to other leaving tabs. Its goodbye uses a
+   * different channel, and could overtake those notices. Pings use the same link, so a pong proves that the notice has
+   * arrived.
    */
   async #awaitPongs(): Promise<void> {
     const { raft, clock, pinger } = this.deps;
@@ -85,9 +87,9 @@ export class HandOver {
   }
 
   /**
-   * Asks the leader once to remove this member, and resolves with the outcome. It waits at most an election timeout,
-   * because the leader may be gone and only the caller retries. A notice of the removal that precedes the response
-   * counts as `ok`.
+   * Sends one request to remove this member, and resolves with the outcome. The request times out after at most one
+   * election timeout, so that the caller can retry if the leader is gone. If this node learns of its removal before the
+   * response arrives, the outcome is `ok`.
    */
   async #requestRemoval(deadline: number): Promise<string> {
     const { raft, clock, request } = this.deps;
@@ -101,10 +103,11 @@ export class HandOver {
   }
 
   /**
-   * Whether this is the last member, which must keep the cluster's data instead of being removed. An unreachable
-   * learner cannot take over. It is not counted (`isExcused`) if it is of this browser, or if another tab has recently
-   * announced that it leaves too. The result is false during a joint configuration, and while another leaving tab is
-   * linked and reachable: that tab may not have heard of its removal.
+   * Whether this is the last member, which must keep the cluster's data instead of being removed.
+   *
+   * An unreachable learner cannot take over, and is ignored (`isExcused`) if it belongs to this browser or if another
+   * tab has recently announced that it is leaving. The result is false during a joint configuration. It is also false
+   * while another leaving tab is reachable, because that tab may still need to learn of its own removal.
    */
   #isLast(): boolean {
     const { raft, roster, pinger } = this.deps;
@@ -132,11 +135,12 @@ export class HandOver {
     if (raft.leader !== null && !placesVotes(raft, raft.leader)) return false;
     if (raft.transfer !== null || configuration.outgoing !== null || index > raft.commitIndex) return true;
     if (!isVoter(configuration, raft.id)) return false;
-    // Count each reachable member as caught up, because a follower or a new leader does not know who is.
+    // Passing null skips the check of the members' logs, because a follower or a new leader does not know their
+    // progress.
     const members = this.placer.members(null);
     const wanted = wantedVoters(members, this.deps.policy());
     if (!wanted.some(({ id }) => id === raft.id)) return true;
-    // This member keeps its vote. As leader, it still stays for its next step, such as the transfer of its leadership.
+    // This member keeps its vote, so wait only if it is the leader and has a step left, such as a leadership transfer.
     return raft.leadership !== null && nextStep(members, wanted) !== null;
   }
 }

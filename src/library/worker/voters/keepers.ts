@@ -12,9 +12,11 @@ import type { Clock } from '../../../shared/base/clock.ts';
 import type { Request } from '../../../node/session/session.ts';
 import type { Roster } from './roster.ts';
 
-/** In a room with keepers, a learner may be away this many times as long: 30 days instead of an hour. */
+/**
+ * In a room with keepers, the time that a learner may be absent is multiplied by this factor, from an hour to 30 days.
+ */
 const ABSENCE_FACTOR = 30 * 24;
-/** A keeper waits this many election timeouts for the leader to move the votes. */
+/** The number of election timeouts that a keeper waits for the leader to give it the votes, before it requests them. */
 const CLAIM_TIMEOUTS = 3;
 const REQUEST_TIMEOUT_MS = 2000;
 const RETRY_MS = 1000;
@@ -34,21 +36,22 @@ interface KeepersDeps {
  */
 export class Keepers {
   #isStoring = false;
-  /** Since when this keeper has followed a leader that lets other browsers vote. Null: it does not. */
+  /** The time since which this keeper's leader has let non-keepers vote, or null if that is not the case. */
   #ignoredSince: number | null = null;
 
   constructor(private readonly deps: KeepersDeps) {}
 
-  /** The stored list: member ids with spaces between them. Null: there are none. */
+  /** The stored keeper list, as space-separated member ids, or null if there are no keepers. */
   get #stored(): string | null {
     return this.deps.values.get(KEEPERS_KEY);
   }
 
   /**
-   * The members that should be on the list now: all members of each browser in which one is listed or asks to be,
-   * because a tab may run any member of its browser. When a browser's last open tabs leave for good, its closed members
-   * drop out at once, so that they keep no vote. The leaving tabs stay listed until they are removed, because `leave`
-   * may fail.
+   * Computes the current keeper list. If a member is already listed or its tab has the `keeper` option, all members in
+   * its browser are included, because a tab may run any of them.
+   *
+   * When a browser's last open tabs call `leave`, its closed members are excluded immediately, so that they do not keep
+   * a vote. The leaving members remain until they are removed from the cluster, because `leave` may fail.
    */
   list(): MemberId[] {
     const { raft, roster } = this.deps;
@@ -68,9 +71,9 @@ export class Keepers {
   }
 
   /**
-   * Whether the stored list has a member of this browser that should be off it, such as a closed one when the browser
-   * leaves. A leaving tab delays its own removal until this is false, because afterwards no tab knows that its browser
-   * has left.
+   * Whether the stored keeper list has a member of this browser that `list()` no longer includes, such as a closed
+   * member of a leaving browser. A leaving tab delays its own removal until this is false, because afterwards no tab
+   * would know that the browser has left.
    */
   get listsStaleCopy(): boolean {
     const { raft, roster } = this.deps;
@@ -81,25 +84,27 @@ export class Keepers {
   }
 
   /**
-   * How long a learner may be away before the leader removes it. While a keeper exists, all other members are learners.
-   * If they were removed after the usual time, most visits would download the whole state.
+   * How long a learner may be absent before the leader removes it. The limit is longer in a room with keepers, where
+   * every visitor is a learner. With the usual limit, most returning visitors would have to download the whole state
+   * again.
    */
   allowedAbsenceTicks(usualTicks: number): number {
     return this.#stored === null ? usualTicks : ABSENCE_FACTOR * usualTicks;
   }
 
   /**
-   * Writes `list()` to the reserved key if it has changed. It does not wait for the commit. The leader calls this each
-   * time it checks who should vote, and a leaving tab while `listsStaleCopy` holds. Those calls also retry a failed
-   * write. It does nothing while a write is in flight, shortly after a failed one, or under cluster versions that would
-   * show the key to apps.
+   * Writes `list()` to the reserved key if it has changed, without waiting for the commit. It does nothing while a
+   * write is in flight, shortly after a failed write, or if the cluster version would expose the key to apps.
+   *
+   * A failed write is retried by a later call. The leader calls this whenever it reviews the voters, and a leaving tab
+   * calls it while `listsStaleCopy` is true.
    */
   store(): void {
     const { raft, clock, request } = this.deps;
     const val = this.list().join(' ') || null;
     if (this.#isStoring || val === this.#stored || versionInForce(raft) < RANGE_VERSION) return;
     this.#isStoring = true;
-    // The request may reach a later leader, whose list it must not overwrite.
+    // Make the write conditional, so that a delayed request cannot overwrite a later leader's list.
     const transaction = encodeTransaction([
       { op: 'ASSERT', key: KEEPERS_KEY, val: this.#stored },
       { op: 'SET', key: KEEPERS_KEY, val },
@@ -111,9 +116,9 @@ export class Keepers {
   }
 
   /**
-   * Runs after each batch of inputs. A keeper that the leader has ignored for too long requests to become the only
-   * voter. It then leads, and places the votes itself. This is for leaders of 0.4.0, which know no keepers and would
-   * undo a mere promotion.
+   * Asks to make this keeper the only voter if the leader has let non-keepers vote for too long. The keeper then
+   * becomes leader and assigns the votes itself. This is needed when the leader runs release 0.4.0, which does not
+   * support keepers and would undo a simple promotion. Runs after each batch of inputs.
    */
   claimVotes(): void {
     const { raft, clock, request } = this.deps;

@@ -4,12 +4,13 @@ import type { ConfigurationChange, LeaderOperation } from '../../../core/raft/me
 import type { DepartureIntent } from '../../contract/room-contract.ts';
 
 /**
- * Decides which tabs should vote, and the next step towards that (docs/decisions/voters.md). The tabs of one browser often
- * close together, so the votes are spread over browsers. With the policy's `fixed` quorum, an absent browser keeps its
- * vote until another takes it. Otherwise the number of voters falls as browsers go.
+ * Decides which tabs should vote, and the leader's next step towards that goal (docs/decisions/voters.md). Votes are
+ * spread across browsers, because the tabs of one browser often close together. With a `fixed` quorum, an absent
+ * browser keeps its vote until another browser replaces it. With a `dynamic` quorum, the number of voters falls as
+ * browsers leave.
  *
- * The inputs are hints. A step is an ordinary change of the configuration or a transfer of leadership, so wrong hints
- * cost availability, never safety.
+ * The inputs may be inaccurate. Every step is an ordinary configuration change or leadership transfer, so wrong inputs
+ * can reduce availability but never violate safety.
  */
 
 export interface PlacedMember {
@@ -19,8 +20,12 @@ export interface PlacedMember {
   /** An id that all members of one browser share. */
   readonly browser: string;
   /**
-   * `here`: it responds. `quiet`: it has not responded for a moment. `silent`: for so long that a learner may take its
-   * vote. `gone`: it is closed, or silent for so long that the number of voters may also fall.
+   * How responsive the member is.
+   *
+   * - `here`: it is responding.
+   * - `quiet`: it has briefly stopped responding, and keeps its vote.
+   * - `silent`: it has been unresponsive for so long that a learner may replace it as a voter.
+   * - `gone`: it is closed, or has been unresponsive for so long that the number of voters may be reduced.
    */
   readonly attendance: 'here' | 'quiet' | 'silent' | 'gone';
   readonly wish: DepartureIntent;
@@ -29,14 +34,18 @@ export interface PlacedMember {
   readonly placesVotes: boolean;
   /** False if the member has reconnected several times recently. It is then promoted only to replace another voter. */
   readonly isSteady: boolean;
-  /** Its browser is a keeper: one that stays open to keep the room available (docs/decisions/keepers.md). */
+  /**
+   * True if the member's browser is a keeper, which stays open to keep the room available (docs/decisions/keepers.md).
+   */
   readonly isKeeper: boolean;
 }
 
 /**
- * The voters that the cluster should have: only keepers, if an eligible one remains. The leader moves the votes to
- * them, and a closing tab calls this to predict that. `members` are in the order of preference. Keepers always have a
- * fixed quorum, so that the votes do not go back to visitors while a keeper restarts.
+ * Chooses the members that should vote. `members` must be in order of preference. The leader acts on the result, and a
+ * closing tab uses it to predict the leader's choice.
+ *
+ * Only keepers are chosen, unless none is eligible or all are leaving. Keepers always use a fixed quorum, so that the
+ * votes do not return to other browsers while a keeper restarts.
  */
 export function wantedVoters(
   members: readonly PlacedMember[],
@@ -47,8 +56,9 @@ export function wantedVoters(
 }
 
 /**
- * The keepers that may vote. Once keepers have all votes, absent ones count too, so that they keep theirs. Until then,
- * only open ones that stay do, because moving the votes to an absent keeper would stop the room.
+ * Returns the keepers that may vote. If keepers already hold all votes, this includes absent keepers, so that they keep
+ * their votes. Otherwise it includes only those that are online and not closing, because moving the votes to an absent
+ * keeper would make the room unavailable.
  */
 function eligibleKeepers(members: readonly PlacedMember[]): PlacedMember[] {
   const keepers = members.filter(({ isKeeper }) => isKeeper);
@@ -68,15 +78,15 @@ function votersAmong(members: readonly PlacedMember[], policy: VotingPolicy): re
   const kept = policy.quorum === 'fixed' ? onePerBrowser(voters.filter(({ wish }) => wish !== 'leave')) : [];
   const count = voterCount(Math.max(spread.length, kept.length), policy);
   if (count === 1) return votersWithMajorityInOneBrowser(members, candidates, policy);
-  // Those voters fill the places that the candidates leave. Responding ones go first, to help form a quorum.
+  // If there are too few candidates, fill up with existing voters. Prefer responding ones, which help form a quorum.
   const keptInOrder = [...kept.filter(isResponding), ...kept.filter((member) => !isResponding(member))];
   return onePerBrowser([...spread, ...keptInOrder]).slice(0, count);
 }
 
 /**
- * The members that can have a vote, best first. A voter ranks before a learner, so that votes move only for a reason.
- * Only a silent voter ranks after the learners, so that one of them replaces it. Departing members and `gone` voters
- * are left out.
+ * Returns the members that are eligible to vote, best first. Current voters rank above learners, to avoid needless
+ * changes. The exception is a `silent` voter, which ranks last so that a learner replaces it. Departing members and
+ * `gone` voters are excluded.
  */
 function candidatesOf(members: readonly PlacedMember[]): PlacedMember[] {
   const needsReplacement = members.some(
@@ -93,12 +103,12 @@ function candidatesOf(members: readonly PlacedMember[]): PlacedMember[] {
 }
 
 /**
- * Picks the voters when one browser must have the majority: too few browsers can vote, or the policy wants a single
- * voter. Fewer than three browsers cannot survive the loss of any one, but this way the other browser may go. Several
- * tabs of the deciding browser vote, so that one of them may hang.
+ * Picks the voters when too few browsers can vote, or the policy asks for a single voter. With two browsers, no
+ * assignment tolerates the loss of either one. Giving the majority to one of them (`deciding`) at least tolerates the
+ * loss of the other. Several tabs of the deciding browser vote if possible, to tolerate a hung tab.
  *
- * The browser that has the majority (`holder`) keeps it while it has a candidate, or while the quorum is fixed and no
- * voter leaves. Otherwise the best candidate's browser gets it.
+ * The browser that currently has the majority (`holder`) keeps it if it has a candidate, or if the quorum is fixed and
+ * no voter is leaving. Otherwise the majority moves to the best candidate's browser.
  */
 function votersWithMajorityInOneBrowser(
   members: readonly PlacedMember[],
@@ -115,17 +125,19 @@ function votersWithMajorityInOneBrowser(
   if (isVoterLeaving && !own.some(isResponding)) return lastVoter(members, voters);
   // No tab of the deciding browser can take a vote, so nothing moves.
   if (own.length === 0) return voters;
-  // One tab of another browser votes too, as a minority. With two of the deciding browser, that makes three voters.
+  // Include one tab from another browser, so that two tabs in the deciding browser are enough for three voters.
   const outsideVoter = candidates.filter(({ browser }) => browser !== deciding).slice(0, 1);
   const count = voterCount(own.length + outsideVoter.length, policy);
   return count === 1 ? own.slice(0, 1) : [...own.slice(0, count - outsideVoter.length), ...outsideVoter];
 }
 
 /**
- * Picks the voters when one leaves for good, and the browser that should have the majority has no responding candidate.
- * One responding voter gets the only vote, so that the others can go: one that remains a member, or else the leader.
- * The voters stay as they are if there is none, or if it is closing while a staying tab is `here` or `quiet`, and so
- * may yet take over.
+ * Picks a single responding voter, so that the other voters can leave. This is the fallback when a voter is leaving
+ * permanently and the browser that should have the majority has no responding candidate. It prefers a voter that
+ * remains a member, and then the leader.
+ *
+ * Returns the current voters if neither exists, or if the chosen voter is closing while another tab is staying and may
+ * still take over.
  */
 function lastVoter(
   members: readonly PlacedMember[],
@@ -138,8 +150,8 @@ function lastVoter(
 }
 
 /**
- * The policy's number of voters, or with fewer `available`, the largest odd number that fits (at least 1). An even
- * number survives no more losses than the odd number below it (docs/decisions/membership.md).
+ * Returns the policy's number of voters if that many are `available`, and otherwise the largest odd number available
+ * (at least 1). An even number tolerates no more failures than the odd number below it (docs/decisions/membership.md).
  */
 function voterCount(available: number, { voters }: VotingPolicy): number {
   return available >= voters ? voters : Math.max(1, available - 1 + (available % 2));
@@ -172,16 +184,19 @@ function hasRespondingMajority(voters: readonly PlacedMember[]): boolean {
 }
 
 /**
- * The leader's next step towards the wanted voters. Null: there is none now. One change promotes and demotes together,
- * so an interrupted hand-over leaves only old and wanted voters behind. A leader that loses its vote steps down by that
- * change. A departing leader that keeps its vote transfers its leadership, if another voter can take over. A closing
- * leader also calls this to learn whether it still has a step to wait for.
+ * Returns the leader's next step towards the `wanted` voters, or null if there is nothing to do now. A closing leader
+ * also calls this to find out whether it must keep running.
+ *
+ * All promotions and demotions form one configuration change, so an interrupted handover involves only the old and the
+ * wanted voters. A leader that this change demotes steps down. A departing leader that remains a voter transfers its
+ * leadership instead, if another voter can take over.
  */
 export function nextStep(
   members: readonly PlacedMember[],
   wanted: readonly PlacedMember[],
 ): LeaderOperation | null {
-  // A change that cannot be committed would make the next election need both sets of voters.
+  // Wait until a majority of both the current and the wanted voters is responding. Otherwise the joint configuration
+  // could not commit, and the next election would need both majorities.
   if (!hasRespondingMajority(members.filter(({ isVoter }) => isVoter)) || !hasRespondingMajority(wanted))
     return null;
   const changes = members

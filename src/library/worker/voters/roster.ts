@@ -3,42 +3,50 @@ import type { Clock } from '../../../shared/base/clock.ts';
 import type { DepartureIntent, TabAnnouncement } from '../../contract/room-contract.ts';
 
 interface MemberRecord {
-  /** Null: the member's current tab has announced nothing, or that tab is gone. */
+  /** The latest announcement from the member's tab, or null if the tab has sent none or has disconnected. */
   announcement: TabAnnouncement | null;
-  /** The page that sent the last announcement. That may arrive before the page's peer link opens. */
+  /** The page that sent the last announcement, even if its peer link has not opened yet. */
   page: string | null;
   /** When the last announcement arrived, or else when the record was made. */
   announcedAt: number;
-  /** The members that its browser stores. This outlives the tab, because a member stays in its browser. */
+  /**
+   * The members stored in this member's browser. The list is kept after the tab closes, because they are still stored
+   * there.
+   */
   stored: readonly string[];
   openedAt: number;
-  /** When this node learned that its tab is closed. Null: it has a link, or has only fallen silent. */
+  /** When this node learned that the member's tab had closed. Null if the tab is connected or merely unresponsive. */
   closedAt: number | null;
-  /** The member's tab is closed, or has fallen silent. */
+  /** True if the member's tab is closed or unresponsive. */
   isAway: boolean;
-  /** The page that last fell silent. */
+  /** The page that was running the member when it last became unresponsive. */
   awayPage: string | null;
-  /** When the member last came back, and how often it did so in a row. */
+  /**
+   * `backAt` is when the member last returned after being away. `returns` counts its consecutive returns that were less
+   * than `PROBATION_RESET_MS` apart.
+   */
   backAt: number;
   returns: number;
 }
 
 /**
- * A member waits this long for a vote, unless a voter needs a replacement. The index is the number of its recent
- * returns.
+ * How long a returning member must wait before it can become a voter, indexed by its number of recent returns. The wait
+ * is skipped if a voter needs replacing.
  */
 export const PROBATION_MS = [0, 0, 10_000, 30_000];
-/** After a member has stayed this long, its earlier returns no longer count. */
+/** A member's count of returns restarts if this much time passes between two returns. */
 export const PROBATION_RESET_MS = 120_000;
 /** A tab's announcement is kept for this long, even if the tab has no link and is not a member. */
 const KEPT_MS = 60_000;
-/** Tabs that call `leave` within this time leave together. */
+/** Tabs that call `leave` within this time of each other are treated as leaving together. */
 const JOINT_LEAVE_MS = 30_000;
 
 /**
- * What this node knows about the tabs that run the members: which are open, want to leave, or share a browser. The
- * leader places the votes by it. A member outlives its tab, so several pages (loads of a tab) may run it in turn. Each
- * page sends announcements, and a goodbye when it closes. All of this is a hint, and none of it is stored.
+ * Tracks the tabs that run the members: which are open, intend to leave, or share a browser. The leader uses this to
+ * choose the voters.
+ *
+ * A member outlives its tab, so several pages may run it in turn. Each page sends announcements, and a goodbye when it
+ * closes. The information may be stale, and is kept only in memory.
  */
 export class Roster {
   readonly #known = new Map<string, MemberRecord>();
@@ -54,8 +62,8 @@ export class Roster {
   }
 
   /**
-   * Records an announcement, and a goodbye for each member that it lists as closed. Returns whether it is the page's
-   * first. A node without a leader then hurries its election if the new page runs a voter.
+   * Records an announcement, and calls `onGoodbye` for each member that it lists as closed. Returns true for the page's
+   * first announcement, so that a node without a leader can start an election early when a voter appears.
    */
   onAnnouncement(member: string, page: string, announcement: TabAnnouncement): boolean {
     const known = this.#recordOf(member);
@@ -72,15 +80,16 @@ export class Roster {
     if (announcement.wish === 'leave' && member !== this.self) this.#leaveSeenAt = announcedAt;
     for (const closed of announcement.closed) {
       this.onGoodbye(closed, null);
-      // A crashed tab may still seem connected. Its announcement must not count after its browser has left.
+      // If the browser is leaving, discard the announcements of its closed members. A crashed tab may still appear
+      // connected, so its announcement would otherwise remain in effect.
       if (announcement.wish === 'leave') this.#recordOf(closed).announcement = null;
     }
     return isFirst;
   }
 
   /**
-   * Forgets the page's announcement, which counts only while it is connected. A page that connects again repeats it. A
-   * late event of an earlier page must not erase the current page's announcement.
+   * Discards a disconnected page's announcement. The page sends it again if it reconnects. The call is ignored if
+   * another page has since announced that it runs the member.
    */
   onDisconnected(member: string, page: string | null): void {
     const known = this.#recordOf(member);
@@ -88,9 +97,11 @@ export class Roster {
   }
 
   /**
-   * Records that the member's tab has closed, and returns true. If it was the leader, the caller then starts an early
-   * election. Returns false for this node, and for a member that has a peer link, which means that a newer page is
-   * running it. `page` is null if unknown, as when another tab reports the member as closed.
+   * Records that the member's tab has closed, and returns true. If the member was the leader, the caller then starts an
+   * early election. `page` is null if unknown, as when another tab reports the member as closed.
+   *
+   * Does nothing and returns false for this node's own member, and for a member that still has a peer link, since a
+   * newer page must be running it.
    */
   onGoodbye(member: string, page: string | null): boolean {
     if (this.#linked.has(member)) return false;
@@ -111,7 +122,7 @@ export class Roster {
       const known = this.#recordOf(id);
       if (known.closedAt === null) continue;
       known.closedAt = null;
-      // A new page runs the member. It counts as just opened until it announces its age.
+      // A new page is running the member. Assume that it has just opened, until it announces its age.
       if (known.announcement === null) known.openedAt = this.clock.now();
       this.setAway(id, false);
     }
@@ -122,10 +133,10 @@ export class Roster {
   }
 
   /**
-   * Records whether the member is away, and counts its returns for `isSteady`. The leader calls this when it finds a
-   * member silent or responding, and `onLinks` when a closed member is back. Returns true if the very page that fell
-   * silent has just come back, which shows a flaky link and not a reload. The leader then waits longer before it moves
-   * a silent voter's vote.
+   * Records whether the member is away (closed or unresponsive), and counts its returns for `isSteady`.
+   *
+   * Returns true if the member has just returned with the same page as before, which indicates a flaky network rather
+   * than a reload. The leader then waits longer before it replaces unresponsive voters.
    */
   setAway(member: string, isAway: boolean): boolean {
     const known = this.#recordOf(member);
@@ -139,18 +150,18 @@ export class Roster {
     return known.page === known.awayPage;
   }
 
-  /** The member's departure intent. Null: its tab has announced none, or runs an earlier release. */
+  /** Returns the member's departure intent, or null if its tab has not announced one. Earlier releases never do. */
   intentOf(member: string): DepartureIntent | null {
     return this.#known.get(member)?.announcement?.wish ?? null;
   }
 
-  /** Whether the member's tab has the option `keeper`, and stays. */
+  /** Whether the member's tab has the `keeper` option and is neither closing nor leaving. */
   asksToKeep(member: string): boolean {
     const announcement = this.#known.get(member)?.announcement;
     return announcement?.isKeeper === true && announcement.wish === 'stay';
   }
 
-  /** Another tab has just begun to leave for good. */
+  /** True if another tab announced within the last `JOINT_LEAVE_MS` that it is giving up its membership. */
   get hasSeenRecentLeave(): boolean {
     return this.clock.now() - this.#leaveSeenAt < JOINT_LEAVE_MS;
   }
@@ -159,15 +170,15 @@ export class Roster {
     return this.#recordOf(member).openedAt;
   }
 
-  /** For how long the member's tab has been closed. Null: it is not known to be closed. */
+  /** How long the member's tab has been closed, or null if it is not known to be closed. */
   closedForMs(member: string): number | null {
     const closedAt = this.#known.get(member)?.closedAt ?? null;
     return closedAt === null ? null : this.clock.now() - closedAt;
   }
 
   /**
-   * Whether a staying tab (this one or a linked one) reports the member as a closed one of its browser. The leader
-   * removes such a learner after a while, because the browser keeps the data in the tab that stays.
+   * Whether the member is closed, according to a tab in the same browser that is staying open. The open tab has its own
+   * replica, so the leader removes the closed member after a while if it is a learner.
    */
   isSpareCopy(member: string): boolean {
     return [...this.#linked].some((id) => {
@@ -177,8 +188,8 @@ export class Roster {
   }
 
   /**
-   * Whether the member has stayed for its probation since it last came back. This keeps votes from tabs that come and
-   * go.
+   * Whether the member's probation (`PROBATION_MS`) has passed since it last returned. The leader uses this to avoid
+   * promoting tabs that keep disconnecting.
    */
   isSteady(member: string): boolean {
     const { returns, backAt } = this.#recordOf(member);
@@ -186,8 +197,8 @@ export class Roster {
   }
 
   /**
-   * An id for the member's browser: that of one of its members. Members are in one browser if a tab lists them
-   * together. A member that no tab lists counts as a browser of its own.
+   * Identifies the member's browser by the id of one representative member. Members share a browser if a tab has
+   * announced that it stores them both. A member that no tab has announced counts as a separate browser.
    */
   browserOf(member: string): string {
     this.#browsers ??= this.#findBrowsers();
@@ -207,7 +218,7 @@ export class Roster {
     return parents;
   }
 
-  /** The member's record. An unknown member gets one as if its tab had just opened, and had never been away. */
+  /** Returns the member's record, creating it if necessary. A new record assumes that the tab has just opened. */
   #recordOf(member: string): MemberRecord {
     const now = this.clock.now();
     const known = this.#known.get(member) ?? {

@@ -21,7 +21,10 @@ const POLL_MS = { first: 25, withoutLeader: 1000, withLeader: 10_000 };
  */
 const CONFIRM_MS = 2000;
 const READ_ROUND_TRIPS = 4;
-/** For this long, a closed tab may still count as reachable, and a new member may not have started yet. */
+/**
+ * The time allowed for membership information to settle before a copy is deleted. Within this time, a closed tab may
+ * still appear reachable, and a newly stored member may not have started yet.
+ */
 const SETTLED_MS = 5000;
 /** A copy counts as unreadable after this many failed reads. */
 const READS = 3;
@@ -39,19 +42,23 @@ interface SiblingsDeps extends Pick<Replica, 'raft' | 'driver'> {
 }
 
 /**
- * Watches the members that this browser stores. It compares the closed ones with this node when that starts, and
- * deletes the copies of those that are removed or run in another browser.
+ * Monitors the members stored in this browser, this node's "siblings". After the node starts, it compares the replicas
+ * that are not running with the node's own. It also deletes the replicas of members that were removed from the cluster
+ * or now run in another browser.
  */
 export class Siblings {
-  /** Null: not known yet. */
+  /** The members stored in this browser, or null until the first check has listed them. */
   list: SiblingList | null = null;
-  /** The closed copies that have writes of their own, and so must stay. `forked`: this node has such writes too. */
+  /**
+   * The closed copies that must not be deleted, because they have writes that this node lacks. The value is `forked` if
+   * this node also has writes that the copy lacks, and otherwise `newer`.
+   */
   readonly #parted = new Map<string, 'newer' | 'forked'>();
-  /** The copies that have been closed since this node started, and that it has yet to compare with its own. */
+  /** The copies that have stayed closed since this node started, and have not yet been compared with its replica. */
   #uncompared: readonly string[] = [];
   #hadLeader = false;
   readonly #failedReads = new Map<MemberId, number>();
-  /** Each function releases the lock of an unreadable copy. */
+  /** Callbacks that release the member locks of unreadable copies. This node holds those locks until it closes. */
   readonly #releases: (() => void)[] = [];
   /** When this browser last got a new member. */
   #grownAt = Number.NEGATIVE_INFINITY;
@@ -65,8 +72,8 @@ export class Siblings {
   }
 
   /**
-   * Call this when links or members have changed. A closed tab's worker may keep its lock a little longer, so one check
-   * is not enough.
+   * Restarts polling at the shortest interval. Call this when links or members change. A single check would not be
+   * enough, because a closed tab's worker may hold its lock a little longer.
    */
   refresh(): void {
     this.#pauseMs = POLL_MS.first;
@@ -117,8 +124,8 @@ export class Siblings {
       const former = raft.leader === null ? undefined : closed.find((id) => this.#seemsSpare(id as MemberId));
       if (former !== undefined) await this.#delete(former as MemberId);
     } catch {
-      // A later check repeats a failed deletion. The node notices by itself if the storage has failed. Until then, its
-      // browser counts as having no other members.
+      // The error can be ignored: a later check retries a failed deletion, and the node detects storage failures
+      // separately. If the members have never been listed, assume for now that this browser stores no others.
       if (this.list === null) this.#set({ stored: [raft.id], closed: [] });
     }
     this.#isChecking = false;
@@ -168,7 +175,7 @@ export class Siblings {
       if (!mustStay) await copies.delete(member);
       this.#pauseMs = POLL_MS.first;
     } finally {
-      // While this node holds the lock, no tab reads the copy again, and no new tab gets it as its member.
+      // Keep the lock of an unreadable copy until this node closes, so that no tab tries to read or run that member.
       if (this.#failedReads.get(member) === READS && !this.#isClosed) this.#releases.push(release);
       else release();
     }
@@ -186,9 +193,9 @@ export class Siblings {
   }
 
   /**
-   * Whether a closed copy can be deleted, because its member was removed or runs in another browser. This node's
-   * configuration may be stale, so a linearizable read confirms the removal, and that this node's copy is current. The
-   * caller holds the member's lock, so the member cannot rejoin, and a ping response must come from another browser.
+   * Whether a closed copy is redundant, because its member was removed or now runs in another browser. A linearizable
+   * read first ensures that this node's configuration and data are current. The caller holds the member's lock, so this
+   * browser cannot run the member, and any response to the ping must come from another browser.
    */
   async #isSpare(member: MemberId): Promise<boolean> {
     const { pinger } = this.deps;
@@ -199,7 +206,10 @@ export class Siblings {
     return isCurrent && (!this.#isMember(member) || roundTripMs !== null);
   }
 
-  /** Resolves with true once this node has applied all that is committed. */
+  /**
+   * Performs a linearizable read. Resolves with true once this node has applied all committed entries, or with false if
+   * the read fails.
+   */
   #catchUp(): Promise<boolean> {
     const { driver, raft, pinger } = this.deps;
     const timeoutMs = Math.max(CONFIRM_MS, READ_ROUND_TRIPS * writeRoundTripMs(raft, pinger));
@@ -216,13 +226,14 @@ export class Siblings {
     if (this.#uncompared.length === 0 || !(await this.#catchUp())) return;
     const members = this.#uncompared as readonly MemberId[];
     this.#uncompared = [];
-    // An unreadable copy is read again before its deletion, and reported then.
+    // Ignore read errors here. `#delete` reads a copy again before deleting it, and reports an unreadable one.
     for (const member of members)
       await this.deps.copies.ifClosed(member, () => this.#compare(member)).catch(() => null);
   }
 
   /**
-   * Returns whether the closed copy has writes that this node lacks, and tells the page. Throws if it cannot be read.
+   * Returns whether the closed copy has writes that this node lacks, and if so notifies the page. Throws if the copy
+   * cannot be read.
    */
   async #compare(member: MemberId): Promise<boolean> {
     const { copies, history } = this.deps;

@@ -14,22 +14,22 @@ import type { Request } from '../../../node/session/session.ts';
 import type { Keepers } from './keepers.ts';
 import type { Roster } from './roster.ts';
 
-/** A voter that has been silent for this long gives its vote to a learner. */
+/** How long a voter may be unresponsive before a learner replaces it. */
 const SILENT_MS = 2000;
 /**
- * After this long, a silent voter counts as gone. For a while after a silent page has responded again, this also
- * replaces `SILENT_MS`.
+ * How long a voter may be unresponsive before it counts as `gone`, which allows the number of voters to fall. While the
+ * network is flaky, replacing a voter also takes this long, instead of `SILENT_MS`.
  */
 const GONE_MS = 8000;
-/** For how long the network counts as flaky after a silent page has responded again. */
+/** How long the network counts as flaky after an unresponsive page starts responding again. */
 const FLAKY_MS = 60_000;
-/** A member with a longer round trip gets a vote only after the others. */
+/** Members whose round-trip time exceeds this rank below faster members when voters are chosen. */
 const SLOW_MS = 300;
-/** The number of voters does not fall while a learner has had less time than this to catch up. */
+/** How long the leader waits for a new learner to catch up before it reduces the number of voters. */
 const ARRIVAL_MS = 1500;
-/** A closed tab keeps its member for this long, so that a reload finds it. */
+/** How long the leader waits before removing a closed tab's member, so that a reloaded page can reuse it. */
 const RELOAD_MS = 15_000;
-/** Without a new hint, the leader checks the placement at most this often. */
+/** The minimum interval between the leader's routine checks of the voters. `review` bypasses it. */
 const REVIEW_MS = 100;
 const STEP_TIMEOUT_MS = 2000;
 const RETRY_MS = 300;
@@ -45,9 +45,9 @@ export interface PlacerDeps {
 }
 
 /**
- * While this node leads, moves the votes to the tabs that should have them, so that the quorum survives as tabs come and
- * go. It describes each member from Raft's progress and the roster (what the tabs have announced), lets `placement.ts`
- * choose the voters, and requests one step at a time.
+ * Reassigns votes while this node is the leader, so that the cluster keeps a quorum as tabs open and close. It combines
+ * Raft's replication progress with the tabs' announcements (`Roster`), lets `placement.ts` choose the voters, and
+ * requests one step at a time.
  */
 export class VotePlacer {
   #reviewAt = 0;
@@ -56,7 +56,10 @@ export class VotePlacer {
 
   constructor(private readonly deps: PlacerDeps) {}
 
-  /** A silent page has lately responded again. A silent voter then keeps its vote for longer. */
+  /**
+   * True if an unresponsive page has recently started responding again. The leader then waits longer before it replaces
+   * an unresponsive voter.
+   */
   get isFlaky(): boolean {
     return this.deps.clock.now() < this.#flakyUntil;
   }
@@ -72,11 +75,10 @@ export class VotePlacer {
     const { raft, clock, request } = this.deps;
     const { leadership, log, commitIndex } = raft;
     if (leadership === null || this.#isStepInFlight || clock.now() < this.#reviewAt) return;
-    // Before its first commit, a leader may not have applied the policy.
+    // Wait until an entry of this term is applied. Before that, the leader may not have applied the voting policy.
     const hasCommitted = log.termAt(Math.min(commitIndex, raft.appliedIndex)) === raft.term;
     if (!hasCommitted || settledVoters(raft) === null || raft.transfer !== null) return;
-    // Keepers are browsers that stay open and get all votes. This requests a write of their list if it has changed, so
-    // that a later leader knows them. The step does not wait for that write.
+    // Store the keeper list if it has changed, so that later leaders know it. There is no need to wait for the write.
     this.deps.keepers.store();
     const step = this.plan(leadership);
     this.#reviewAt = clock.now() + (step === null ? REVIEW_MS : 0);
@@ -89,16 +91,16 @@ export class VotePlacer {
   }
 
   /**
-   * The step for `onTurn` to request, or null. Votes and the leadership move first. Then a step removes the spare
-   * learners: those closed for a while, whose browser keeps its data in another open tab. The simulator patches this
-   * method to plant bugs.
+   * Returns the next step for `onTurn` to request, or null. Moving votes and leadership takes priority. After that, it
+   * removes learners that have been closed for `RELOAD_MS` and whose browser has another open tab. The simulator
+   * patches this method to insert mutants.
    */
   plan(leadership: Leadership): LeaderOperation | null {
     const { raft, roster } = this.deps;
     if (roster.intentOf(raft.id) === null) return null; // This node does not know its own browser yet.
     const members = this.members(leadership);
     const wanted = wantedVoters(members, this.deps.policy());
-    // Do not lower the number of voters while a new learner may be about to fill the place.
+    // Do not reduce the number of voters while a new learner is catching up, because it may soon be able to vote.
     const isFewer = wanted.length < members.filter(({ isVoter }) => isVoter).length;
     if (isFewer && members.some((member) => this.#isArriving(leadership, member))) return null;
     const step = nextStep(members, wanted);
@@ -112,8 +114,9 @@ export class VotePlacer {
   }
 
   /**
-   * The members in the order of preference for a vote: steady (not coming and going), then fast, then open for longest. A
-   * departing tab passes no `leadership` to predict the leader's choice. No member's log is checked then.
+   * Returns the members in order of preference as voters: first by a stable connection, then by a short round trip,
+   * then by tab age. A departing tab that predicts the leader's choice passes null for `leadership`, which skips the
+   * check that each member's log is caught up.
    */
   members(leadership: Leadership | null): PlacedMember[] {
     const { raft, roster, pinger } = this.deps;
@@ -137,7 +140,7 @@ export class VotePlacer {
     const { raft, roster } = this.deps;
     const attendance = this.#attendanceOf(id, leadership);
     const canPlaceVotes = placesVotes(raft, id);
-    // A tab of an earlier release announces nothing. It counts as staying, and is not waited for.
+    // Tabs of earlier releases send no announcements, so assume that they are staying instead of waiting for one.
     const intent = canPlaceVotes ? roster.intentOf(id) : null;
     // A tab gets no vote before its announcement, because a browser's second tab would be mistaken for another browser.
     const isKnown = intent !== null || !canPlaceVotes;
@@ -157,31 +160,36 @@ export class VotePlacer {
   }
 
   /**
-   * Grades a member by how long it has not responded: `here`, `quiet` (it keeps its vote), `silent` (a learner may take
-   * it) or `gone` (the number of voters may fall). A leader also records in the roster that the member is away or back.
+   * Classifies a member by how long it has been unresponsive (see `PlacedMember.attendance`). A leader also records in
+   * the roster whether the member is away.
    */
   #attendanceOf(id: MemberId, leadership: Leadership | null): PlacedMember['attendance'] {
     const { raft, roster, pinger, clock } = this.deps;
     if (id === raft.id) return 'here';
     if (roster.closedForMs(id) !== null) return 'gone';
-    // Without a leader's record of responses, only the pings tell.
+    // Without the leader's replication progress, rely on pings alone.
     if (leadership === null) return pinger.isReachable(id) ? 'here' : 'gone';
     const silent = silentTicks(leadership, id, raft.ticks);
     const silentMs = silent * raft.options.tickMs;
     const hasResponded = (leadership.progress.get(id)?.matchIndex ?? 0) > 0;
-    // A new leader counts silence only from its election. So it also asks the pinger about members that have not responded.
+    // `silentMs` counts only from this leader's election. For a member that has not responded since then, also use the
+    // pinger's measurement, which reaches further back.
     const extraWaitMs = this.#extraWaitMs;
     if (Math.max(silentMs, hasResponded ? 0 : (pinger.silentMs(id) ?? Infinity)) >= SILENT_MS + extraWaitMs) {
       roster.setAway(id, true);
       return silentMs >= GONE_MS + extraWaitMs ? 'gone' : this.isFlaky ? 'quiet' : 'silent';
     }
     if (!hasResponded || silent > raft.election.timeoutRange[0] || !pinger.isReachable(id)) return 'quiet';
-    // True: the same page is back, so the network caused its silence, and not a reload.
+    // If the same page is responding again, the cause was the network rather than a reload, so mark the network as
+    // flaky.
     if (roster.setAway(id, false)) this.#flakyUntil = clock.now() + FLAKY_MS;
     return 'here';
   }
 
-  /** How far slow round trips have raised the election timeout above its setting. The waits for other members grow by as much. */
+  /**
+   * The amount by which network latency has raised the election timeout above its configured value. It is added to the
+   * timeouts for unresponsive members and new learners.
+   */
   get #extraWaitMs(): number {
     const { election, options } = this.deps.raft;
     return (election.timeoutRange[1] - options.electionTimeoutTicks[1]) * options.tickMs;
