@@ -118,8 +118,8 @@ export interface VotingStatus {
    */
   readonly roundTripMs?: number;
   /**
-   * The log position at which `startAnew()` created this cluster. Null if the cluster was not created that way, or if
-   * its first snapshot, which records the position, has been replaced.
+   * The log position at which this cluster began, if it was created from existing data, as by `startAnew()`. Null
+   * otherwise, or if its first snapshot, which records the position, has been replaced.
    */
   readonly origin: { readonly lastTerm: number; readonly lastIndex: number } | null;
   /** The members stored in this browser, or null until the worker has listed them. */
