@@ -14,42 +14,47 @@ interface AnnouncementsDeps {
   /** True if the tab has the `keeper` option, so it stays open and asks the leader to make it a voter. */
   readonly isKeeper: boolean;
   readonly lastVoters: LastVoters;
-  /** Whether the page's node has another history, or is a copy of this member. */
+  /**
+   * Whether the page's log conflicts with this node's, or the page runs this same member in a copied browser profile.
+   */
   isApart(page: string): boolean;
-  /** Passes a hint to this tab's node. */
+  /** Tells this tab's node that a tab has announced itself, disconnected or closed. */
   hint(hint: DepartureHint): void;
 }
 
-/** The lease that a member had last, and the page that had it. It survives a crash of that page. */
+/** A member's latest lease and the page that held it. It is kept in `localStorage`, so it survives a page crash. */
 interface StoredLease {
   readonly page: string;
   readonly lease: number;
 }
 
 /**
- * Tells the other tabs that this one is open or has closed, and passes what they say to this tab's node. These hints
- * let the cluster move votes and free locks without waiting for a timeout. A lost hint costs only time.
+ * Tells the other tabs when this one opens or closes, and forwards their messages to this tab's node. The cluster can
+ * then move votes and release locks without waiting for a timeout. A lost message only causes a delay.
  *
- * An *announcement* says whether the tab wants to stay, and which members its browser stores. Its type on the wire is
- * `presence`, which has nothing to do with the public feature. A *goodbye* says that a page has ended, and names its
- * *lease*: the session that owns its locks and ephemeral keys. This class also says goodbye for crashed pages of its
- * browser. A page is *apart* if its node has a conflicting history, or runs this same member in a copied browser.
+ * - An *announcement* says whether the tab intends to stay, and which members its browser stores. Its message type is
+ *   `presence`, which is unrelated to the public feature.
+ * - A *goodbye* says that a page has closed, and identifies its *lease*: the session that owns its locks and ephemeral
+ *   keys. This class also sends goodbyes on behalf of crashed pages in the same browser.
+ *
+ * A page is *apart* if its log conflicts with this node's, or if it runs this same member in a copied browser profile.
  */
 export class Announcements {
   readonly #openedAt: number;
-  /** The members that this browser stores, and which of them no tab runs. Null: the node has not reported them yet. */
+  /** The members stored in this browser, and the subset that no tab is running. Null until the node reports them. */
   #siblings: VotingStatus['siblings'] = null;
   /**
-   * The end of this tab's log, and its voters. Null: not known yet, or the tab has a quorum, so they are not needed.
+   * This tab's last log position and voters. Null before the first status, and while the tab has a quorum, because they
+   * are announced only during an outage.
    */
   #log: LogView | null = null;
-  /** The logs of the connected pages that have no quorum. */
+  /** The log position and voters announced by each connected page that has no quorum. */
   readonly #logs = new Map<string, LogView>();
   /** The member of each connected page that has announced a quorum. */
   readonly #withQuorum = new Map<string, string>();
   /** The member id of each page whose announcement was passed to the node. */
   readonly #announcedMembers = new Map<string, string>();
-  /** The node's peer links to pages that are apart, joined into a string to detect a change. */
+  /** The ids of the peer links to pages with conflicting replicas, joined into a string for change detection. */
   #apartLinks = '';
   /**
    * The pages whose history has ever conflicted with this node's. The leases in their goodbyes are ignored, because the
@@ -66,7 +71,7 @@ export class Announcements {
   ) {
     this.#openedAt = deps.platform.clock.now();
     this.#watchStoredLease(deps.member);
-    // The mesh encrypts the goodbye in advance, because a page that is being unloaded cannot wait for that.
+    // Give the mesh the goodbye to encrypt in advance, because an unloading page cannot wait for encryption.
     deps.mesh.setLastWords(this.#goodbye());
   }
 
@@ -77,8 +82,8 @@ export class Announcements {
   }
 
   /**
-   * The newest log of this tab and the connected ones without a quorum. Null: this tab has a quorum, or has not
-   * started. During an outage, it tells which voters must return, and how new the reachable data is.
+   * The newest log among this tab and the connected tabs that have no quorum. During an outage, it shows which voters
+   * must return, and how recent the reachable data is. Null if this tab has a quorum or has not started.
    */
   get newestLog(): LogView | null {
     if (this.#log === null) return null;
@@ -94,20 +99,21 @@ export class Announcements {
   }
 
   /**
-   * Whether a connected page that is not apart has yet to announce itself. It may have a quorum or a newer log, so the
-   * tab waits for it before it reports the data as missing, starts anew, or gives up joining another cluster.
+   * True if a connected page has not sent its announcement yet, ignoring pages with conflicting replicas. That page may
+   * have a quorum or a newer log, so this tab waits before it reports the data as missing, creates a successor, or
+   * gives up joining another cluster.
    */
   get awaitsAnnouncement(): boolean {
-    // A page with this tab's own member can be in `#logs`, but never in `#announcedMembers`.
+    // Check `#logs` too, because a page that runs this tab's own member is never added to `#announcedMembers`.
     const isHeard = (page: string): boolean =>
       this.#announcedMembers.has(page) || this.#logs.has(page) || this.deps.isApart(page);
     return !this.deps.mesh.connectedPages().every(isHeard);
   }
 
   /**
-   * Called with the node's status after each change of the node or its connections. Announces again if the browser's
-   * members or the announced log have changed. Watches the stored leases of new members, and drops those of deleted
-   * ones.
+   * Called after each change of the node or its connections. Sends a new announcement if the browser's stored members
+   * or this tab's log position have changed. It also watches the pages that hold the leases of newly stored members,
+   * and forgets the leases of deleted members.
    */
   setStatus(status: RoomStatus): void {
     this.#setApartLinks(status.copies?.apart.join() ?? '');
@@ -130,8 +136,8 @@ export class Announcements {
   }
 
   /**
-   * Announces again when the set of pages that are apart changes. Tabs may have ignored this one meanwhile, or have
-   * mistaken the announcement of a copied browser for this tab's.
+   * Repeats the announcement when the set of pages with conflicting replicas changes. During a conflict, other tabs may
+   * have ignored this tab's announcement, or confused it with one from a copy of this browser profile.
    */
   #setApartLinks(apart: string): void {
     if (apart === this.#apartLinks) return;
@@ -152,7 +158,9 @@ export class Announcements {
     platform.browserStorage.setItem(this.#leaseKey(member), `${mesh.self} ${lease}`);
   }
 
-  /** Sets the lease that this page's goodbye names, and renews the goodbye that the mesh keeps ready. */
+  /**
+   * Sets the lease to include in this page's goodbye, and updates the goodbye that the mesh has encrypted in advance.
+   */
   #setOwnLease(lease: number | null): void {
     if (lease === this.#lease) return;
     this.#lease = lease;
@@ -170,8 +178,9 @@ export class Announcements {
   }
 
   /**
-   * Called when the connections change, or which pages are apart. Forgets the pages that are gone or apart, and reports
-   * them to the node as disconnected. Watches for the end of the other pages of this browser.
+   * Called when connections or replica conflicts change. Forgets the pages that have disconnected or now conflict with
+   * this node, and reports them to the node as disconnected. It also starts watching for this browser's other pages to
+   * close.
    */
   onPeers(): void {
     const connected = new Set(this.deps.mesh.connectedPages().filter((page) => !this.deps.isApart(page)));
@@ -186,31 +195,32 @@ export class Announcements {
   /** Handles another page's announcement: records its log or its quorum, and passes it to the node. */
   onPresence(page: string, { member, presence, log, lastVoters }: MessageOf<'presence'>): void {
     if (this.deps.isApart(page)) return;
-    // `lastVoters` names the voters that remained when a member left. Tabs without a quorum pass the newest such note
-    // on.
+    // `lastVoters` lists the voters that remained when a member left. If it is newer than the list stored here,
+    // announce again to forward it to the other tabs.
     if (lastVoters !== undefined && this.deps.lastVoters.learn(lastVoters)) this.#announce();
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
-    // A page omits its log when it has a quorum. Release 0.2.0 always omits it, and is recognized by its lack of
-    // support for `fork` messages.
+    // An announcement without a log means that the page has a quorum. The exception is release 0.2.0, which never sends
+    // a log, and is recognized by its lack of support for `fork` messages.
     if (log === null && this.deps.mesh.reads(page, 'fork')) this.#withQuorum.set(page, member);
     else this.#withQuorum.delete(page);
-    // Another page with this tab's member must not replace this tab's own announcement at the node.
+    // Do not forward an announcement for this tab's own member, because it would overwrite this tab's entry in the
+    // node.
     if (member === this.deps.member) return;
     this.#announcedMembers.set(page, member);
     this.deps.hint({ type: 'presence', member, page, presence });
   }
 
   /**
-   * Tells the node that another page has ended. The goodbye comes from that page, or from `#watchForEnd` in any tab of
-   * its browser. The page is disconnected first, because the node does not count a member as closed while it has a peer
-   * link to it. `wasPeer` is false for a page that this tab knows only from a stored lease.
+   * Tells the node that another page has closed. The page is disconnected first, because the node considers a member
+   * open as long as it has a peer link to it. The goodbye comes from the page itself, or from `#watchForEnd` in a tab
+   * of its browser. `wasPeer` is false if this tab knows the page only from a stored lease.
    */
   onGoodbye({ page, member, lease }: MessageOf<'goodbye'>, wasPeer = true): void {
     const { mesh } = this.deps;
     if (page === mesh.self) return;
-    // If the page was of this browser, the node lists the browser's members again, and ends the lease even as a
-    // learner.
+    // For a page of this browser (`isLocal`), the node refreshes its list of stored members. It also ends that page's
+    // lease, even if the node is only a learner.
     const isLocal = this.#watched.has(page);
     if (wasPeer) mesh.dismiss(page);
     this.deps.hint({
@@ -233,12 +243,13 @@ export class Announcements {
   }
 
   /**
-   * Null: the node has not yet reported the browser's members. The lists are cut because receivers reject longer ones.
+   * Builds this tab's announcement, or returns null until the node has reported the browser's stored members. The
+   * member lists are truncated to `MAX_PAGES`, because receivers reject longer ones.
    */
   #announcement(): MessageOf<'presence'> | null {
     if (this.#siblings === null) return null;
     const { platform, member, isKeeper } = this.deps;
-    // Among otherwise equal tabs, the leader gives a vote to the one that has been open longest.
+    // The leader uses the tab's age as a tiebreaker when it chooses voters, and prefers the oldest tab.
     const ageMs = Math.round(platform.clock.now() - this.#openedAt);
     const stored = this.#siblings.stored.slice(0, MAX_PAGES);
     const closed = this.#siblings.closed.slice(0, MAX_PAGES);
@@ -265,9 +276,9 @@ export class Announcements {
   }
 
   /**
-   * Says goodbye for another page of this browser once that page's Web Lock is free. The worker's lock would not do: a
-   * page whose worker has died may still use the app's locks. `knownLease` is given if a stored lease has named the
-   * page.
+   * Sends a goodbye on behalf of another page of this browser once that page's Web Lock is released. This watches the
+   * page's lock instead of the worker's, because a page whose worker has died may still be using the app's locks.
+   * `knownLease` is set if the page was found through a stored lease.
    */
   #watchForEnd(page: string, member: string, knownLease: number | null = null): void {
     const { mesh } = this.deps;
@@ -282,8 +293,8 @@ export class Announcements {
         member,
         lease: stored?.page === page ? stored.lease : knownLease,
       } as const;
-      // Broadcast the goodbye only for a former peer. A page known only from storage may still be open in the browser
-      // from which this profile was copied.
+      // Broadcast the goodbye only if the page was a peer of this tab. If this browser profile is a copy, a page known
+      // only from storage may still be open in the original browser.
       const wasPeer = this.#watched.get(page) === true;
       this.onGoodbye(goodbye, wasPeer);
       if (wasPeer) tellAll(mesh, goodbye);
@@ -291,7 +302,7 @@ export class Announcements {
     });
   }
 
-  /** Reads what `setLease` has stored in any tab of this browser. Null: it is missing or damaged. */
+  /** Reads the lease that any tab of this browser stored for the member. Returns null if it is missing or corrupt. */
   #storedLease(member: string): StoredLease | null {
     const text = this.deps.platform.browserStorage.getItem(this.#leaseKey(member)) ?? '';
     const [, page, lease] = /^([\w-]{16,64}) (\d{1,15})$/.exec(text) ?? [];

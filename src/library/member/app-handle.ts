@@ -29,20 +29,23 @@ const HANG_UP_TIMEOUTS = 0.25;
  * other tabs need not wait for a timeout (docs/decisions/voters.md).
  */
 export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
-  /** What this browser knows of the cluster's predecessor, successor and forks. */
+  /** This browser's record of the cluster's predecessors, successor and forks. */
   readonly lineage: Lineage;
   readonly lastVoters: LastVoters;
   readonly replica: ReplicaTransfer;
-  /** Without a voting policy, members are treated as servers: they hand nothing over, and say no goodbye. */
+  /**
+   * The handlers for messages between pages. Null if there is no voting policy: members then behave like ordinary Raft
+   * servers, without handovers or goodbyes.
+   */
   protected override readonly messages =
     this.options.config.voting === undefined ? null : this.#createMessages();
   readonly #progress: TabProgress;
-  /** Notes each member's last applied write in the browser, so that a later node detects the loss of that write. */
+  /** Records each member's last applied write in `localStorage`, so that its loss can be detected after a restart. */
   readonly #seenWrites: SeenWrites;
   #announcements: Announcements | null = null;
   #survivors: Survivors | null = null;
   #hasDeparted = false;
-  /** Each function checks the condition of one `until`. */
+  /** One callback per pending `until` call. `onChange` runs them to recheck their conditions. */
   readonly #waiting = new Set<() => void>();
 
   constructor(
@@ -68,7 +71,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
       },
       onNotice: (notice) => options.onNotice(notice),
     });
-    // If the cluster has removed this member, a new one replaces it. Calls wait for that instead of failing.
+    // Make calls wait instead of failing if the cluster removes this member, because the tab rejoins as a new member.
     this.operations.isReplaceable = true;
     this.operations.onLease = (session) => this.#announcements?.setLease(session);
     this.operations.onSeen = (write) => this.#seenWrites.note(write);
@@ -79,7 +82,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     return this.#hasDeparted;
   }
 
-  /** Talks to the other tabs about successors and forks. Null: there are no connections yet. */
+  /** The component that exchanges messages about successors and forks with other tabs. Null until the mesh opens. */
   get survivors(): Survivors | null {
     return this.#survivors;
   }
@@ -105,7 +108,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     return this.#progress.shownIndex;
   }
 
-  /** The newest log that this tab knows of. Null: it has a quorum, or has not started. */
+  /** The newest log among this tab and its peers during an outage. Null if the tab has a quorum or has not started. */
   get newestLog(): LogView | null {
     return this.#announcements?.newestLog ?? null;
   }
@@ -122,8 +125,8 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   }
 
   /**
-   * Whether waiting may still bring a leader: some page has not announced itself yet, or has announced a quorum. The
-   * status does not report the room's data as missing meanwhile.
+   * True if this tab may still find a leader, because another page is connecting, has yet to announce itself, or has
+   * announced a quorum. While this is true, the status does not report the room's data as missing.
    */
   get mayFindLeader(): boolean {
     const isDialling = this.peers().some(({ state }) => state !== 'connected');
@@ -131,22 +134,23 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   }
 
   /**
-   * Says goodbye and ends the worker synchronously, without a hand-over. This frees the member's Web Lock for other
-   * tabs. Called before the page is unloaded, frozen or suspended, and on a stand-in whose member another tab waits
-   * for. Does nothing without a voting policy (`messages` is null).
+   * Sends the goodbye and terminates the worker synchronously, without a handover. This releases the member's Web Lock.
+   * It is called before the page is unloaded, frozen or suspended, and when another tab needs the member that a
+   * stand-in is running. Does nothing without a voting policy.
    */
   depart(): void {
     if (this.hasDeparted || this.messages === null) return;
     this.#hasDeparted = true;
     this.abortLocks();
-    this.mesh?.leaveRoom(); // A frozen page would stay in the signaling room. This also says goodbye through the server.
+    // Leave the signaling room, or a frozen page would stay listed. This also sends the goodbye through the server.
+    this.mesh?.leaveRoom();
     void this.#sayGoodbye();
     this.terminate();
   }
 
   /**
-   * Hands over, says goodbye and stops the node, but keeps its worker, so that its state can still be read. A tab
-   * that moves to another cluster calls this, and can then check that it leaves no write behind.
+   * Hands over the vote, sends the goodbye and stops the node, but keeps the worker alive so that its state can be
+   * read. A tab that is moving to another cluster uses this to check that the move loses no write.
    */
   async stopNode(): Promise<void> {
     await this.#handOver('yield');
@@ -159,14 +163,14 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     return this.status?.copies?.isOutdated === true;
   }
 
-  /** The cluster to which this tab can move: an open one, or else the successor that it has heard of. */
+  /** The cluster that this tab can join: the other side of a fork if it is open, or else the recorded successor. */
   get destination(): Successor | null {
     return this.survivors?.forks.otherSide?.cluster ?? this.lineage.successor;
   }
 
   /**
-   * Hands the vote over, says goodbye and ends the worker. `wipe` also deletes the member's copy. Returns why the
-   * worker failed to stop or wipe, or null.
+   * Hands over the vote, sends the goodbye and terminates the worker. If `wipe` is true, the replica is also deleted.
+   * Returns an error message if stopping or deleting failed, or null.
    */
   override async end(wipe: boolean, formerMembers?: readonly string[]): Promise<string | null> {
     await this.#handOver('yield');
@@ -176,9 +180,9 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   }
 
   /**
-   * Called before this copy is deleted or replaced, and when an outdated or removed run ends. Drops the member's stored
-   * lease and noted write, and gives backups time to finish. If calls are in flight, it stops the node, and the tab's
-   * next node repeats those that have certainly had no effect.
+   * Stops using a replica that is about to be deleted or replaced, or whose member was removed. Clears the member's
+   * lease and last write from `localStorage`, and gives backups time to finish. If calls are in flight, the node is
+   * stopped, and the tab's next node retries those that are known to have had no effect.
    */
   async #retire(): Promise<void> {
     if (this.memberId !== null) this.#announcements?.forgetLease(this.memberId);
@@ -189,12 +193,13 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
 
   /** Asks the cluster to remove this member, and ends the run. Deletes the copy only if the removal is confirmed. */
   async leave(): Promise<LeaveResult> {
-    // A stopped node gives no result, but it may have stopped because the cluster has removed it.
+    // `#handOver` returns null if the node has already stopped. That counts as success if the member was removed.
     const result = (await this.#handOver('leave')) ?? (this.status?.removed === true ? 'removed' : 'failed');
-    // Closed tabs still count this member as a voter. So the browser notes the remaining voters before the log is
-    // deleted.
+    // Record the remaining voters before the log is deleted, because tabs that are closed now will still list this
+    // member as a voter when they reopen.
     if (result === 'removed' && this.status !== null) this.lastVoters.onLeft(this.status);
-    // Also delete the former replicas of a tab that has just rejoined, except those with writes that the room lacks.
+    // If this tab was removed earlier and rejoined as a new member, delete its previous replicas too. Keep any that
+    // contain writes that the room lacks.
     const diverged = [...(this.status?.forkedSiblings ?? []), this.status?.newerSibling];
     const formerMembers = this.options.removedMembers?.filter((member) => !diverged.includes(member));
     await this.end(result === 'removed', formerMembers);
@@ -222,10 +227,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     });
   }
 
-  /**
-   * Passes each change of the run to its helpers. If the history lacks a write that the member has seen, that is a
-   * fork.
-   */
+  /** Passes each status change to the helpers. Reports a fork if the log has lost a write that this member applied. */
   protected override onChange(): void {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
     if (this.status !== null && !this.isOutdated) this.#progress.onStatus(this.status);
@@ -237,12 +239,13 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   }
 
   /**
-   * Gives up the tab's locks and ephemeral keys, and waits for the cluster to move this member's vote (`yield`) or to
-   * remove the member (`leave`). Returns null for `yield`, and if no node could hand anything over.
+   * Releases the tab's locks and ephemeral keys, and waits for the cluster to transfer this member's vote (`yield`) or
+   * remove the member (`leave`). Returns the result of `leave`, or null if the intent is `yield` or the node is not
+   * running.
    */
   async #handOver(intent: 'yield' | 'leave'): Promise<LeaveResult | null> {
-    // Read `isRunning` between these two calls, because each makes it false. An outdated node, which cannot write, then
-    // skips the handover, and any other node continues.
+    // The order matters, because both `abortLocks` and `giveUpLease` set `isRunning` to false. Reading it between the
+    // two makes an outdated node, which cannot write, skip the handover, while a healthy node performs it.
     if (this.isOutdated) this.abortLocks();
     const { isRunning } = this;
     await this.giveUpLease();
@@ -291,7 +294,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   /** Creates the helpers that talk to other pages, once the run has its member and its mesh of connections. */
   #onOpen(mesh: PageMesh, member: string): void {
     const { platform, keys, memoryKey } = this.options;
-    // Tell the node its member's last applied write, before a leader can connect and overwrite that entry.
+    // Send the member's last applied write to the node now, before a leader can connect and overwrite that log entry.
     this.#seenWrites.open(member);
     this.#announcements = new Announcements(
       {
@@ -317,8 +320,8 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   }
 
   /**
-   * Routes another page's message. `presence` announces an open tab. The types for `survivors` concern successors and
-   * forks.
+   * Routes a message from another page. Announcements (`presence`) and goodbyes go to `#announcements`. All other
+   * messages concern successors and forks, and go to `survivors`.
    */
   #onMessage(page: string, message: DepartureMessage): void {
     if (message.type === 'presence') this.#announcements?.onPresence(page, message);

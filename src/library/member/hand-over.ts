@@ -6,11 +6,11 @@ import type { LeaveResult } from '../contract/room-contract.ts';
 
 /** The time limit of a handover, in election timeouts, so that it scales with network latency. */
 const HAND_OVER_TIMEOUTS = 2;
-/** A hand-over gets at least this many round trips. */
+/** The minimum time limit of a handover, in round trips. */
 const HAND_OVER_ROUND_TRIPS = 12;
-/** `leave` also waits this long for a quorum. */
+/** Extra time that `leave` allows for reaching a quorum. */
 const QUORUM_MS = 3000;
-/** The page gives up on a silent worker this long after the deadline of the hand-over. */
+/** How long after the handover's deadline the page keeps waiting for the worker's response. */
 const GRACE_MS = 500;
 
 /** Waits for the cluster to move the member's vote (`yield`, which returns null), or to remove the member (`leave`). */
@@ -21,18 +21,19 @@ export async function handOver(
 ): Promise<LeaveResult | null> {
   const startedAt = clock.now();
   let result: LeaveResult | null = null;
-  // Repeat while the time limit grows. It can grow because a learner measures its round trips to the voters only after
-  // it is promoted.
+  // Try again if the time limit has grown during the attempt. The limit depends on round-trip times, and a learner
+  // measures its round trips to the voters only after it is promoted.
   for (let limitMs = 0; limitMs < limitOf(run, intent);) {
     limitMs = limitOf(run, intent);
     const timeoutMs = Math.max(0, startedAt + limitMs - clock.now());
     const response = run.node.handOver(intent, timeoutMs).catch(nullIfGone);
     const attempt = await run.within(timeoutMs + GRACE_MS, response);
-    // The worker is silent or gone, and may have requested the removal.
+    // The worker did not respond. It may already have requested the removal, so the outcome is unknown.
     if (attempt === null && intent === 'leave') return 'unknown';
     // Do not replace `unknown` with `failed`, because the earlier removal request may still commit.
     if (result !== 'unknown' || attempt !== 'failed') result = attempt;
-    // Only an attempt that has timed out is repeated. `alone`: this is the last member, so it stays in the cluster.
+    // Retry only after a timeout. The result `alone` is final too: it means that this is the last member, which is
+    // never removed.
     if (clock.now() < startedAt + limitMs || result === 'removed' || result === 'alone') break;
   }
   return result;
@@ -40,8 +41,8 @@ export async function handOver(
 
 /** The time limit of a hand-over, from the round trips measured so far. */
 function limitOf({ status }: RoomRun, intent: 'yield' | 'leave'): number {
-  // The last voter to leave must wait for learners. `roundTripOf` covers only a majority, so each peer link counts
-  // here.
+  // For `leave`, use the slowest peer link, because the last voter must wait for learners to take over. `roundTripOf`
+  // considers only a majority of the voters.
   const links = intent === 'leave' ? (status?.links ?? []) : [];
   const roundTripMs = Math.max(roundTripOf(status), ...links.map((link) => link.roundTripMs ?? 0));
   return (

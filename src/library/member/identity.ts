@@ -10,27 +10,30 @@ type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
 };
 
 /**
- * A tab with a quorum waits at least this long for another tab to tell it the time, and at least `WAIT_TIMEOUTS`
- * election timeouts.
+ * How long a tab with a quorum waits to receive the cluster time before it uses its device clock. The wait is the
+ * longer of `MIN_WAIT_MS` and `WAIT_TIMEOUTS` election timeouts.
  */
 const MIN_WAIT_MS = 10_000;
 const WAIT_TIMEOUTS = 2;
 
-/** The smallest clock correction that is stored. Every response from the leader causes one, even in an idle room. */
+/**
+ * Clock corrections smaller than this are not stored. Each response from the leader causes a small correction, so even
+ * an idle room would otherwise keep writing to storage.
+ */
 const STORED_STEP_MS = 100;
 
 /**
- * Keeps this browser's id in a cluster (`self.id`) and the cluster's shared time (`now()`), which tabs get from the
- * leader's page. Both are stored in the browser, so they outlive the page. They follow the tab to a cluster that
- * `startAnew` creates.
+ * Maintains this browser's id in a cluster (`self.id`) and the cluster time (`now()`), which is synchronized with the
+ * leader's page. Both are stored in the browser, so they survive a reload. They are also carried over when the tab
+ * moves to a successor.
  */
 export class Identity {
   readonly clock: SharedClock;
   /** Resolves once the clock is set. */
   readonly hasTime: Promise<void>;
-  /** How far the cluster's time is ahead of the device's date, as it is stored. Null: not known yet. */
+  /** The cluster time minus the device time, as the string kept in `localStorage`. Null until it is known. */
   #aheadMs: string | null;
-  /** The clock's record that the device's date was set back. Null: there is none. */
+  /** Describes a backward jump of the device clock that `SharedClock` has detected, or null if there was none. */
   #stepBack: StepBack | null;
   /** The cluster for which the id was last stored. */
   #clusterId = '';
@@ -55,8 +58,8 @@ export class Identity {
       topics: tab.topics,
       reference: () => this.#leaderPage(),
       hasQuorum: () => tab.supervisor.run?.status?.hasQuorum === true,
-      // The clock calls this when it is set or corrected. The negated `<` also replaces a stored value that is not a
-      // number.
+      // Called when the clock is set or corrected. The comparison uses `!(a < b)` instead of `a >= b`, so that a
+      // corrupt stored offset (NaN) is replaced too.
       store: (aheadMs, stepBack) => {
         const hasMoved =
           this.#aheadMs === null || !(Math.abs(aheadMs - Number(this.#aheadMs)) < STORED_STEP_MS);
@@ -68,8 +71,8 @@ export class Identity {
         onTime();
       },
     });
-    // A stored offset gives only a *guess*, because the device's date may have changed. The creator's date defines the
-    // time.
+    // Start from the stored offset, which is only an estimate, because the device clock may have changed since. In a
+    // new room, the creator's device clock defines the cluster time.
     if (this.#aheadMs !== null) this.clock.set(Number(this.#aheadMs) || 0, this.#stepBack);
     else if (tab.bootstrap) this.clock.bootstrap();
     this.#store();
@@ -77,9 +80,11 @@ export class Identity {
   }
 
   /**
-   * Called after each change of the node or its connections. Stops the clock once the tab is closed, and stores the id
-   * and time after the tab creates a room or moves. Asks for the time whenever the pages to ask have changed: the
-   * leader's page, or all pages if the tab has no time, or only a guess and no leader.
+   * Called after each change of the node or its connections. Stops the clock if the tab has closed, and stores the id
+   * and time if the tab is in a new cluster.
+   *
+   * It also requests the time whenever the time sources change. The source is normally the leader's page. All pages are
+   * sources if the clock is unset, or if it is only an estimate and no leader is reachable.
    */
   #onChange(): void {
     const { clock } = this;
@@ -93,7 +98,8 @@ export class Identity {
     if (keys.clusterId !== this.#clusterId) this.#store();
     const leaderPage = this.#leaderPage();
     if (!clock.isSet) this.#fallBackToDeviceDate(run, leaderPage);
-    // Include each page's support for topics, so that a page is asked again once its greeting reports that support.
+    // Build a string that changes when the time sources do. It includes whether each page supports `topic` messages,
+    // which carry time requests, so that the request is repeated once that support becomes known.
     const asked =
       clock.isSet && (leaderPage !== null || !clock.isGuess)
         ? (leaderPage ?? '')
@@ -103,8 +109,9 @@ export class Identity {
   }
 
   /**
-   * Called while the clock is not set. A tab with a quorum takes its device's date (an offset of 0) if no tab tells it
-   * the time: at once if it leads or the leader's release has no shared clock, and otherwise after a wait.
+   * Sets the cluster time from the device clock if the tab has a quorum but no other tab supplies the time. This
+   * happens immediately if this tab is the leader or the leader's release has no shared clock, and otherwise after a
+   * timeout.
    */
   #fallBackToDeviceDate(run: Tab['supervisor']['run'], leaderPage: string | null): void {
     const { clock } = this.tab.setup.platform;
@@ -125,10 +132,11 @@ export class Identity {
   }
 
   /**
-   * The page from which this tab takes the time. Null: this tab leads, or reaches no leader. A copied browser profile
-   * can run the leader's member in a second page, and the node needs a moment to detect that (`isApart`). A real leader
-   * keeps its page for its whole term, so a tab that has the time stays with the first page that it has found in a
-   * term.
+   * Returns the leader's page, which is this tab's time source. Null if this tab is the leader or cannot reach one.
+   *
+   * A copied browser profile can run the leader's member in a second page, and the node takes a moment to detect that
+   * (`isApart`). A real leader never changes pages within a term, so once the clock is synchronized, this keeps the
+   * first page found in each term.
    */
   #leaderPage(): string | null {
     const { run } = this.tab.supervisor;
@@ -152,9 +160,9 @@ export class Identity {
     const { platform } = this.tab.setup;
     const { browserStorage } = platform;
     const { keys, run } = this.tab.supervisor;
-    // A tab that creates the room stores only while its node runs, so that a failed attempt leaves nothing behind.
+    // When creating a room, store nothing until the node is running, so that a failed attempt leaves no data behind.
     if (this.tab.bootstrap && run?.isRunning !== true) return;
-    // After creating a room or moving, the claim makes the browser's other tabs take this id too (see `findSelfId`).
+    // Register the id for a new cluster, so that this browser's other tabs use the same id (see `findSelfId`).
     if (keys.clusterId !== this.#clusterId) void platform.claimSelfId(keys.clusterId, this.id);
     this.#clusterId = keys.clusterId;
     if (browserStorage.getItem(STORAGE_KEYS.selfId.key(keys.clusterId)) === null)
@@ -170,9 +178,9 @@ export class Identity {
 }
 
 /**
- * The id that this browser has in the cluster, or else a new one. `claimSelfId` makes tabs that open together agree on
- * one. It keeps the first claim in IndexedDB, so it also finds the id if `browserStorage` is full or was cleared. A tab
- * that creates the room claims its id later, because a failed attempt must leave nothing behind.
+ * Returns this browser's id in the cluster, and creates one if necessary. `claimSelfId` keeps the first id in
+ * IndexedDB, so tabs that open simultaneously get the same id, even if `localStorage` is full or was cleared. A tab
+ * that is creating the room stores its id later, so that a failed attempt leaves no data behind.
  */
 export async function findSelfId(tab: Tab): Promise<string> {
   const { platform } = tab.setup;

@@ -2,12 +2,16 @@ import { INVITATIONS_PREFIX } from '../../core/kv/reserved.ts';
 import { STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 
-/** Limits a room's record to 52,000 characters, because the app shares `localStorage`. */
+/**
+ * The maximum number of revocations stored per room. This limits the record to 52,000 characters, because it shares the
+ * `localStorage` quota with the app.
+ */
 const MAX_REVOCATIONS = 1000;
 
 /**
- * The revocations that this browser has seen committed in one room. Each is the key of a deleted invitation or of a
- * guest's removal. Invitation ids are unique and are not secret, so the record is valid in any history.
+ * Stores the revocations that this browser has seen committed in one room. Each is recorded as the key of the deleted
+ * invitation, or the key that marks a guest as removed. Invitation ids are unique and not secret, so these keys can
+ * safely be applied to a fork, a successor or a restored backup.
  */
 export class KnownRevocations {
   readonly #key: BrowserKey;
@@ -19,7 +23,7 @@ export class KnownRevocations {
     this.#key = STORAGE_KEYS.revocations.key(clusterId);
   }
 
-  /** Oldest first. */
+  /** The keys of the revoked invitations and removed guests, oldest first. */
   get keys(): string[] {
     const paths = this.storage.getItem(this.#key)?.split(' ') ?? [];
     return paths.map((path) => INVITATIONS_PREFIX + path);

@@ -5,13 +5,13 @@ import type { HintStorage } from '../../tab/supervisor/platform.ts';
 import { compareLogs, logViewOf, type LogView } from '../common/votes.ts';
 
 /**
- * Remembers who the voters were after a member left, so that the status asks the user for the right tabs. A tab that
- * was closed at that time still counts the member as a voter, and `leave` has deleted the log that says otherwise. So
- * the leaver's browser stores a hint: the end of that log, and its voters. Tabs without a quorum pass the hint on.
- * Elections never use it.
+ * Remembers the voters that remained after a member left, so that the status names the right tabs during an outage. A
+ * tab that was closed at the time still lists that member as a voter, and `leave` deletes the member's newer log. The
+ * leaving browser therefore stores that log's last position and voters, and tabs without a quorum forward this record
+ * to each other. Elections never use it.
  */
 export class LastVoters {
-  /** Null: this browser has heard of no member that has left. */
+  /** The last log position and voters of the member that left most recently, or null if none is known. */
   #log: LogView | null;
   readonly #key: BrowserKey;
 
@@ -24,8 +24,8 @@ export class LastVoters {
   }
 
   /**
-   * Stores the hint once the removal of this tab's member is committed. `ballot` has two sets of voters during a joint
-   * configuration. Any set that still includes this member is obsolete, and is omitted.
+   * Records the remaining voters once this member's removal is committed. During a joint configuration, `ballot` has
+   * two voter sets. A set that still includes this member is obsolete, and is omitted.
    */
   onLeft(status: RoomStatus): void {
     const log = logViewOf(status);
@@ -33,7 +33,7 @@ export class LastVoters {
     if (ballot.length > 0) this.learn({ ...log, ballot });
   }
 
-  /** Stores `log` as the hint if it is newer than the present one. Returns whether it was. */
+  /** Stores `log` if it is newer than the current record. Returns true if it was stored. */
   learn(log: LogView): boolean {
     if (this.#log !== null && compareLogs(log, this.#log) <= 0) return false;
     this.#log = log;
@@ -41,7 +41,7 @@ export class LastVoters {
     return true;
   }
 
-  /** Returns the hint if its log is newer than `known`. Null: it is not, or either is missing. */
+  /** Returns the stored record if it is newer than `known`. Returns null otherwise, or if `known` is null. */
   ifNewerThan(known: LogView | null): LogView | null {
     return known !== null && this.#log !== null && compareLogs(this.#log, known) > 0 ? this.#log : null;
   }

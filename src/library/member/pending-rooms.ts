@@ -2,8 +2,9 @@ import { STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts
 import type { RoomPlatform } from '../common/room-platform.ts';
 
 /**
- * A write-ahead record for the catalog. A joining tab shows the room's data while its catalog entry is still being
- * written, and a navigation aborts that write. `localStorage` is synchronous, so the next page can finish it.
+ * A write-ahead record for the catalog, the browser's list of rooms. A joining tab shows a room's data before the
+ * room's catalog entry is written, and navigating away aborts that write. The room is therefore also recorded
+ * synchronously in `localStorage`, so that the next page can add the entry.
  */
 export class PendingRooms {
   readonly #key: BrowserKey;
@@ -15,7 +16,7 @@ export class PendingRooms {
     this.#key = STORAGE_KEYS.pendingRooms.key(app);
   }
 
-  /** Records the room until `write` has stored its entry. After a failure, `finish` tries again. */
+  /** Marks the room as pending until `write` has stored its catalog entry. If the write fails, `finish` retries it. */
   async track(secret: string, write: Promise<void>): Promise<void> {
     this.#store([...new Set([...this.#secrets, secret])]);
     await write;
@@ -28,7 +29,7 @@ export class PendingRooms {
     for (const secret of this.#secrets) {
       try {
         const { clusterId } = await platform.deriveKeys(secret, app);
-        // The browser may have left or deleted the room since.
+        // Skip the room if the browser has left or deleted it in the meantime.
         if ((await platform.hasReplica(clusterId)) && this.#secrets.includes(secret))
           await platform.openCatalog(app).remember(secret);
         this.remove(secret);

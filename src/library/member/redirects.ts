@@ -3,10 +3,10 @@ import type { Catalog, CatalogEntry, HintStorage } from '../../tab/supervisor/pl
 import { readSeenWrite } from './seen-writes.ts';
 
 /**
- * Validates the catalog's redirects from old rooms to their successors (docs/decisions/recovery.md). A redirect hides
- * the old room's replicas, which were checked for lost writes when it was made. But another tab may still run one,
- * regain its quorum and write more. Every write is recorded before the app sees it, so a redirect that would hide a
- * later write can always be detected.
+ * Validates the redirects from old rooms to their successors in the browser's room catalog
+ * (docs/decisions/recovery.md). A redirect makes the old room's replicas inaccessible, so they are checked for missing
+ * writes before it is stored. However, another tab may keep running one of them, regain a quorum and write more.
+ * `SeenWrites` records every write before the app sees it, so this class can detect that case and undo the redirect.
  */
 export class Redirects {
   constructor(

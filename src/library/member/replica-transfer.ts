@@ -35,7 +35,10 @@ interface TransferDeps {
   onNotice(notice: NodeNotice): void;
 }
 
-/** Moves a member's whole replica: into a backup, to another tab, or from a tab whose history replaces this one. */
+/**
+ * Transfers a member's whole replica. It writes backups, exports the replica for other tabs, and replaces it with
+ * another tab's replica after a log conflict.
+ */
 export class ReplicaTransfer {
   #backups: Promise<void> = Promise.resolve();
 
@@ -53,7 +56,7 @@ export class ReplicaTransfer {
     return this.#backups;
   }
 
-  /** The pages with the copies that can replace this one, best first. In a fork, those of the other side. */
+  /** The pages whose replicas can replace this one, best first. During a fork, these are the other side's pages. */
   get forkedPages(): string[] {
     return this.run.connections.pagesOf(this.run.status?.copies?.sources ?? []);
   }
@@ -71,11 +74,12 @@ export class ReplicaTransfer {
   }
 
   /**
-   * Called once `isOutdated` is true. Fetches the log of the copy that replaces this one. Null: no tab has sent it. The
-   * node must first meet all open tabs, because one of them may have a newer copy, or run this very member.
+   * Fetches the replica that will replace this outdated one, or returns null if no tab sends it. It first waits for the
+   * node to compare replicas with all open tabs, because one of them may have newer data or be running this same
+   * member.
    */
   async fetchCopy(): Promise<Uint8Array | null> {
-    // A page is *apart* once the two nodes have compared their copies, and exchange no Raft messages.
+    // `isApart` becomes true for a page once the two nodes have compared replicas and stopped exchanging Raft messages.
     const hasMetAll = (): boolean =>
       this.sourcePage !== null && this.run.peers().every(({ page }) => this.run.connections.isApart(page));
     await this.run.until(() => !this.run.isRunning, SETTLING_MS);
@@ -83,9 +87,10 @@ export class ReplicaTransfer {
     const { sourcePage } = this;
     const { survivors } = this.run;
     if (sourcePage === null || survivors === null) return null;
-    // `true` requests all that the source stores, with its log, instead of only its state.
+    // Pass `true` to fetch all of the source's stored data, including its log, instead of only its state.
     const state = await survivors.transfer.fetch(sourcePage, true).catch((error: unknown) => {
-      // The source may have abandoned its own replica meanwhile. The next run compares again.
+      // Only warn, because the source may have abandoned its own replica in the meantime. The node compares replicas
+      // again after it restarts.
       const text = `This tab could not fetch the copy of another tab: ${messageOf(error)}`;
       if (this.run.isRunning) this.deps.onNotice({ level: 'warning', text });
       return null;
@@ -94,18 +99,18 @@ export class ReplicaTransfer {
   }
 
   /**
-   * Stops the node, stores the result of `fetchCopy` for `newMember`, and deletes this member. If the cluster needs
-   * this member's vote, it gets the fetched copy instead of being deleted. `newMember` is null for the member of a
-   * closed tab.
+   * Stops the node, stores the result of `fetchCopy` as the replica of `newMember`, and deletes this member. If the
+   * cluster needs this member's vote, the member is kept and its data is replaced instead. Stand-ins pass null for
+   * `newMember`.
    */
   async adoptCopy(copy: Uint8Array, newMember: string | null): Promise<void> {
     await this.deps.retire();
     this.checkSpace(await this.run.node.adoptCopy(copy, newMember, this.target));
     const { isForked, record } = this.run.lineage;
-    // The copies of this browser's closed members may have been replaced too, so their noted writes no longer count.
+    // Forget the last writes recorded for this browser's closed members, whose replicas may have been replaced too.
     if (isForked) this.deps.seenWrites.forgetClosed();
-    // Adopting a replica ends a fork within one cluster, but not a fork between two clusters. The kind is `unknown` if
-    // another release reported the fork.
+    // End the fork report if the fork was between replicas of this cluster, because adopting a replica resolves only
+    // that kind. A fork reported by another release (`unknown`) is treated the same way.
     if (isForked && ['copied-browser', 'unknown'].includes(record.kind)) this.run.lineage.endFork();
     this.onReplaced(newMember);
   }
@@ -116,16 +121,16 @@ export class ReplicaTransfer {
     this.deps.progress.forget();
   }
 
-  /** Throws if a replica stays because its rollback does not fit, and warns if one was dropped without a rollback. */
+  /**
+   * Handles a lack of space for rollbacks. Throws if it prevented discarding a replica, and warns if a replica was
+   * discarded without a rollback.
+   */
   checkSpace(results: readonly DiscardResult[]): void {
     if (results.includes('no-space')) throw new ClusterError('too-large', 'failed', NO_SPACE);
     if (results.includes('dropped')) this.deps.onNotice({ level: 'warning', text: DROPPED });
   }
 
-  /**
-   * Lets the worker write a backup file from a state that the node has captured, for `export`. Null: the worker has
-   * ended.
-   */
+  /** Asks the worker to write a backup file from a captured state. Resolves with null if the worker has terminated. */
   backup(request: BackupRequest): Promise<Blob | null> {
     const file = this.run.node.backup(request).catch(nullIfGone);
     this.#backups = Promise.allSettled([this.#backups, file]).then(() => undefined);

@@ -10,7 +10,7 @@ import { Redirects } from './redirects.ts';
 
 export interface RoomSetup<V> extends TabSetup<RoomConfig, V> {
   readonly platform: RoomPlatform;
-  /** This browser stays open for the room. While a room has such keepers, only they vote. */
+  /** True if this browser is a keeper (an always-on member). While a room has keepers, only keepers vote. */
   readonly keeper?: boolean;
   /** The app's logger. */
   readonly log?: Log;
@@ -21,7 +21,7 @@ export type RoomTab<V> = MemberTab<AppHandle, RoomConfig, V, RoomSetup<V>>;
 
 /** Calls `MemberTab.open` with the settings of a room. */
 export function openRoomTab<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) => Promise<T>): Promise<T> {
-  // A room's node deletes its browser's surplus replicas once it has downloaded the data.
+  // Do not wipe a removed member's replica immediately. The next node deletes it after downloading the room's data.
   const keepsRemoved = setup.config.voting !== undefined;
   const listCatalog = (catalog: Catalog): Promise<CatalogEntry[]> =>
     new Redirects(catalog, setup.platform.browserStorage).list();
@@ -31,7 +31,10 @@ export function openRoomTab<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) 
   return setup.from === undefined ? MemberTab.open(complete, start) : openRestored(complete, start);
 }
 
-/** Passes the revocations of all listed rooms, because the backup's room may have been replaced since the export. */
+/**
+ * Creates a room from a backup, and passes it the known revocations so that revoked guest links stay invalid. They are
+ * collected from all of the app's rooms, because a successor may have replaced the backup's room since the export.
+ */
 async function openRestored<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) => Promise<T>): Promise<T> {
   const { platform, app } = setup;
   const rooms = await platform.openCatalog(app).list();
@@ -40,7 +43,8 @@ async function openRestored<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) 
   const restoreOptions: RestoreOptions = { revocations };
   return MemberTab.open({ ...setup, restoreOptions }, async (tab: RoomTab<V>) => {
     const started = await start(tab);
-    // The browser may delete the original, and then restore another of its backups.
+    // Copy the revocations to the new room's record, so that they still apply if the user deletes the original room and
+    // then restores another of its backups.
     new KnownRevocations(platform.browserStorage, tab.supervisor.keys.clusterId).add(revocations);
     return started;
   });

@@ -4,13 +4,14 @@ import type { RoomStatus, SeenHint } from '../contract/room-contract.ts';
 import type { HintStorage } from '../../tab/supervisor/platform.ts';
 
 /**
- * Notes the index and term of the last write that a member has applied, in the synchronous `localStorage`. The node
- * stores its commit index only a moment later. If the tab closes in between, the write looks uncommitted, and a leader
- * in a copied browser (one with a duplicate or an earlier state of a profile) could overwrite it unnoticed. The note
- * tells the member's next node that the write was committed (docs/decisions/copied-replicas.md).
+ * Synchronously records the index and term of a member's last applied write in `localStorage`. This record, the
+ * member's *note*, tells the node after a restart that the write was committed.
+ *
+ * The node persists its commit index only after a delay. If the tab closes first, the write looks uncommitted, and a
+ * leader in a copied or reverted browser profile could overwrite it unnoticed (docs/decisions/copied-replicas.md).
  */
 export class SeenWrites {
-  /** Null: there is no member yet, or its copy is being deleted. */
+  /** The member whose writes are recorded. Null before `open` and after `close`. */
   #member: string | null = null;
   /** The members that this browser stores, as of the last status. */
   #stored: readonly string[] = [];
@@ -25,24 +26,25 @@ export class SeenWrites {
   ) {}
 
   /**
-   * Gives a starting node its member's note. Call it before the node has a peer link, over which a leader could reach
-   * it.
+   * Starts recording for `member`, and sends its last recorded write to the node. Call this before the node has any
+   * peer link, so that no leader can overwrite the write first.
    */
   open(member: string): void {
     this.#member = member;
     this.#sendNoteToNode(member);
   }
 
-  /** Called for an applied write, before the app learns of it. */
+  /** Records an applied write. Called before the app can see the write. */
   note({ index, term }: SeenWrite): void {
     if (this.#member !== null) this.storage.setItem(this.#keyOf(this.#member), `${index} ${term}`);
   }
 
   /**
-   * Called with each status of the node. Drops the notes of deleted members. Gives the node the notes of newly closed
-   * ones, whose logs it compares with its own. Returns true only once: when the node first reports that its history
-   * lacks the noted write. The caller then reports a fork (two histories with writes of their own). That note is
-   * dropped, so that the member's next node does not report it again.
+   * Handles a node status. Deletes the records of deleted members, and sends the records of newly closed members to the
+   * node, which compares their logs with its own.
+   *
+   * Returns true the first time that the node reports that its log lacks the recorded write. The caller then reports a
+   * fork. The record is deleted, so that the loss is not reported again after a restart.
    */
   onStatus({ memberId, voting, hasLostWrite }: RoomStatus): boolean {
     const { stored = [], closed = [] } = voting?.siblings ?? {};
@@ -57,19 +59,20 @@ export class SeenWrites {
   }
 
   /**
-   * Drops the notes of the closed members, when the tab joins the other side of a fork. Their data may be replaced too.
+   * Deletes the recorded writes of the members that no tab is running. Called when the tab joins the other side of a
+   * fork, which may replace those members' data too.
    */
   forgetClosed(): void {
     for (const member of this.#closed) this.#forget(member);
   }
 
-  /** Drops this member's note and takes no more, because its data is being deleted or replaced. */
+  /** Deletes this member's record and stops recording. Called when its replica is deleted or replaced. */
   close(): void {
     if (this.#member !== null) this.#forget(this.#member);
     this.#member = null;
   }
 
-  /** Tells the node that this member's log was committed up to the noted write. Skips a missing or damaged note. */
+  /** Tells the node that the member's log is committed up to its recorded write, if a valid record exists. */
   #sendNoteToNode(member: string): void {
     const write = readSeenWrite(this.storage, this.clusterId, member);
     if (write !== null) this.tellNode({ type: 'seen', member, ...write });
@@ -84,7 +87,7 @@ export class SeenWrites {
   }
 }
 
-/** The last write that a member has applied. Null: its note is missing or corrupt. */
+/** Reads a member's last applied write from storage. Returns null if the record is missing or corrupt. */
 export function readSeenWrite(
   storage: HintStorage<BrowserKey>,
   clusterId: string,

@@ -7,16 +7,21 @@ import { nullIfGone } from '../../tab/supervisor/operation-calls.ts';
 import type { RunOptions } from '../../tab/supervisor/node-handle.ts';
 import { electionTimeoutOf, logViewOf, missingVotes, votersOf, type LogView } from '../common/votes.ts';
 
-/** The maximum number of stand-ins beyond the voters of the newest log. Each holds the whole state in memory. */
+/**
+ * The maximum number of stand-ins for members that are not voters according to the newest log. The limit exists because
+ * each stand-in holds the whole state in memory.
+ */
 const MAX_OTHERS = 4;
-/** If more than `MAX_OTHERS` members wait, they take turns. A turn lasts this many election timeouts. */
+/**
+ * How many election timeouts a stand-in runs before it yields its slot, when more than `MAX_OTHERS` members need one.
+ */
 const TURN_TIMEOUTS = 3;
 /** A stand-in that is still a voter after this long is ended, provided that the quorum does not depend on it. */
 const LINGER_MS = 10_000;
 /** The pause before a stand-in that has failed starts again. It doubles with each failure. */
 const RETRY_MS = { first: 250, most: 30_000 };
 const REVIEW_MS = 250;
-/** A stand-in that has failed this often counts as absent. */
+/** After this many stand-in failures, a member is considered unavailable (see `broken`). */
 const BROKEN_FAILURES = 2;
 
 interface StandInsDeps {
@@ -29,7 +34,7 @@ interface StandInsDeps {
 
 interface StandIn {
   readonly run: AppHandle;
-  /** When its node began to run. Until then, the time of the last review. */
+  /** The time at which the stand-in's node finished loading. While it is loading, `#review` keeps resetting this. */
   runsSince: number;
   isEnding: boolean;
   isReplacingCopy: boolean;
@@ -46,9 +51,9 @@ interface Failures {
  * Runs the members of this browser's closed tabs while the cluster needs their votes. Otherwise a user who had three
  * tabs yesterday and has one today could not write (docs/decisions/voters.md).
  *
- * A *stand-in* is an extra worker that runs such a member from its stored data, its *copy*. To Raft, that is a restart
- * of the member. The member's Web Lock keeps it from running twice. `siblings.closed` in a status lists the candidates.
- * A stand-in asks the leader to *move its vote*: to make an open tab a voter in its place.
+ * A *stand-in* is an extra worker that runs such a member from its stored replica. To Raft, this is an ordinary
+ * restart. The member's Web Lock prevents it from running twice. The node status lists the eligible members in
+ * `siblings.closed`. Each stand-in asks the leader to transfer its vote to an open tab.
  */
 export class StandIns {
   readonly #running = new Map<string, StandIn>();
@@ -68,8 +73,8 @@ export class StandIns {
   }
 
   /**
-   * The closed members whose stand-ins keep failing, for the status. `reload`: the failure is transient. `corrupt`: it
-   * is not, which includes a member that the cluster has removed.
+   * The members whose stand-ins keep failing, for the status. The value is `reload` for a transient failure, and
+   * `corrupt` for a permanent one, including removal from the cluster.
    */
   get broken(): Map<string, 'reload' | 'corrupt'> {
     const failing = [...this.#failures].filter(
@@ -79,13 +84,12 @@ export class StandIns {
   }
 
   /**
-   * Whether this browser has a copy that the tab's own node has not heard from during this outage. That copy may be the
-   * newest, so the tab waits for it before it reports the data as missing, creates a new cluster from its data, or
-   * joins such a cluster.
+   * Whether this browser stores a replica that the tab's node has not heard from during this outage. That replica may
+   * be the newest, so the tab waits for it before it reports the data as missing or creates a successor.
    *
-   * A running stand-in is heard once the node has a peer link to it. Any other copy is heard if it has had a turn and
-   * has no entry in `#failures`. Broken copies are not awaited. `siblings` is null until the browser's copies are
-   * listed.
+   * A running stand-in counts as heard once the node has a peer link to it. A closed member counts as heard if its
+   * stand-in has already run and has no entry in `#failures`. Members in `broken` are ignored. The result is also true
+   * until the node has listed the browser's replicas (`siblings` is null).
    */
   hasUnheardCopy(status: RoomStatus | null): boolean {
     if (status === null || status.hasQuorum) return false;
@@ -100,14 +104,14 @@ export class StandIns {
     );
   }
 
-  /** `hasUnheardCopy` for the last status of the tab's own node. */
+  /** True while the tab's node has yet to hear from one of this browser's replicas (see `hasUnheardCopy`). */
   get isSearching(): boolean {
     return this.hasUnheardCopy(this.#ownStatus);
   }
 
   /**
-   * Called after each change of this tab's own node. `status` is null while that node does not run, or has abandoned
-   * its copy. No stand-in starts then. `newestLog` is the newest log among this tab and the connected ones during an
+   * Called after each change of this tab's own node. `status` is null if that node is not running or has abandoned its
+   * replica, in which case no stand-in is started. `newestLog` is the newest log among this tab and its peers during an
    * outage.
    */
   setOwnStatus(status: RoomStatus | null, newestLog: LogView | null): void {
@@ -124,8 +128,8 @@ export class StandIns {
   }
 
   /**
-   * Ends all stand-ins permanently, after each has tried to move its vote. Called when the tab closes, or moves to
-   * other data.
+   * Stops all stand-ins permanently, after each has tried to hand over its vote. Called when the tab closes, or
+   * switches to another cluster or replica.
    */
   async close(): Promise<void> {
     this.isClosed = true;
@@ -147,16 +151,16 @@ export class StandIns {
   }
 
   /**
-   * Starts stand-ins during an outage, and ends them once the cluster works. It repeats while any runs or may be
-   * needed.
+   * Starts stand-ins during an outage, and stops them once the cluster has recovered. It reschedules itself while any
+   * stand-in is running or may be needed.
    */
   #review(): void {
     for (const [member, standIn] of this.#running)
       if (standIn.run.isOutdated) void this.#replaceCopy(member, standIn);
-    // While the tab's own node does not run, a stand-in's view decides when the stand-ins end.
+    // If the tab's own node is not running, use a stand-in's status to decide when the stand-ins can stop.
     const status = this.#ownStatus ?? [...this.#running.values()][0]?.run.status ?? null;
     if (status === null || this.isClosed) return;
-    // The time that a stand-in takes to load its copy does not count towards its turn.
+    // Reset the start time of stand-ins that are still loading, so that loading does not use up their time limit.
     for (const standIn of this.#running.values())
       if (standIn.run.status === null) standIn.runsSince = this.deps.clock.now();
     // A follower's `hasQuorum` says only that it knows a leader, so the reachable voters are counted too.
@@ -169,9 +173,9 @@ export class StandIns {
   }
 
   /**
-   * Starts stand-ins during an outage. If no majority is reachable, the member with the newest log and that log's
-   * voters start at once. After an election timeout without a leader, all other closed members run too, in turns: any
-   * of them may have a newer log, or a vote that no open tab knows about.
+   * Starts stand-ins during an outage. If no majority is reachable, they start immediately for the member with the
+   * newest log and for that log's voters. After an election timeout without a leader, the other closed members also
+   * run, `MAX_OTHERS` at a time, because any of them may have a newer log or a vote that no open tab knows about.
    */
   #runClosedMembers(status: RoomStatus, hasMajority: boolean): void {
     const now = this.deps.clock.now();
@@ -182,7 +186,8 @@ export class StandIns {
     const { member: newest, ballot } = this.#newestLog ?? logViewOf(status);
     const needed = [newest, ...ballot.flat().map(({ id }) => id)];
     const others = [...this.#running].filter(([member]) => !needed.includes(member));
-    // A newer log can turn needed stand-ins into surplus ones. They must free their memory before another starts.
+    // Stop the stand-ins over the limit, and start no more until they have freed their memory. The limit can be
+    // exceeded when a newer log shows that some running stand-ins are no longer voters.
     for (const [member] of others.slice(0, -MAX_OTHERS)) void this.#end(member);
     if (others.length > MAX_OTHERS) return;
     const closed = (status.voting?.siblings?.closed ?? []).filter(
@@ -201,8 +206,9 @@ export class StandIns {
   }
 
   /**
-   * Called while the cluster works. Once the configuration is committed and not joint, it ends each stand-in that has
-   * no vote, or that has run for `LINGER_MS` if a majority is reachable without any stand-in of this page.
+   * Stops unneeded stand-ins once the cluster has a quorum and a committed, non-joint configuration. A stand-in is
+   * unneeded if it is not a voter, or is on the other side of a fork. After `LINGER_MS`, a voter is stopped too,
+   * provided that a majority is reachable without this page's stand-ins.
    */
   #endUnneeded(status: RoomStatus): void {
     this.#leaderlessSince = null;
@@ -214,7 +220,8 @@ export class StandIns {
     for (const [member, { run, runsSince }] of this.#running) {
       const hasLingered =
         this.deps.clock.now() - runsSince >= LINGER_MS && missingVotes(status, others) === 0;
-      // All nodes of this page must agree, because one that is behind may not know yet that the stand-in votes.
+      // Check the status of every node in this page, because a lagging node may not know yet that the stand-in is a
+      // voter.
       const hasNoVote = (each: RoomStatus): boolean => !votersOf(each).includes(member);
       if (hasLingered || statuses.every(hasNoVote) || isForkedFrom(run, status)) void this.#end(member);
     }
@@ -256,8 +263,8 @@ export class StandIns {
   }
 
   /**
-   * Ends a stand-in that has abandoned its copy in favour of a conflicting history. If that history can be fetched, the
-   * member is deleted, or gets the fetched copy if the cluster needs its vote.
+   * Stops a stand-in whose replica is outdated after a log conflict. If the replacement replica can be fetched, the
+   * member is first deleted or, if the cluster needs its vote, given the fetched data.
    */
   async #replaceCopy(member: string, standIn: StandIn): Promise<void> {
     const { run, isReplacingCopy } = standIn;
@@ -270,8 +277,8 @@ export class StandIns {
   }
 
   /**
-   * Frees the member at once for another worker that waits for its lock. The entry in `#failures` counts no failure. It
-   * delays the next stand-in, and makes the copy count as unheard in `isSearching`.
+   * Stops a stand-in immediately, because another worker is waiting for its member's lock. The `#failures` entry with a
+   * count of 0 delays the member's next stand-in, and makes `hasUnheardCopy` keep waiting for the member.
    */
   #giveBack(member: string, run: AppHandle): void {
     run.depart();

@@ -5,16 +5,17 @@ import type { HandleOptions } from '../../tab/supervisor/node-handle.ts';
 import type { Platform } from '../../tab/supervisor/platform.ts';
 
 /**
- * Records how far a tab has read, and which member has that data, so that a reload or a new tab shows nothing older.
+ * Records the log index that a tab has shown, and which member's replica has reached it. This prevents a reloaded or
+ * new tab from showing older data.
  */
 export class TabProgress {
   readonly #platform: Platform;
-  /** Null: the run is a stand-in, or belongs to a recovery call. */
+  /** The storage key for `shownIndex`. Null for stand-ins and recovery runs, which show no data to the app. */
   readonly #shownKey: TabKey | null;
   readonly #preferredKey: BrowserKey;
   #shownIndex: number;
 
-  /** `hasMovedHere`: the browser has had the data of this room's predecessor. */
+  /** `hasMovedHere` is true if this browser moved to this room from a predecessor. */
   constructor({ platform, keys, memoryKey }: HandleOptions<NodeConfig>, hasMovedHere: boolean) {
     this.#platform = platform;
     this.#shownKey = memoryKey === undefined ? null : STORAGE_KEYS.shownIndex.key(memoryKey);
@@ -31,8 +32,8 @@ export class TabProgress {
   }
 
   /**
-   * Records the commit index that the node has stored while idle. New tabs then prefer this member, unless the
-   * preferred one is known to be running.
+   * Records the commit index that the node persisted when it was last idle. It also makes this member the one that new
+   * tabs prefer, unless the currently preferred member is running.
    */
   onStatus({ memberId, voting }: RoomStatus): void {
     if (this.#shownKey === null || voting === undefined || voting.idleIndex <= this.#shownIndex) return;
@@ -47,7 +48,10 @@ export class TabProgress {
     this.#platform.browserStorage.setItem(this.#preferredKey, member);
   }
 
-  /** Call this when the tab gives up its replica, because the index belongs to that history. */
+  /**
+   * Clears the stored index. Call this when the tab discards its replica, because the index is valid only for that
+   * replica's log.
+   */
   forget(): void {
     if (this.#shownKey !== null) this.#platform.tabStorage.removeItem(this.#shownKey);
   }

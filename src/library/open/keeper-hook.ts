@@ -2,26 +2,33 @@ import type { Cluster, KnownCluster } from '../api/types.ts';
 
 /**
  * The name of the global hook through which `tabraft keep` attaches to the library (docs/decisions/keepers.md). Only a
- * script of this page can set the hook. Raise the number when the command can no longer serve the pages of an earlier
- * release.
+ * script in this page can set the hook. Increase the version suffix when `tabraft keep` becomes incompatible with pages
+ * of an earlier release.
  */
 export const KEEPER_HOOK = 'tabraft/keeper-hook/1';
 
-/** The ways to carry out one call of `openCluster` or `createCluster`. Each uses the app's options. */
+/**
+ * An intercepted `openCluster` or `createCluster` call. The keeper hook chooses one of these methods to open the room
+ * with the app's options.
+ */
 export interface RoomOpening<V> {
-  /** The secret of the room that the call opens. Null: it is the browser's last one, or a new one. */
+  /** The secret of the requested room. Null if the call opens the browser's last room or creates a new one. */
   readonly secret: string | null;
   asAsked(): Promise<Cluster<V>>;
   asKeeper(): Promise<Cluster<V>>;
-  /** Creates another room from a backup. This instance serves no guests, so it acknowledges none of their writes. */
+  /**
+   * Creates a new room from a backup. The returned instance serves no guests, so it cannot acknowledge guest writes.
+   */
   restore(from: Blob): Promise<Cluster<V>>;
-  /** `listClusters` and `deleteCluster` for the app. Release 0.5.0 has neither. */
+  /** `list` and `erase` run `listClusters` and `deleteCluster` for this app. Both are missing in release 0.5.0. */
   list?(): Promise<KnownCluster[]>;
   erase?(secret: string): Promise<void>;
 }
 
 export interface KeeperHook {
-  /** Returns the cluster that the app gets. */
+  /**
+   * Opens the room on the app's behalf. The result is returned from the app's `openCluster` or `createCluster` call.
+   */
   open<V>(opening: RoomOpening<V>): Promise<Cluster<V>>;
 }
 

@@ -25,13 +25,17 @@ const GUEST_BROWSER =
   'This browser is a guest of another room, but this page has no link, so it is creating a new, empty room. ' +
   'To return to the other room, open the guest link again.';
 
-/** Each call opens one more cluster: a page may have several, of one app or of many. */
+/**
+ * Implements `openCluster` and `createCluster`. Each call returns a new instance, so a page can have several clusters
+ * open, even for different apps.
+ */
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
   const [parsed, platform] = await prepareOpening<V>(options, call);
   const isNew = call === 'createCluster';
   const secret = isNew ? null : await new TabRoom(platform, parsed.app).choose(parsed);
-  // Warn instead of throwing, because a guest may also want to host a room.
+  // A browser that has only been a guest is about to create an empty room, perhaps by mistake. Warn instead of
+  // throwing, because a guest may also want to host a room.
   if (!isNew && secret === null && (await isOnlyGuest(platform, parsed.app))) warn(parsed, GUEST_BROWSER);
   const network = openNetwork(parsed, hook?.simulated !== undefined);
   await network.iceServers.renew();
@@ -69,8 +73,8 @@ async function isOnlyGuest(platform: RoomPlatform, app: string): Promise<boolean
 }
 
 /**
- * Like `prepare`, but ignores a link that the tab has carried over from another page of the origin: either another
- * app's link, or a guest link that it has already used. In the guest case, the tab may only open an existing room.
+ * Like `prepare`, but ignores a link that `takeLink` stored earlier if it belongs to another app, or is a guest link
+ * that the tab has already opened. After ignoring a guest link, it throws instead of letting the tab create a room.
  */
 async function prepareOpening<V>(
   options: unknown,
@@ -88,7 +92,7 @@ async function prepareOpening<V>(
   return [parsed, platform];
 }
 
-/** Throws if no cluster can be opened, or if the options are invalid. */
+/** Parses the options and creates the platform. Throws if the environment is unsupported or an option is invalid. */
 export async function prepare<V>(
   options: unknown,
   call: Parameters<typeof parseOptions>[2],

@@ -35,7 +35,8 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
   const { address, token } = parseGuestLink(invitation);
   if (!simulated) await checkX25519(crypto);
-  // Listen for the page's whole lifetime, because another tab may sign out after this page has closed its guest.
+  // Clear the in-memory copy of a guest secret when any tab signs out. The listener is never removed, because that can
+  // happen after this page has closed its guest.
   if (!simulated && ownHints.size === 0) onDeletion((key) => ownHints.delete(key));
   const platform = simulated?.platform ?? {
     clock: pageClock,
@@ -52,7 +53,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     throw badInvitation('This tab’s link belongs to another app. Open a guest’s link to this one.');
   const given = simulated?.guestNetwork ?? guestSideOf(withEarlySocket(browserWeb));
   const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
-  // The secret is stored per cluster, so the guest has the same id under every invitation.
+  // The guest's id is derived from this secret. It is stored per cluster, so the id is the same for every invitation.
   const secretKey = STORAGE_KEYS.guestSecret.key(address);
   const stored = platform.browserStorage.getItem(secretKey) ?? '';
   const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();

@@ -4,7 +4,7 @@ import { checkIceServers, IceServers } from '../../tab/webrtc/ice-servers.ts';
 import type { ParsedOptions } from '../api/options.ts';
 import type { PageNetworkOptions } from '../../tab/supervisor/connections.ts';
 
-/** Starts to ask for the STUN and TURN servers, and does not wait for them. */
+/** Returns the page's network options, and starts fetching the STUN and TURN servers in the background. */
 export function openNetwork<V>(parsed: ParsedOptions<V>, isSimulated: boolean): PageNetworkOptions {
   const { signalingUrl, relay } = parsed;
   const iceServers = openIceServers(isSimulated ? { ...parsed, iceServers: [] } : parsed);
@@ -12,13 +12,13 @@ export function openNetwork<V>(parsed: ParsedOptions<V>, isSimulated: boolean): 
   return { signalingUrl, iceServers, relay, reconnectMs: SIGNALING_RECONNECT_MS, channel: 'auto' };
 }
 
-/** Notices for developers go to the console. Messages for users are in the cluster's status. */
+/** Prints a warning or error for developers to the console. Messages for users belong in the cluster's status. */
 export function tell({ level, text }: NodeNotice): void {
   // eslint-disable-next-line no-console
   if (level !== 'info') console.warn(`tabraft: ${text}`);
 }
 
-/** Warns the app's logger, or else the console. */
+/** Sends a warning to the app's logger, or to the console if there is no logger. */
 export function warn({ log }: Pick<ParsedOptions<unknown>, 'log'>, text: string): void {
   if (log) log('warn', text, { type: 'notice' });
   else tell({ level: 'warning', text });
@@ -28,7 +28,7 @@ function openIceServers({
   iceServers: source,
   log,
 }: Pick<ParsedOptions<unknown>, 'iceServers' | 'log'>): IceServers {
-  // The reason may quote credentials, so a logger does not get it.
+  // Omit the reason when writing to the app's logger, because it may contain credentials.
   const onFailure = (reason: string): void =>
     log
       ? log('warn', 'The iceServers function returned no new servers.', { type: 'notice' })

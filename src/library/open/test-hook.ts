@@ -5,8 +5,8 @@ import type { RoomPlatform } from '../common/room-platform.ts';
 
 /**
  * The global hook through which `tabraft/testing` and `tabraft/playwright` attach to the library
- * (docs/decisions/testing.md). Only a script of this page can set the hook. Raise the number when a kit can no longer
- * serve the pages of an earlier release.
+ * (docs/decisions/testing.md). Only a script in this page can set the hook. Increase the version suffix when a test kit
+ * becomes incompatible with pages of an earlier release.
  */
 export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');
 
@@ -17,7 +17,7 @@ export interface TestHook {
     readonly baseUrl: string;
     readonly guestNetwork?: GuestNetwork;
   };
-  /** Returns the setup with which a cluster is opened. `options` are those of the app. */
+  /** Lets a test kit modify the setup before a cluster opens. `options` is the object that the app passed. */
   adjust<V>(setup: AppSetup<V>, options: unknown): AppSetup<V>;
   /** Returns the network over which a guest connects. */
   adjustGuestNetwork?(network: GuestSide, clock: RoomPlatform['clock']): GuestSide;

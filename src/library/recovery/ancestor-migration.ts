@@ -7,9 +7,12 @@ import type { AppHandle } from '../member/app-handle.ts';
 
 const TIMEOUT_MS = 30_000;
 
-/** Releases up to 0.6.0 kept a room's ancestors only in `localStorage`. This copies them into the replicated state. */
+/**
+ * Copies a room's list of ancestors (the rooms that it replaced through `startAnew`) into the replicated state.
+ * Releases up to 0.6.0 kept that list only in `localStorage`.
+ */
 export class AncestorMigration {
-  /** Identifies the last write. A failed one is retried in the next term. */
+  /** The term and value of the last attempted write, so that the same value is written at most once per term. */
   #attempt = '';
 
   constructor(private readonly calls: DataCalls) {}

@@ -7,12 +7,16 @@ import type { RoomTab } from '../member/room-tab.ts';
 import { readSeenWrite } from '../member/seen-writes.ts';
 import { MAX_ROLLBACKS, Rollbacks, type RollbackStore } from '../rollbacks/rollbacks.ts';
 
-/** Where a replica's writes are: all in this room, also in a rollback, or only in the replica. */
+/**
+ * The result of comparing an old replica with this room. `contained`: the room has all its writes. `saved`: the room
+ * may lack some, and a rollback was saved. `unsaved`: the room may lack some, and no rollback could be saved.
+ */
 type Finding = 'contained' | 'saved' | 'unsaved';
 
 /**
- * Compares the browser's closed replicas of a room's ancestors with that room, for a tab that entered it without a
- * recovery call. The user has not agreed to lose anything, so no replica is hidden or deleted.
+ * Checks whether this browser's replicas of the room's ancestors have writes that the room lacks. If so, it warns and
+ * tries to save a rollback. This is needed when a tab opens a successor directly instead of through a recovery call.
+ * The user has not agreed to lose data, so no replica is hidden or deleted.
  */
 export async function compareAncestors<V>(
   tab: RoomTab<V>,
@@ -23,7 +27,7 @@ export async function compareAncestors<V>(
   const ancestors = run.lineage.ancestors();
   if (ancestors.length === 0) return;
   for (const { secret, successor } of await new Redirects(tab.catalog, platform.browserStorage).list()) {
-    // The tab that stored a redirect has examined the replicas behind it.
+    // Skip redirected rooms, because their replicas were already compared when the redirect was stored.
     if (successor === undefined && ancestors.some((each) => each.secret === secret))
       await compareRoom(tab, run, await platform.deriveKeys(secret, app), warn);
   }
@@ -42,7 +46,8 @@ async function compareRoom<V>(
     const key = STORAGE_KEYS.comparedMember.key(target.clusterId, member);
     const lastWrite = String(readSeenWrite(browserStorage, clusterId, member)?.index ?? 0);
     if (browserStorage.getItem(key) === lastWrite) continue;
-    // After a linearizable read, the fingerprint covers all committed writes.
+    // Do an empty linearizable read first, so that the fingerprint (a summary of the replica) includes all committed
+    // writes.
     await data.withOwnTimeout((timeout) => data.items([], { timeout }, 'apart'));
     const survivor = await run.node.fingerprint();
     const finding = await compareReplica(run, member, { ...target, clusterId, roomId, survivor }, rollbacks);
@@ -53,7 +58,10 @@ async function compareRoom<V>(
   }
 }
 
-/** Null: another tab runs the replica, and its own status reports the successor. */
+/**
+ * Compares one old replica with the room, and tries to save a rollback if the room lacks its writes. Returns null if
+ * another tab is running the replica, in which case that tab's status reports the successor.
+ */
 async function compareReplica(
   run: AppHandle,
   member: string,
@@ -67,7 +75,8 @@ async function compareReplica(
   const existing = (await store.index()).filter(
     ({ clusters }) => clusters.includes(clusterId) || clusters.includes(terms.clusterId),
   );
-  // This replica stays stored, so it must not displace a rollback that is the only copy of its writes.
+  // Save nothing if the rollback list is full. A new rollback would evict one that may be the only copy of its writes,
+  // whereas this replica remains stored anyway.
   if (existing.length >= MAX_ROLLBACKS) return 'unsaved';
   if ((await run.node.discardClosed(member, { ...terms, ownWrites: 'save' })) !== 'discarded')
     return 'unsaved';

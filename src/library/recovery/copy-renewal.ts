@@ -4,8 +4,8 @@ import { RELOAD } from '../../tab/supervisor/stop-advice.ts';
 import type { RoomTab } from '../member/room-tab.ts';
 
 /**
- * Replaces a member that has abandoned its replica. The new member starts from another tab's replica
- * (docs/decisions/copied-replicas.md).
+ * Replaces the tab's member when a log conflict has made its replica outdated. The new member starts from another tab's
+ * replica (docs/decisions/copied-replicas.md).
  */
 export class CopyRenewal<V> {
   #last: { readonly run: AppHandle; readonly done: Promise<boolean> } | null = null;
@@ -13,7 +13,10 @@ export class CopyRenewal<V> {
 
   constructor(private readonly tab: RoomTab<V>) {}
 
-  /** Call this after each change of the running node. */
+  /**
+   * Replaces an outdated replica, or switches to a newer one stored in this browser. Call this after each change of the
+   * running node.
+   */
   async update(run: AppHandle): Promise<void> {
     const newer = run.status?.newerSibling;
     if (run.isOutdated) await this.renew(run);
@@ -21,7 +24,10 @@ export class CopyRenewal<V> {
       await this.#switchTo(newer);
   }
 
-  /** Switches the tab to a closed replica with writes that the room has lost, so that the other nodes can adopt it. */
+  /**
+   * Makes this tab run another of the browser's stored members, whose replica has writes that the room has lost. The
+   * other nodes can then copy that replica.
+   */
   async #switchTo(member: string): Promise<void> {
     const { supervisor, data } = this.tab;
     this.#switchedTo.add(member);
@@ -46,7 +52,8 @@ export class CopyRenewal<V> {
     const copy = await run.replica.fetchCopy();
     if (!run.isRunning) return false;
     if (copy === null) {
-      // Report a fork, because the member will accept writes again although it is known to be missing some.
+      // No replacement could be fetched, so the member restarts with its own replica and accepts writes again. Report a
+      // fork if that replica is known to lack writes.
       if (run.status?.copies?.lacksWrites === true) run.lineage.reportFork('copied-browser');
       await supervisor.restart(false);
       return false;
@@ -56,14 +63,15 @@ export class CopyRenewal<V> {
     try {
       await run.replica.adoptCopy(copy, member);
     } catch (error) {
-      // The disk may be full, so use the supervisor's restarts, which back off and are limited.
+      // Stop the node and let the supervisor restart it. The disk may be full, and the supervisor limits its retries
+      // and backs off between them.
       const reason = `This tab could not store the newer copy of another tab: ${messageOf(error)}`;
       run.stop({ reason, canRestart: true, advice: RELOAD });
       return false;
     }
     data.calls.historyChanges += 1;
-    // Reset the watches explicitly. They detect a different history by its marks, but the fork may predate the first
-    // mark.
+    // Reset the watches explicitly. They normally detect a replaced log by its marks (the random numbers in leaders'
+    // first entries), but the fork may predate the first mark.
     if (isForked) data.forgetRevisions();
     await supervisor.moveTo(supervisor.keys, member, () => Promise.resolve());
     return true;

@@ -18,7 +18,10 @@ const SEARCH_MS = 60_000;
 const POLL_MS = 250;
 /** How long to wait for a page's first message after it connects. */
 const ANSWER_MS = 1500;
-/** Extra time for a silent page, which may have high latency or may also be only listening. */
+/**
+ * Extra time to wait if a connected page has sent nothing. That page may have high latency, or may be another searching
+ * tab, which only listens.
+ */
 const SILENCE_MS = 8000;
 
 const NOT_RECORDED =
@@ -26,7 +29,8 @@ const NOT_RECORDED =
 
 /**
  * Creates a successor from the newest reachable replica, and resolves with null (docs/decisions/recovery.md). If
- * `mayJoin` is set and another side responds, it creates nothing and resolves with that cluster or `other-copy`.
+ * `mayJoin` is true and there is something to join, nothing is created. The result is then the cluster to join, or
+ * `other-copy` for a conflicting replica of this cluster.
  */
 export async function createSuccessor<V>(
   deps: RecoveryDeps<V>,
@@ -50,9 +54,9 @@ export async function createSuccessor<V>(
 }
 
 /**
- * Searches the signaling rooms of this cluster's predecessors and of its fork. A cluster there that has a quorum
- * becomes this one's successor. This tab must do the searching: only clusters with a quorum announce themselves, so the
- * others do not know that it is open.
+ * Looks for a related cluster with a quorum, and records it as this cluster's successor. The search covers the
+ * signaling rooms of this cluster's predecessors and of the other side of its fork. Those clusters cannot find this
+ * one, because a cluster without a quorum does not announce itself.
  */
 async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<void> {
   const { lineage } = run;
@@ -71,7 +75,8 @@ async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<v
       new RoomVisit(visits, secret, {
         onMessage: (page, message, mesh) => {
           if (message.type === 'successor' && message.isLive) onFound(message.secret);
-          // An announcement without a log means a quorum. The `reads` check excludes 0.2.0, which never sends a log.
+          // A page that announces itself without a log has a quorum. The `reads` check excludes release 0.2.0, which
+          // never sends a log.
           if (message.type === 'presence' && message.log === null && mesh.reads(page, 'fork'))
             onFound(secret);
         },
@@ -124,7 +129,7 @@ async function createFrom<V>(deps: RecoveryDeps<V>, agreed: BootstrapState | nul
     if (await sweep.allowsRedirect()) await catalog.redirect(former, supervisor.keys.secret, sweep.examined);
   } catch (error) {
     if (supervisor.keys.secret === former || supervisor.run?.hasNode !== true) throw error;
-    // The successor is running and may have acknowledged writes, so the call has succeeded.
+    // Only warn. The successor is running and may have acknowledged writes, so the call must not report failure.
     deps.onNotice({ level: 'warning', text: `${NOT_RECORDED} ${messageOf(error)}` });
   }
 }
@@ -135,8 +140,8 @@ function requireOutage({ status }: AppHandle): void {
 }
 
 /**
- * Returns the newest of `agreed` and the stored states of the `unheard` members. A removed member cannot run or answer
- * a survey, but its replica may still be the newest.
+ * Returns the newest state among `agreed` and the stored replicas of the `unheard` members, whose stand-ins failed. For
+ * example, a removed member cannot run, but its replica may still be the newest.
  */
 async function newestState(
   run: AppHandle,

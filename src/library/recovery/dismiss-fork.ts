@@ -5,8 +5,8 @@ import type { RecoveryDeps } from './recovery-deps.ts';
 const STILL_OPEN =
   'The other side of the fork is still open, so the fork cannot be dismissed. Its tabs must join this side, or close.';
 /**
- * How long to wait for a restored cluster that has just closed to stop counting as open. `CLOSING_TIMEOUTS` election
- * timeouts are added.
+ * After a backup is restored, the fork's other side still appears open for a few seconds after it closes. `dismissFork`
+ * waits for that to pass, for up to `CLOSING_MS` plus `CLOSING_TIMEOUTS` election timeouts.
  */
 const CLOSING_MS = 6000;
 const CLOSING_TIMEOUTS = 3;

@@ -8,24 +8,30 @@ import type { RecoveryDeps } from './recovery-deps.ts';
 
 /** How long to search for the successor's leader, in addition to the time for an election. */
 const SEARCH_MS = 12_000;
-/** The search continues while a page is connecting or has a leader, but times out after this long without data. */
+/**
+ * The maximum search time without receiving data. It applies instead of `SEARCH_MS` while another page is still
+ * connecting or reports a leader.
+ */
 const SLOW_SEARCH_MS = 120_000;
 /**
- * The catch-up read's timeout, excluding an election. It is fixed, because a learner cannot measure the leader's
- * latency to a quorum.
+ * The base timeout of the read in `catchUp`, which adds time for an election. It does not scale with latency, because a
+ * learner cannot measure the leader's round trip to a quorum.
  */
 const READ_MS = 15_000;
 const POLL_MS = 100;
 /** The maximum length of a chain of successors to follow. */
 const MAX_GENERATIONS = 8;
 
-/** A member of the successor that runs alongside the tab's own, and has all of the successor's data. */
+/** A second node in this tab that has joined the successor and downloaded all its data. */
 export interface FetchedCopy {
   readonly keys: ClusterKeys;
   readonly run: AppHandle;
 }
 
-/** Joins the successor without leaving the tab's cluster. Null: no leader of the successor responds. */
+/**
+ * Starts a second node that joins the successor and downloads its data, while the tab stays in its own cluster. Returns
+ * null if the successor has no reachable leader.
+ */
 export async function fetchSuccessor<V>(
   deps: RecoveryDeps<V>,
   first: string,
@@ -67,8 +73,9 @@ export async function fetchSuccessor<V>(
 }
 
 /**
- * The other room's data is not available yet, so this compares the obsolete replica with the tab's own, which is itself
- * examined before the move.
+ * Saves a rollback of an obsolete replica of the successor, if it has writes that the tab's own replica lacks. The
+ * successor's current data is not available for comparison yet. Using the tab's own replica is safe, because that
+ * replica is compared with the successor before the move.
  */
 async function discard(own: AppHandle, obsolete: AppHandle, dropsWrites: boolean): Promise<void> {
   const terms = {
@@ -79,7 +86,7 @@ async function discard(own: AppHandle, obsolete: AppHandle, dropsWrites: boolean
   own.replica.checkSpace([await obsolete.node.discardOwn(terms)]);
 }
 
-/** Resolves with true once the member has applied all that is committed. */
+/** Waits for the node to apply all committed entries, using an empty linearizable read. Returns false if it fails. */
 export async function catchUp(run: AppHandle): Promise<boolean> {
   const read = { method: 'items', of: [], consistency: 'linearizable' } as const;
   const timeoutMs = READ_MS + 3 * electionTimeoutOf(run.status);
@@ -87,8 +94,9 @@ export async function catchUp(run: AppHandle): Promise<boolean> {
 }
 
 /**
- * Returns the secret of the next successor to try. Skips the tab's own cluster, and any cluster that was not created
- * from the previous one, because it may lack this tab's writes.
+ * Returns the secret of `next`, the next successor in the chain, or undefined if it must not be followed. That is the
+ * case for the tab's own cluster, and for a cluster with an empty `base`, which was not created from the previous one
+ * and may lack this tab's writes.
  */
 function nextAfter<V>({ tab }: RecoveryDeps<V>, next: Successor | null): string | undefined {
   return next?.base?.lastIndex === 0 || next?.secret === tab.supervisor.keys.secret
@@ -125,7 +133,7 @@ async function becomesWhole<V>(deps: RecoveryDeps<V>, run: AppHandle): Promise<b
   return false;
 }
 
-/** Gives up as soon as the result is no longer wanted, so that `close()` need not wait for the read. */
+/** Like `catchUp`, but returns false once `isWanted` does, so that `close()` need not wait for the read. */
 async function catchUpWhile(run: AppHandle, isWanted: () => boolean): Promise<boolean> {
   const reading = catchUp(run);
   while (isWanted()) {

@@ -23,7 +23,10 @@ interface TabMove {
   readonly inherited: readonly Predecessor[];
 }
 
-/** Records the move, so that this browser's other tabs find the successor and its members know its predecessors. */
+/**
+ * Records a move between clusters in both directions. The old cluster's record lets this browser's other tabs find the
+ * successor, and the new cluster's record lists its predecessors.
+ */
 export function noteMove<V>({ tab, run }: RecoveryDeps<V>, { former, keys, base, inherited }: TabMove): void {
   const lineage = new Lineage(tab.setup.platform, keys.clusterId);
   run.lineage.setSuccessor({ secret: keys.secret, base });
@@ -32,8 +35,9 @@ export function noteMove<V>({ tab, run }: RecoveryDeps<V>, { former, keys, base,
 }
 
 /**
- * Moves the tab to another cluster. It discards its replica only after fetching a complete one, which must contain its
- * writes unless `dropsWrites` is set (docs/decisions/recovery.md).
+ * Moves the tab to another cluster. The tab's replica is discarded only after the other cluster's data has been fully
+ * downloaded. Unless `dropsWrites` is true, that data must contain all of this browser's writes
+ * (docs/decisions/recovery.md).
  */
 export async function joinCluster<V>(
   deps: RecoveryDeps<V>,
@@ -47,7 +51,7 @@ export async function joinCluster<V>(
   } catch (error) {
     // Record the failure, so that the advice changes to dropping the writes or creating a cluster.
     const code = error instanceof ClusterError ? error.code : null;
-    // A recent write may have changed which side should move.
+    // Refresh the summary of this side's data, because a recent write may have changed which side should move.
     if (code === 'newer-copy') await deps.run.survivors?.forks.fingerprint.refresh();
     if (code === 'newer-copy' || code === 'no-leader') lineage.setFailed(successor.secret, code);
     if (sweep.results.includes('ahead')) lineage.setFailed(successor.secret, 'behind');
@@ -81,8 +85,8 @@ async function join<V>(
       last.replica.checkSpace(sweep.results);
       await new Rollbacks(tab.setup.platform.rollbacks, clusterId).carryTo(copy.keys.clusterId);
       await last.end(false);
-      // Clear the predecessors' bases: the other cluster may have started from different replicas of them, or from
-      // none.
+      // Carry over this cluster's predecessors, but clear each `base`, which identifies the replica that this cluster
+      // was created from. The destination may have been created from a different replica, or from none of them.
       const inherited = run.lineage.predecessors.map((each) => ({ ...each, base: NO_BASE }));
       noteMove(deps, { former, keys: copy.keys, base, inherited });
       if (dropsWrites || base?.lastIndex === 0) tab.data.calls.historyChanges += 1;
@@ -100,9 +104,9 @@ async function discardReplicas(run: AppHandle, survivor: FetchedCopy, sweep: Rep
 }
 
 /**
- * Returns the fingerprint of the room being joined. Releases up to 0.4.0 wrote no marks, so the logs may have none in
- * common. In that case, this adds the room's digest at this replica's last write, which can also prove that the replica
- * is only lagging.
+ * Returns the fingerprint (data summary) of the room being joined. Fingerprints are normally compared by their leaders'
+ * marks, but releases up to 0.4.0 wrote none. If the logs share no mark, this adds the room's digest at the index of
+ * this replica's last write. A matching digest proves that this replica is only lagging.
  */
 async function describeSurvivor(own: AppHandle, survivor: AppHandle): Promise<Fingerprint> {
   const fingerprint = await survivor.node.fingerprint();
@@ -139,8 +143,8 @@ async function leave<V>(
   await copy.run.end(false);
   // Remove any redirect away from the destination, which exists if this browser once moved in the other direction.
   await tab.catalog.undoRedirect(copy.keys.secret);
-  // Do not redirect the old link if another tab of this browser may still write to that cluster, or if a redirect could
-  // hide writes for another reason.
+  // Redirect the old link to the new cluster, unless that could hide writes: either another tab of this browser can
+  // still write to the old cluster, or `allowsRedirect` finds the redirect unsafe.
   if ((hasSiblings && status.hasQuorum) || !(await sweep.allowsRedirect()))
     await tab.catalog.remember(copy.keys.secret);
   else await tab.catalog.redirect(former, copy.keys.secret, sweep.examined);

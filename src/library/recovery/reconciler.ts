@@ -8,13 +8,17 @@ import { repeatRevocations } from './repeat-revocations.ts';
 const NOT_COMPARED = 'This tab could not compare the room with this browser’s earlier data';
 
 /**
- * Checks a working room against what the browser has of other histories. Both steps start from stored data and are
- * idempotent, so the next tab finishes them after a crash (docs/decisions/recovery.md).
+ * Once a room has a quorum, compares it with this browser's replicas of its ancestors, and reapplies any guest
+ * revocations that it has lost. Both steps are idempotent and work from stored data, so the next tab completes them
+ * after a crash (docs/decisions/recovery.md).
  */
 export class Reconciler<V> {
-  /** The room that the tab opened. A recovery call compares the replicas itself when it moves to another one. */
+  /**
+   * The id of the room that the tab first opened. Only this room is compared with its ancestors here, because a
+   * recovery call does its own comparison when it moves the tab.
+   */
   readonly #openedCluster: string;
-  /** The ancestors that have been compared, as the status lists them. */
+  /** The value of `status.ancestors` at the last comparison, so that the comparison is not repeated. */
   #compared: string | undefined;
   #attempt: { readonly run: AppHandle; readonly situation: string } | null = null;
 
@@ -33,18 +37,19 @@ export class Reconciler<V> {
     }
     const { ancestors, hasGuestKeys, voting } = run.status;
     if (ancestors === undefined && hasGuestKeys !== true) return;
-    // A replica that has left the list of stored ones may have become a rollback.
+    // Also run again when the list of stored replicas changes. A discarded replica may have been saved as a rollback,
+    // whose revocations must be reapplied.
     const situation = JSON.stringify([ancestors, hasGuestKeys, voting?.siblings?.stored]);
     if (this.#attempt?.run === run && this.#attempt.situation === situation) return;
     this.#attempt = { run, situation };
     this.#reconcile(run).catch((error: unknown) => {
-      // A call that the room did not serve is repeated at the next change.
+      // If a read or write to the room failed, clear the attempt so that the next `update` retries.
       if (error instanceof ClusterError) this.#attempt = null;
       else if (run.servesData) this.warn(`${NOT_COMPARED}: ${messageOf(error)}`);
     });
   }
 
-  /** A failed comparison must not leave revoked links working. */
+  /** Runs both steps. Revocations are reapplied even if the comparison fails, so that revoked links stop working. */
   #reconcile(run: AppHandle): Promise<void> {
     return this.#compare(run).finally(() => repeatRevocations(this.tab, run));
   }

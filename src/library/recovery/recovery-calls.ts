@@ -3,14 +3,17 @@ import { ClusterError } from '../../tab/api/cluster-error.ts';
 import type { Advice } from '../status/advice.ts';
 import type { ClusterStatus } from '../status/status.ts';
 
-/** How long advice is withheld after the advised call fails. */
+/** How long the status stops recommending a recovery call after that call fails. */
 const PAUSE_MS = 30_000;
 /** A call repeated this soon after it succeeded is treated as a double click. */
 const DOUBLE_CLICK_MS = 5000;
 
 const CALLS: readonly Advice[] = ['start-anew', 'join-other-side', 'drop-writes', 'dismiss-fork'];
 
-/** Names a recovery call by the matching advice or, if there is none, by its `startAnew` option. */
+/**
+ * Identifies a recovery call by the `status.advice` value that recommends it. `force` and `ignore` are the `startAnew`
+ * options that no advice recommends.
+ */
 export type CallName = Advice | 'force' | 'ignore';
 
 interface RunningCall {
@@ -21,7 +24,7 @@ interface RunningCall {
 /** Runs a tab's calls of `startAnew`, `joinOtherSide` and `dismissFork` one at a time, and remembers how they ended. */
 export class RecoveryCalls {
   #running: RunningCall | null = null;
-  /** The last call that has failed. Null: its pause is over. */
+  /** The last recommended call that failed. It is reset to null after `PAUSE_MS`, or when a call succeeds. */
   #failed: { readonly name: CallName; readonly text: string; readonly cancel: () => void } | null = null;
   #succeeded: { readonly name: CallName; readonly at: number } | null = null;
 
@@ -47,8 +50,9 @@ export class RecoveryCalls {
   }
 
   /**
-   * Runs a recovery call, after any that is in progress. It shares the earlier call's result if both have the same
-   * name, or if both move the tab and the earlier one succeeds. `isAdvised` is true if the status recommends this call.
+   * Runs a recovery call. If the same call is already in progress, its result is shared. If a different one is in
+   * progress, this call waits for it, and is skipped if that call succeeds, unless either is `dismiss-fork`.
+   * `isAdvised` is true if the status recommends this call.
    */
   async run(name: CallName, isAdvised: boolean, call: () => Promise<void>): Promise<void> {
     const first = this.#running;
@@ -66,7 +70,7 @@ export class RecoveryCalls {
     return done;
   }
 
-  /** Resolves once no call runs. */
+  /** Waits for the call in progress, if any, and cancels the timer. */
   async close(): Promise<void> {
     await this.#running?.done.catch(() => undefined);
     this.#endPause();
@@ -78,7 +82,8 @@ export class RecoveryCalls {
       this.#succeeded = { name, at: this.clock.now() };
       this.#endPause();
     } catch (error) {
-      // Withhold the failed advice for a while, except after `newer-copy`, which changes the advice anyway.
+      // Stop recommending this call for a while. That is unnecessary after `newer-copy`, which changes the advice
+      // anyway.
       if (isAdvised && !(error instanceof ClusterError && error.code === 'newer-copy'))
         this.#pause(name, error);
       throw error;

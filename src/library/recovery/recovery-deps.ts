@@ -11,7 +11,7 @@ export interface RecoveryDeps<V> {
   readonly tab: RoomTab<V>;
   /** The tab's run at the start of the call. */
   readonly run: AppHandle;
-  /** The stand-ins are closed before the tab moves. */
+  /** The tab's stand-ins, which the call must close before it moves the tab. */
   readonly standIns: StandIns;
   readonly renewal: CopyRenewal<V>;
   readonly visits: VisitDeps;

@@ -11,8 +11,8 @@ import type { RoomTab } from '../member/room-tab.ts';
 import { Rollbacks } from '../rollbacks/rollbacks.ts';
 
 /**
- * Repeats the revocations and guest removals that this browser has seen, or has saved in rollbacks. An ended grant never
- * becomes valid again, so any tab may do this any number of times.
+ * Reapplies the invitation revocations and guest removals that this browser has seen or saved in rollbacks, in case
+ * recovery has lost them. Revocation is permanent, so any tab can safely do this any number of times.
  */
 export async function repeatRevocations<V>(tab: RoomTab<V>, run: AppHandle): Promise<void> {
   if (run.status?.hasGuestKeys !== true) return;
@@ -24,7 +24,8 @@ async function repeatSeen<V>(tab: RoomTab<V>, { lineage, replica }: AppHandle): 
   const { platform, app } = tab.setup;
   const { browserStorage } = platform;
   const { clusterId } = replica.target;
-  // A room can lose its own revocations only in a fork, so other rooms skip the read.
+  // Include this room's own revocations only if it has forked, because it cannot lose them otherwise. Most rooms then
+  // have nothing to check, and skip the read below.
   const hasForked = browserStorage.getItem(STORAGE_KEYS.forkRecord.key(clusterId)) !== null;
   const seen = new Set([
     ...(hasForked ? new KnownRevocations(browserStorage, clusterId).keys : []),
@@ -41,7 +42,8 @@ async function repeatSaved<V>(tab: RoomTab<V>, run: AppHandle): Promise<void> {
   for (const { fingerprint, grantKeys } of await rollbacks.entries()) {
     if (grantKeys === undefined) continue;
     const items = await readGrants(tab);
-    // The items and the fingerprint must describe the same history.
+    // Stop if the node has stopped or its replica is outdated, because `items` and the fingerprint below could then
+    // come from different logs.
     if (!run.servesData) return;
     const common = commonIndex(fingerprint, await run.node.fingerprint());
     await commitEach(tab, [...revocations(items, new Set(grantKeys), common), ...removals(items, grantKeys)]);
@@ -63,7 +65,10 @@ function revocationOf({ key }: ItemView): Instruction[] {
   return [{ op: 'DELETE_PREFIX', key }];
 }
 
-/** The saved replica once had every invitation of the common history, so it has revoked those that it lacks. */
+/**
+ * Returns transactions that revoke the invitations that were revoked in a rollback. Both logs are identical up to index
+ * `common`, so an invitation created by then and missing from the rollback (`saved`) must have been revoked.
+ */
 function revocations(
   items: readonly ItemView[],
   saved: ReadonlySet<string>,

@@ -11,8 +11,9 @@ const MAX_WAIT_MS = 5000;
 const POLL_MS = 100;
 
 /**
- * Passes all of this browser's replicas of a room to the worker's `Discarder` before a move. Afterwards the old link
- * redirects to the new room, which makes those replicas unreachable.
+ * Before a tab moves to another room, checks all of this browser's replicas of the old room for writes that would be
+ * lost. The worker's `Discarder` compares them and saves rollbacks. Every replica must be checked, because afterwards
+ * the old link redirects to the new room, which makes them inaccessible.
  */
 export class ReplicaSweep {
   /** The last result for each member. Null if another worker holds its replica, and it could not be fetched. */
@@ -31,8 +32,9 @@ export class ReplicaSweep {
   }
 
   /**
-   * False: the old link must keep opening the old room. Either a replica could not be examined, or another tab could
-   * write to one without leaving the record that `Redirects` checks.
+   * Whether the old room's link can safely redirect to the new room. Returns false if a replica could not be examined.
+   * Also returns false if a replica is still in use and `localStorage` is unavailable, because `Redirects` could not
+   * detect later writes to it.
    */
   async allowsRedirect(): Promise<boolean> {
     if (this.results.length < this.#results.size || this.results.includes('unknown')) return false;
@@ -49,8 +51,8 @@ export class ReplicaSweep {
   }
 
   /**
-   * Compares this browser's replicas with `survivor`. Once `run` has stopped, those that other workers hold are
-   * skipped.
+   * Compares this browser's replicas with `survivor`, the fingerprint of the data that replaces them. If `run` has
+   * stopped, replicas that other workers are running are skipped.
    */
   async examine(run: AppHandle, survivor: DiscardTerms['survivor']): Promise<void> {
     const terms = { ...run.replica.target, survivor, ownWrites: this.ownWrites };
@@ -61,7 +63,8 @@ export class ReplicaSweep {
   }
 
   /**
-   * Examines a replica and records the result. Its last write is read first, so that the result is sure to cover it.
+   * Examines a replica and records the result. The index of its last write is read first, so that a write made during
+   * the examination is never recorded as examined.
    */
   async #record(
     { clusterId }: DiscardTerms,
@@ -87,7 +90,8 @@ export class ReplicaSweep {
         .find(({ memberId, state, isLocal }) => memberId === member && isLocal && state === 'connected');
       const isLinked = run.status?.links.some(({ memberId }) => memberId === member) === true;
       if (peer !== undefined && (isLinked || run.connections.isApart(peer.page))) {
-        // A tab that does not respond must not block the recovery. Its replica then stays visible.
+        // Ignore fetch errors, so that an unresponsive tab cannot block recovery. Its replica then stays unexamined,
+        // which prevents the redirect that would hide it.
         const state = await run.survivors?.transfer.fetchIfAny(peer.page).catch(() => null);
         if (state === 'empty') return 'discarded';
         if (state) return run.node.discardFetched(state, terms);

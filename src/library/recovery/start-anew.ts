@@ -23,7 +23,10 @@ export function choiceOf(options: StartAnewOptions | undefined): SuccessorChoice
   throw invalid(`successor: expected "join", "force" or "ignore", received ${JSON.stringify(successor)}`);
 }
 
-/** Chooses the operation that one call of `startAnew` stands for. */
+/**
+ * Implements `startAnew`. Depending on `choice` and the room's state, it creates a successor, joins another cluster,
+ * replaces the tab's replica or dismisses a fork.
+ */
 export async function startAnew<V>(deps: RecoveryDeps<V>, choice: SuccessorChoice): Promise<void> {
   const { run } = deps;
   const { fork, isForked } = run.lineage;
@@ -32,7 +35,8 @@ export async function startAnew<V>(deps: RecoveryDeps<V>, choice: SuccessorChoic
   if (choice === 'ignore') return ignoreOtherSide(deps);
   if (run.replica.sourcePage !== null) return changeCopy(deps, dropsWrites);
   const hasQuorum = run.status?.hasQuorum === true;
-  // With a quorum, `force` never goes back to a predecessor, so all tabs of a fork may make the same call.
+  // While this side has a quorum, `force` ignores `run.destination`, which may be a predecessor, and joins only the
+  // recorded `fork`. Tabs on both sides can therefore all call it without swapping places.
   const isToldToMove = !dropsWrites && run.survivors?.forks.otherSide?.prevails === true;
   const destination = !hasQuorum || isToldToMove ? run.destination : null;
   const known = destination ?? (dropsWrites || (isForked && hasQuorum) ? fork : null);
@@ -47,8 +51,8 @@ export async function startAnew<V>(deps: RecoveryDeps<V>, choice: SuccessorChoic
 }
 
 /**
- * Tries again to join a room that was behind this tab, in case it has changed. Returns false if it still lacks this
- * tab's writes and has none of its own. The caller then creates a successor, which that room can join.
+ * Retries joining a room that was behind this tab, in case it has changed. Returns false if that room still lacks this
+ * tab's writes and has no new writes of its own. The caller then creates a successor for that room's tabs to join.
  */
 async function joinUnlessBehind<V>(deps: RecoveryDeps<V>, other: Successor): Promise<boolean> {
   try {
@@ -65,7 +69,8 @@ async function joinUnlessBehind<V>(deps: RecoveryDeps<V>, other: Successor): Pro
 async function ignoreOtherSide<V>(deps: RecoveryDeps<V>): Promise<void> {
   const { lineage, survivors, node, status, replica } = deps.run;
   const kind = survivors?.forks.otherSide?.kind ?? null;
-  // Treat a restored cluster as closed, because it still appears open for a few seconds after it was deleted.
+  // Treat the other side of a `restored-backup` fork as closed, because it still appears open for a few seconds after
+  // it is deleted.
   const isClosed = lineage.successor === null && (kind === null || kind === 'restored-backup');
   const hasClosedCopy = status?.forkedSiblings !== undefined;
   if (isClosed && (lineage.isForked || hasClosedCopy)) {

@@ -6,11 +6,11 @@ import type { SignalingState } from '../../tab/net/signaling-client.ts';
 import type { ClusterStatus } from './status.ts';
 
 /**
- * Turns the changes of a tab's state into log events. It only compares what the page knows anyway, so a logger adds no
- * message and no timer, and a simulated run stays the same with it.
+ * Turns changes in a tab's state into log events. It only compares state that the page already has, and sends no
+ * messages and sets no timers, so enabling a logger does not change the course of a simulation.
  */
 export class ChangeLog {
-  /** The last event of each type, as JSON. */
+  /** The last logged event of each type as JSON, used to suppress duplicates. */
   readonly #said = new Map<string, string>();
   #run: RoomRun | null = null;
   #restarts = 0;
@@ -57,7 +57,10 @@ export class ChangeLog {
       });
   }
 
-  /** Compares by identity, because each failed attempt produces a new state object. */
+  /**
+   * Logs changes in the signaling connection. States are compared by identity, so that every failed attempt, which
+   * produces a new object, is logged.
+   */
   #onSignaling(signaling: SignalingState): void {
     if (signaling === this.#signaling) return;
     this.#signaling = signaling;

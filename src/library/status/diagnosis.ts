@@ -8,15 +8,15 @@ import type { ClusterStatus } from './status.ts';
 
 /** The state of one tab, as plain JSON for a bug report. It holds no keys, lock names, values or credentials. */
 export interface Diagnosis extends ClusterStatus {
-  /** Null: the node has never reported. */
+  /** The node's last reported Raft state, or null if it has never reported. */
   readonly node: NodeDiagnosis | null;
-  /** One for each tab to which this one is connected, or tries to connect. */
+  /** One entry for each tab that this tab is connected to, or is trying to connect to. */
   readonly links: readonly LinkDiagnosis[];
   readonly storage: StorageDiagnosis;
   /** Null: this tab has not called `withActions`. */
   readonly actions: ActionsDiagnosis | null;
   readonly guests: GuestsDiagnosis;
-  /** One sentence for each part that is missing or old. Empty: the diagnosis is complete. */
+  /** One sentence for each part of the diagnosis that is missing or stale. Empty if the diagnosis is complete. */
   readonly gaps: readonly string[];
 }
 
@@ -33,22 +33,28 @@ export interface NodeDiagnosis {
 }
 
 export interface LinkDiagnosis {
-  /** The id of the other tab's page, as in the log. */
+  /** The other tab's page id, which matches `peer` in logger events. */
   readonly peer: string;
-  /** Null: that tab is not known as a member. */
+  /** The other tab's member name, or null if it is not known to be a member. */
   readonly name: string | null;
   readonly state: 'connecting' | 'connected' | 'failed';
-  /** How the link gets to the other tab. Null: not open. */
+  /** The network path to the other tab, or null if the link is not open. */
   readonly path: PathKind | null;
-  /** How its frames get to the node's worker: directly, through the page, or within this browser. Null: not open. */
+  /**
+   * How the link's frames reach the node's worker: directly, through the page, or over a channel within this browser.
+   * Null if the link is not open.
+   */
   readonly channel: LinkChannel | null;
-  /** What the last attempt at WebRTC found, and why it failed. Null: none has run for long enough. */
+  /**
+   * The ICE results of the last WebRTC attempt, with the reason if it failed. Null until an attempt has run long enough
+   * to report.
+   */
   readonly ice: (IceReport & { readonly problem: IceProblem | null }) | null;
   /** The last measured round trip. Null: no ping has had a response over this link. */
   readonly roundTripMs: number | null;
 }
 
-/** Null stands for a figure that is not known. */
+/** This tab's storage usage. A field is null if its value is unknown. */
 export interface StorageDiagnosis {
   readonly kind: 'indexeddb' | 'opfs' | 'memory';
   /** The size of the cluster's data in this tab. */
@@ -66,32 +72,41 @@ export interface StorageDiagnosis {
 export interface ActionsDiagnosis {
   /** The version that this tab has given to `withActions`. */
   readonly version: number;
-  /** Only tabs with this version execute. Null: none has executed yet. */
+  /**
+   * The highest actions version that has executed in the room, or null if none has. Only tabs with this version can be
+   * the executor.
+   */
   readonly highestVersion: number | null;
-  /** The tab that last became the executor. It has no `name` once it is closed. Null: there has been none. */
+  /** The most recent executor, or null if there has been none. `name` is null once its tab has closed. */
   readonly executor: {
     readonly peer: string;
     readonly name: string | null;
     readonly isReachable: boolean;
   } | null;
-  /** `due` counts the timers whose time has come. `firstAt` is the earliest time, or null without timers. */
+  /**
+   * The scheduled actions. `due` counts those that are ready to run. `firstAt` is the earliest scheduled time, or null
+   * if there are no timers.
+   */
   readonly timers: { readonly count: number; readonly due: number; readonly firstAt: number | null };
 }
 
 export interface GuestsDiagnosis {
   /** The number of valid invitations. */
   readonly invitations: number;
-  /** The guests of all members that this tab reaches, once for each invitation that they use. */
+  /** The guests connected to any reachable member. A guest is listed once for each invitation that it uses. */
   readonly connected: readonly { readonly id: string; readonly tabs: number }[];
   /** The number of guest tabs that this tab serves. */
   readonly servedTabs: number;
 }
 
 const TIMEOUT_MS = 1000;
-/** `tabraft keep` matches this text, including in pages of other releases. */
+/** Do not change this string. `tabraft keep` compares it with diagnoses from pages that may run another release. */
 export const SILENT_NODE = 'The node did not answer. Its figures are from its last report, if any.';
 
-/** Asks the node and the browser, and waits at most a second. `statusOf` is called after that. */
+/**
+ * Builds a diagnosis. It waits up to a second for the node's status and the browser's storage estimate, and then calls
+ * `statusOf`.
+ */
 export async function diagnose(
   run: RoomRun | null,
   { platform, config }: { readonly platform: RoomPlatform; readonly config: NodeConfig },

@@ -7,9 +7,9 @@ const ADVICE =
   'The signaling server shows a peer, but neither WebRTC nor the relay connects to it. The relay needs tabraft 0.3 in the ' +
   'server and both pages, without relay: false or --no-relay. For WebRTC, check the option iceServers, and links[].ice in diagnose().';
 
-/** Counts the pages that the signaling server shows, and to which no connection has ever opened. */
+/** Counts the pages that the signaling server lists, but that this tab has not connected to within `GRACE_MS`. */
 export class FailedConnections {
-  /** The function that cancels the wait for each page. Null: the wait is over. */
+  /** Maps each unconnected page to the function that cancels its grace timer, or to null once the timer has fired. */
   readonly #pages = new Map<string, (() => void) | null>();
   #hasAdvised = false;
 
@@ -22,7 +22,10 @@ export class FailedConnections {
     return [...this.#pages.values()].filter((cancel) => cancel === null).length;
   }
 
-  /** Ignores pages that have greeted before: they are merely partitioned, which no ICE server can fix. */
+  /**
+   * Starts a grace timer for each remote page that has never connected. A page with a known `memberId` was connected
+   * before and is ignored, because its problem is a network partition, which no ICE server can fix.
+   */
   update(peers: readonly PeerView[]): void {
     const pages = peers.filter((peer) => peer.memberId === null && !peer.isLocal).map(({ page }) => page);
     for (const [page, cancel] of this.#pages) {

@@ -17,7 +17,10 @@ export type LogFields =
       readonly state: 'connecting' | 'connected' | 'failed' | 'closed';
     }
   | { readonly type: 'signaling'; readonly state: 'connected' | 'lost' }
-  /** `count`: the conflicts of one call, the commands sent again, the failed attempts in a row, or the restarts so far. */
+  /**
+   * An operation is being retried. Depending on `of`, `count` is the number of conflicts of one transaction, resent
+   * commands, consecutive connection failures, or node restarts.
+   */
   | {
       readonly type: 'retry';
       readonly of: 'transaction' | 'command' | 'connection' | 'signaling' | 'node';

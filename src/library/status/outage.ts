@@ -6,11 +6,15 @@ import { logViewOf, missingVotes, type LogView } from '../common/votes.ts';
 /** Why a member of the cluster cannot write. */
 export interface Outage {
   /**
-   * `election`: enough voters are there, and writes will soon work again. `stalled`: enough voters are there, but several
-   * elections have brought no leader. `leader-unreachable`: other tabs have a leader, which this tab does not reach.
-   * `cut-off`: this tab reaches no other browser, though voters may
-   * be open there. `others-left`: too many voters have left. `needs-reload`: this page cannot start the workers for the
-   * closed tabs of its browser. `keeper-away`: this tab reaches too few of the room's keepers.
+   * The cause of the outage:
+   *
+   * - `election`: enough voters are reachable, and writes will soon work again.
+   * - `stalled`: enough voters are reachable, but several elections have produced no leader.
+   * - `leader-unreachable`: other tabs have a leader, but this tab cannot reach it.
+   * - `cut-off`: this tab cannot reach any other browser, although voters may be open there.
+   * - `others-left`: too many voters have left.
+   * - `needs-reload`: this page cannot start the workers that stand in for this browser's closed tabs.
+   * - `keeper-away`: too few of the room's keepers are reachable.
    */
   readonly cause:
     | 'election'
@@ -29,13 +33,13 @@ export interface Outage {
 /** The page's information about other tabs, in addition to its node's status. */
 export interface Surroundings {
   readonly signaling: SignalingState;
-  /** The members of the pages that the signaling server lists. Null: a page that has not announced which one it runs. */
+  /** The member id of each page that the signaling server lists, or null for a page whose member is not known yet. */
   readonly listed: readonly (string | null)[];
   /** The members that this tab runs in place of closed tabs. */
   readonly standIns: readonly string[];
-  /** The closed members whose stand-ins keep failing. A reload may fix those that are not corrupt. */
+  /** The closed members whose stand-ins keep failing. The value says whether a page reload may help. */
   readonly broken: ReadonlyMap<string, 'reload' | 'corrupt'>;
-  /** The newest log of this tab and the connected ones. This tab's own configuration may be outdated. */
+  /** The newest log among this tab and its peers. Its voter list is used because this tab's own may be outdated. */
   readonly newestLog: LogView | null;
   /** True if a reachable member has a leader. */
   readonly hearsOfLeader: boolean;
@@ -64,20 +68,25 @@ export function outageOf(status: RoomStatus, around: Surroundings): Outage {
   if (needed === 0) return outage(isElectionOverdue ? 'stalled' : 'election');
   if (whoMustReturn(ballot, afterReload).needed < needed) return outage('needs-reload');
   const isCutOff = missing.some((voter) => mayBeOpen(voter, status, around)) && othersOf(status).length === 0;
-  // The signaling server still lists a keeper that has hung or lost power. So report `cut-off` only if this tab has
-  // lost the server too.
+  // If only keepers are missing, report `cut-off` only when this tab has also lost the signaling server. Being listed
+  // by the server does not prove that a keeper is running: it may have hung or lost power.
   if (missing.length > 0 && missing.every(({ isKeeper }) => isKeeper))
     return outage(isCutOff && signaling.state === 'lost' ? 'cut-off' : 'keeper-away');
   return outage(isCutOff ? 'cut-off' : 'others-left');
 }
 
-/** Whether the signaling server lists the voter's page, or cannot tell. */
+/**
+ * Whether the voter's tab may still be open: the signaling server lists it, lists an unidentified page, or is
+ * unreachable.
+ */
 function mayBeOpen({ id }: Voter, { voting }: RoomStatus, { signaling, listed }: Surroundings): boolean {
   if (voting?.left.includes(id) === true) return false;
   return ['lost', 'connecting'].includes(signaling.state) || listed.includes(id) || listed.includes(null);
 }
 
-/** Whether enough of the missing voters for a quorum may be open behind a network partition. */
+/**
+ * Whether a network partition could explain the outage: enough missing voters to restore a quorum may still be open.
+ */
 export function mayBeSplit(status: RoomStatus, around: Surroundings): boolean {
   const { missing, needed } = outageOf(status, around);
   const voters = new Map(
@@ -90,8 +99,9 @@ export function mayBeSplit(status: RoomStatus, around: Surroundings): boolean {
 }
 
 /**
- * Finds absent voters such that any `needed` of them restore a majority in each voter set. During joint consensus, a
- * voter in both sets counts towards both, so voters in only one set are listed only if that does not raise `needed`.
+ * Returns a list of absent voters, any `needed` of which would restore the quorum. Joint consensus needs a majority in
+ * two voter sets, so voters that belong to both are listed first. Voters in only one set are included only if that does
+ * not increase `needed`.
  */
 function whoMustReturn(
   ballot: LogView['ballot'],
@@ -111,7 +121,8 @@ function whoMustReturn(
   let best = { missing: ranked, needed: Number.POSITIVE_INFINITY };
   for (let count = ranked.length; count >= 0; count -= 1) {
     const missing = ranked.slice(0, count);
-    // In the worst case, the voters outside a set return first.
+    // For each voter set, assume the worst case: all listed voters outside the set return before the `lack` voters that
+    // it needs.
     const needed = Math.max(
       ...short.map(({ voters, lack }) => lack + missing.filter(({ id }) => !hasId(voters, id)).length),
     );
@@ -150,12 +161,15 @@ export function describeOutage(outage: Outage): string {
   return `This tab cannot reach the room’s ${keepers}. ${describeWait(outage)}`;
 }
 
-/** For voters that the signaling server may still list, as it does for a while after a laptop is closed. */
+/**
+ * Describes missing voters as unresponsive instead of gone. Used when the signaling server may still list them, as it
+ * does for a while after a laptop is closed.
+ */
 export function describeSilent(outage: Outage): string {
   return describeMissing(outage, outage.missing.length === 1 ? 'is not responding' : 'are not responding');
 }
 
-/** The message suggests only waiting, because `startAnew` can fork the room. */
+/** Builds the message that names the missing voters. It does not suggest `startAnew`, which can fork the room. */
 function describeMissing(outage: Outage, predicate: string): string {
   const { missing } = outage;
   const subject = missing.length === 1 ? `Tab ${missing.join()}` : `Tabs ${inWords(missing)}`;
@@ -173,22 +187,23 @@ function inWords(names: readonly string[]): string {
   return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
-/** Whether tabs of other browsers can write now, and could not if this tab closed without `close` or `leave`. */
+/** Whether the other browsers would lose their quorum if this tab closed without calling `close` or `leave`. */
 export function isEssential(status: RoomStatus, { standIns }: Surroundings): boolean {
   const others = othersOf(status);
-  // Another open tab of this browser would stand in for this one.
+  // This tab is not essential if its browser has another open tab, which would run a stand-in for it.
   const hasSibling = siblingsOf(status, standIns).length > 0;
   return status.hasQuorum && others.length > 0 && !hasSibling && missingVotes(status, others) > 0;
 }
 
-/** Whether this tab waits for a member that another tab of its browser holds, and that tab does not respond. */
+/** Whether the outage is caused by an unresponsive tab of this browser, which holds the lock of a needed member. */
 export function awaitsSilentSibling(status: RoomStatus, around: Surroundings): boolean {
   if (status.hasQuorum || around.hearsOfLeader) return false;
   const { memberId, voting } = status;
   const { stored = [], closed = [] } = voting?.siblings ?? {};
   const excused = [memberId, ...closed, ...around.standIns, ...heardOf(status)];
   const silent = stored.filter((id) => !excused.includes(id));
-  // A joining tab may not know the voters yet. It then blames a silent tab only if it reaches no member at all.
+  // A joining tab may not know the voters yet. In that case, assume that the unresponsive tab is the cause only if no
+  // member is reachable.
   const voters = (around.newestLog ?? logViewOf(status)).ballot.flat();
   if (voters.length === 0) return silent.length > 0 && heardOf(status).length === 0;
   const { missing, needed } = outageOf(status, around);

@@ -23,7 +23,8 @@ export class OverdueTimer {
     this.#limitMs = limitMs ?? 0;
     if (this.#since === null) return;
     const leftMs = this.#since + this.#limitMs - this.clock.now();
-    // A shorter limit may make the state overdue immediately. Notify then too, because the status is already built.
+    // Also call `onOverdue` if a shorter limit has just made the state overdue, because the caller computed its status
+    // with the old limit.
     if (leftMs > 0 || !wasOverdue) this.#cancel = this.clock.after(Math.max(0, leftMs), this.onOverdue);
   }
 }

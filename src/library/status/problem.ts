@@ -99,7 +99,7 @@ export function successorProblem({ move, isSuccessorOlder }: ForkSources): Probl
 function duringFork({ reported, otherSide, move, isSettled }: StatusSources): Problem {
   const cause = FORK_CAUSES[otherSide?.kind ?? reported ?? 'unknown'];
   const forked = `${cause}, so there are now two versions of the data. Changes in one do not reach the other.`;
-  // A tab that has just started may not have met the other side yet.
+  // Do not advise dismissing the fork yet, because a tab that has just started may not have found the other side.
   if (otherSide === null && !isSettled) return wait(forked);
   const whileOpen = otherSide?.prevails === true && move !== null ? move : 'wait';
   const advice =
@@ -108,7 +108,8 @@ function duringFork({ reported, otherSide, move, isSettled }: StatusSources): Pr
 }
 
 /**
- * Chooses the advice when voters are missing, whom `message` names. It starts as `wait`, since they may be reloading.
+ * Chooses the advice when too many voters are missing. `message` names those voters. The advice is `wait` at first,
+ * because they may only be reloading.
  */
 function withoutMajority(message: string, cause: Outage['cause'], sources: StatusSources): Problem {
   const { status, isOutageLong, otherSide, move, isKeeper } = sources;
@@ -162,7 +163,8 @@ function whileJoining(sources: StatusSources): Problem {
 
 function duringOutage(outage: Outage, sources: StatusSources): Problem {
   const { cause } = outage;
-  // A tab that reaches the signaling server has a working network. The missing device is probably asleep.
+  // If this tab can reach the signaling server, do not ask the user to check the network. The missing device is
+  // probably asleep.
   const isOnline = cause === 'cut-off' && sources.signaling.state === 'connected';
   const message = withReason(
     isOnline ? describeSilent(outage) : describeOutage(outage),
@@ -192,7 +194,10 @@ function whyUnconnected({ permission, failedConnections }: StatusSources): strin
   return failedConnections > 0 ? NO_CONNECTION : null;
 }
 
-/** Explains a missing voter of another browser, which cannot be found without a signaling server even if it is open. */
+/**
+ * Returns an explanation if a missing voter is in another browser and no signaling server is configured. Such a voter
+ * cannot be found even if its tab is open.
+ */
 function whyUndiscoverable({ missing, needed }: Outage, { signaling, status }: StatusSources): string | null {
   const stored = status?.voting?.siblings?.stored;
   if (signaling.state !== 'none' || needed === 0 || stored === undefined) return null;

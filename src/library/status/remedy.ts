@@ -1,4 +1,7 @@
-/** Advice for a page with outdated code. It escalates after each step has been tried (docs/decisions/actions.md). */
+/**
+ * Advice for a page with outdated code. It escalates from reloading, to closing all tabs, to asking the site's owner
+ * (docs/decisions/actions.md).
+ */
 
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
@@ -6,7 +9,7 @@ import type { Advice } from './advice.ts';
 
 export interface Remedy {
   readonly advice: Advice;
-  /** The sentences that follow the problem in a message. */
+  /** The instructions to append to the description of the problem. */
   readonly text: string;
 }
 
@@ -18,8 +21,8 @@ export type RemedyPlatform = Pick<
 const MUST_DEPLOY = 'the site’s owner must deploy a higher version.';
 
 /**
- * A page cannot distinguish a cached build from a rolled-back deploy, and its storage may be blocked, so every text
- * also mentions the last resort.
+ * The first advice to give. Like the later ones, it also mentions deploying a higher version: a page cannot tell a
+ * cached build from a rolled-back deploy, and the advice never escalates if storage is blocked.
  */
 export const TRY_RELOAD: Remedy = {
   advice: 'reload',
@@ -30,7 +33,7 @@ const CLOSE_TABS: Remedy = {
   text: `Close all tabs of this site, and open it again. If that does not help, ${MUST_DEPLOY}`,
 };
 const ASK_AFTER_RELOAD: Remedy = { advice: 'ask-owner', text: `A reload has not helped, so ${MUST_DEPLOY}` };
-/** The wording is conditional, because a new tab cannot tell whether the others were closed first. */
+/** The advice after `CLOSE_TABS`. It says "if", because a new tab cannot tell whether the user closed the others. */
 const ASK_AFTER_CLOSING: Remedy = {
   advice: 'ask-owner',
   text: `If closing all tabs of this site has not helped, ${MUST_DEPLOY}`,
@@ -41,26 +44,33 @@ const AWAIT_HOSTS: Remedy = {
   text: `One of them has to update it. If that does not help, ${MUST_DEPLOY}`,
 };
 
-/** Advice for a guest whose hosts are outdated. `hasHostTried`: its host has already failed to update. */
+/**
+ * Returns the advice for a guest whose hosts run outdated code. `hasHostTried` is true if its host has already tried
+ * and failed to update.
+ */
 export function remedyForHosts(hasHostTried: boolean): Remedy {
   return hasHostTried ? ASK_AFTER_RELOAD : AWAIT_HOSTS;
 }
 
 /**
- * `knew`: the highest version seen by an earlier page of this tab. `closedFor`: the highest version for which this
- * browser's user was told to close all tabs.
+ * The versions that were stored before this page loaded. `knew` is the highest version that this tab had seen.
+ * `closedFor` is the highest version for which the user was told to close all tabs.
  */
 interface EarlierPages {
   readonly knew: number;
   readonly closedFor: number;
 }
 
-/** Cached per page (identified by its clock) and subject, so that reopening a room does not count as a reload. */
+/**
+ * Caches the stored versions from the page's first read, so that reopening a room is not mistaken for a reload. It is
+ * keyed by the page's clock, which identifies the page, and then by subject.
+ */
 const earlierPages = new WeakMap<object, Map<string, EarlierPages>>();
 
 /**
- * Returns advice, or null if the page is not outdated. Call it whenever the page learns of a version, even its own. If
- * the tab knew of a version before this page loaded, and the page still lacks it, another reload will not help.
+ * Returns the advice for an outdated page, or null if the page is up to date. Call it whenever the page learns of a
+ * version, including its own, because it records the highest one. If the tab had already seen that version before this
+ * page loaded, reloading has failed to help, and the advice escalates.
  */
 export function remedyFor(
   platform: RemedyPlatform,
@@ -79,7 +89,8 @@ export function remedyFor(
   earlierPages.set(clock, bySubject.set(subject, earlier));
 
   const wasReloaded = earlier.knew >= highest;
-  // Return before storing the version, so that a reload does not go back to the previous advice.
+  // This is a new tab, opened after the user was told to close all tabs. Return without storing the version, or the
+  // advice would revert to `CLOSE_TABS` after a reload.
   if (isOutdated && !wasReloaded && earlier.closedFor >= highest) return ASK_AFTER_CLOSING;
   if (highest > seen) tabStorage.setItem(seenKey, String(highest));
   if (!isOutdated) return null;

@@ -6,18 +6,18 @@ import type { Remedy } from './remedy.ts';
 
 /** A tab's information about successors and forks. */
 export interface ForkSources {
-  /** The kind of the fork that is reported. */
+  /** The kind of fork that is currently reported, or null if there is none. */
   readonly reported: ForkKind | null;
-  /** The other side, while it is open. */
+  /** The other side of the fork, or null if none is currently open. */
   readonly otherSide: MessageOf<'lineage'>['otherSide'];
   /** True if a tab has created a successor of this cluster. */
   readonly knowsSuccessor: boolean;
   /** True if the successor was created from an older log than the newest one here. */
   readonly isSuccessorOlder: boolean;
   /**
-   * The advice for reuniting with a successor or the other side of a fork, or null if none is known. If only this side
-   * has new writes, the other side must join it instead. That first needs a quorum here (`start-anew`), or a reload of
-   * older tabs (`follow-message`).
+   * The advice for reuniting with a successor or the other side of a fork, or null if neither is known. Usually this
+   * tab joins the other side. If only this side has new writes, the other side must join this one, which may first
+   * require restoring a quorum here (`start-anew`) or reloading tabs of older releases (`follow-message`).
    */
   readonly move: 'join-other-side' | 'drop-writes' | 'start-anew' | 'follow-message' | null;
 }
@@ -43,7 +43,9 @@ export interface StatusSources extends Surroundings, ForkSources {
   readonly permission: 'prompt' | 'denied' | null;
   /** True until the tab knows the cluster time. */
   readonly lacksTime: boolean;
-  /** Advice for when a higher version of the app's actions has executed, or null if none has. */
+  /**
+   * The advice to show if a newer version of the app's actions than this page's has run in the room. Otherwise null.
+   */
   readonly outdated: Remedy | null;
   /** Explains why a call has been waiting for a long time. */
   readonly waitMessage: string | null;

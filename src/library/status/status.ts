@@ -9,10 +9,15 @@ import { problemOf, successorProblem } from './problem.ts';
 import type { StatusSources } from './status-sources.ts';
 
 /**
- * `starting`: the tab's storage is being opened. `joining`: the tab looks for the cluster, or waits to be added or for the cluster's time.
- * `ready`: a leader is known, and writes are possible. `no-quorum`: too few tabs are there for that. `removed`: the
- * cluster has removed this tab's member, and a new one is about to join. `stopped`: this tab's node cannot continue. `closed`: the cluster was closed,
- * left or deleted.
+ * The lifecycle state of a member's tab:
+ *
+ * - `starting`: the tab is opening its storage.
+ * - `joining`: the tab is looking for the cluster, waiting to be added, or waiting for the cluster time.
+ * - `ready`: a leader is known, and writes are possible.
+ * - `no-quorum`: too few tabs are reachable to commit writes.
+ * - `removed`: the cluster has removed this tab's member, and the tab is about to join as a new one.
+ * - `stopped`: this tab's node cannot continue.
+ * - `closed`: the cluster was closed, left or deleted.
  */
 export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' | 'stopped' | 'closed';
 
@@ -43,7 +48,7 @@ export interface ClusterStatus {
   readonly isEssential: boolean;
   /** True if there is no quorum and another tab has created a successor. `joinOtherSide` joins it. */
   readonly hasSuccessor: boolean;
-  /** Null: no fork is reported. */
+  /** The fork (split brain) that is currently reported, or null if there is none. */
   readonly fork: Fork | null;
   /** True if `fork` is not null. */
   readonly isForked: boolean;
@@ -117,8 +122,8 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
 }
 
 /**
- * During a handover, reports the old voters, which the cluster still needs. Without a quorum, reports the newest
- * configuration instead, as `outage` does.
+ * Returns the members for the public status. During a handover, the old voters are reported as voters, because the
+ * cluster still needs them. Without a quorum, the newest configuration is used instead, to match `status.outage`.
  */
 function membersOf({ members, voting, hasQuorum }: RoomStatus): readonly ClusterMember[] {
   const former = voting?.formerVoters ?? [];

@@ -8,14 +8,14 @@ import { NO_RESPONSE, waitWhileRunning, type SurvivorDeps } from './surviving-ru
 const PART_MS = 30_000;
 
 /**
- * Sends and fetches a node's data between pages, one requested chunk at a time. A tab fetches it to create a successor
- * (the cluster that `startAnew()` creates) from the newest data, to check that joining one loses no write, or to
- * replace a copy that its own node has abandoned.
+ * Transfers a node's data between pages, one requested chunk at a time. A tab fetches another tab's data to create a
+ * successor from the newest replica, to check that joining a successor loses no write, or to replace its own outdated
+ * replica.
  */
 export class CopyTransfer {
   /** The chunk that has arrived since the last request. */
   #part: { readonly page: string; readonly message: MessageOf<'copy-part'> } | null = null;
-  /** The copies that other pages are fetching. */
+  /** The captured state that each page is currently downloading from this tab. */
   readonly #offered = new Map<string, Partial<BootstrapState> | null>();
 
   constructor(private readonly deps: SurvivorDeps) {}
@@ -32,16 +32,16 @@ export class CopyTransfer {
   }
 
   /**
-   * Fetches the state of that page's node, to create a successor or to compare it with one. `isLog` is for replacing an
-   * abandoned copy: `data` is then an encoded `LogCopy` (all that the member stores), and the other fields mean
-   * nothing. Null: the page has left. Throws if it times out, has no copy, or sends a chunk that does not fit. The
-   * sender's quorum registers are not transferred.
+   * Fetches the state of another page's node, excluding its ABD registers. If `isLog` is true, `data` is instead an
+   * encoded `LogCopy` (everything that the member stores), and the other fields are meaningless.
+   *
+   * Returns null if the page disconnects. Throws if the page times out, has no data, or sends an invalid chunk.
    */
   async fetch(page: string, isLog = false): Promise<BootstrapState | null> {
     return this.#fetchFrom(page, await this.#requestChunk(page, 0, isLog));
   }
 
-  /** Like `fetch`, for a node that may have no data yet. */
+  /** Like `fetch`, but returns `empty` instead of throwing if the other node's log is empty. */
   async fetchIfAny(page: string): Promise<BootstrapState | 'empty' | null> {
     const first = await this.#requestChunk(page, 0);
     return first?.isEmpty === true ? 'empty' : this.#fetchFrom(page, first);
@@ -51,8 +51,7 @@ export class CopyTransfer {
     let part = first;
     if (part === null) return null;
     const { index, term, timeMs, bytes, lastWrite } = part;
-    // Allocate nothing for an oversized copy. The loop then throws, as it does for an empty copy or a mismatched
-    // `index`.
+    // If the announced size exceeds the limit, allocate an empty buffer, which makes the loop below throw.
     const data = new Uint8Array(bytes <= MAX_SNAPSHOT_BYTES ? bytes : 0);
     for (let offset = 0; part !== null; part = await this.#requestChunk(page, offset)) {
       const chunk = part.index === index && data.length > 0 ? fromBase64Url(part.text) : null;
@@ -66,8 +65,8 @@ export class CopyTransfer {
   }
 
   /**
-   * Asks for the chunk at `offset`, and waits for it. Null: the page has left. Throws after `PART_MS`, or when this
-   * tab's node ends. Only offset 0 needs `isLog`, because the sender takes its copy then.
+   * Requests the chunk at `offset`. Returns null if the page disconnects. Throws after `PART_MS`, or if this tab's node
+   * stops. `isLog` matters only at offset 0, which is when the sender captures its data.
    */
   async #requestChunk(page: string, offset: number, isLog = false): Promise<MessageOf<'copy-part'> | null> {
     const { mesh } = this.deps;
@@ -82,8 +81,8 @@ export class CopyTransfer {
   }
 
   /**
-   * Answers a request. Offset 0 takes a copy, which is held until its last chunk is sent, so that all chunks come from
-   * the same state. Without a copy, it sends 0 bytes, which makes the fetch fail at once.
+   * Sends a requested chunk. The state is captured at offset 0 and kept until the last chunk is sent, so that all
+   * chunks are consistent. If there is no state, the response has 0 bytes, which makes the fetch fail immediately.
    */
   async #sendChunk(page: string, { offset, isLog }: MessageOf<'copy-request'>): Promise<void> {
     if (offset === 0) this.#offered.set(page, await this.#takeCopy(isLog === true));
@@ -106,8 +105,8 @@ export class CopyTransfer {
   }
 
   /**
-   * Asks this tab's node for its state, or with `isLog` for an encoded `LogCopy`. Null: it has none to give, or does
-   * not respond.
+   * Captures the node's state or, if `isLog` is true, an encoded `LogCopy`. Returns null if the node has no data to
+   * offer or does not respond.
    */
   async #takeCopy(isLog: boolean): Promise<Partial<BootstrapState> | null> {
     if (!isLog) return this.deps.run.bootstrapState();

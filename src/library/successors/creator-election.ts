@@ -6,20 +6,19 @@ import type { CopyTransfer } from './copy-transfer.ts';
 import type { Successor } from './lineage.ts';
 import { waitWhileRunning, type SurvivorDeps } from './surviving-run.ts';
 
-/** The majority must have been missing for this long, because this tab or a voter may only be reloading. */
-const MISSING_MS = 5000;
 /**
- * How long to wait, at most, for connections that are being set up, and for the workers that run this browser's closed
- * members.
+ * How long the majority must be missing before a successor is created. This gives a reloading tab time to reconnect.
  */
+const MISSING_MS = 5000;
+/** The maximum time to wait for pending connections and for this browser's stand-ins. */
 const SEARCH_MS = 20_000;
 const SEARCH_POLL_MS = 250;
-/** A tab is left out of a survey unless it responds within this time plus `SURVEY_ROUND_TRIPS` round trips. */
+/** The timeout for survey responses is `SURVEY_MS` plus `SURVEY_ROUND_TRIPS` round trips. Slower tabs are ignored. */
 const SURVEY_MS = 3000;
 const SURVEY_ROUND_TRIPS = 2;
 /**
- * How long to wait for the successor that another tab is creating, before asking again. Its announcer must connect
- * first.
+ * How long to wait for another tab to create the successor before surveying the tabs again. This includes the time that
+ * the successor needs to connect to this tab and announce itself.
  */
 const CREATOR_MS = 20_000;
 const CREATOR_ROUND_TRIPS = 20;
@@ -32,10 +31,13 @@ type SurvivorResponse = readonly [page: string, answer: MessageOf<'survivor'>];
  * it fetches the newest replica and creates the successor from it (docs/decisions/recovery.md).
  */
 export class CreatorElection {
-  /** When this tab lost the majority, or else when it started. Infinity while it reaches a majority or is removed. */
+  /**
+   * The time at which this tab lost the majority, or its start time if it never had one. Infinity while a majority is
+   * reachable or this member is removed.
+   */
   #majorityMissingSince: number;
   #stage: 'idle' | 'asking' | 'creating' = 'idle';
-  /** Another tab may be creating the successor until this time. */
+  /** The time until which this tab waits for another tab to create the successor. */
   #creatingElsewhereUntil = 0;
   readonly #responses = new Map<string, MessageOf<'survivor'>>();
 
@@ -51,8 +53,8 @@ export class CreatorElection {
   }
 
   /**
-   * The round trip of the slowest peer link. The election timeout is no guide: it follows only the voters, which may
-   * all be gone.
+   * The round-trip time of the slowest peer link. Timeouts here use this instead of the election timeout, which
+   * reflects only the latency to voters, all of which may be gone.
    */
   get #roundTripMs(): number {
     return Math.max(0, ...(this.deps.run.status?.links ?? []).map(({ roundTripMs }) => roundTripMs ?? 0));
@@ -77,12 +79,15 @@ export class CreatorElection {
   }
 
   /**
-   * Resolves with a cluster to join, such as a successor that another tab has created, or with the copy from which this
-   * tab must create one. Null: there is no copy, or this tab's node does not respond. Throws if the cluster turns out
-   * to be alive. It first waits for tabs that may still appear.
+   * Agrees with the other tabs on which of them creates the successor, after waiting for tabs that may still connect.
+   * Resolves with one of the following, or throws if the cluster turns out to be available:
    *
-   * `isSearching`: a closed member of this browser has not responded yet. It may have the newest copy. `mayJoin` is
-   * false if the user wants a cluster of their own. Other creators are then ignored.
+   * - A cluster to join, such as a successor that another tab has created.
+   * - The state from which this tab must create the successor.
+   * - Null, if there is no data or this tab's node does not respond.
+   *
+   * `isSearching` returns true while one of this browser's closed members, which may have the newest replica, has yet
+   * to respond. If `mayJoin` is false, the user wants a separate cluster, and other creators are ignored.
    */
   async agree(isSearching: () => boolean, mayJoin: boolean): Promise<Successor | BootstrapState | null> {
     const { run, mesh } = this.deps;
@@ -97,9 +102,9 @@ export class CreatorElection {
     const shouldKeepWaiting = (): boolean =>
       this.#now - this.#majorityMissingSince < MISSING_MS ||
       run.signaling.state === 'connecting' ||
-      // A page that has not named its member yet may be between two attempts to connect.
+      // Also wait for pages whose member is unknown, because they may be between two connection attempts.
       mesh.peers().some(({ state, memberId }) => state === 'connecting' || memberId === null) ||
-      // A connected page has sent nothing yet, and may announce a successor.
+      // Wait for each connected page's first message, which may announce a successor.
       run.awaitsAnnouncement ||
       isSearching();
     const searchEndsAt = this.#now + SEARCH_MS;
@@ -107,24 +112,27 @@ export class CreatorElection {
     for (;;) {
       await wait(mayJoin ? this.#creatingElsewhereUntil - this.#now : 0);
       if (found() !== null) return found();
-      // Another tab's survey has extended the wait meanwhile.
+      // Keep waiting if a survey from another tab extended the deadline in the meantime.
       if (mayJoin && this.#now < this.#creatingElsewhereUntil) continue;
       const state = await this.#tryToCreate(mayJoin);
-      // This does not wait. It throws if the majority has returned during the attempt.
+      // With a timeout of 0, `wait` is only a check: it throws if the majority returned during the attempt.
       await wait(0);
       if (state !== 'later' && found() === null) return state;
     }
   }
 
   /**
-   * Call it when the attempt that began with `agree` is over, whatever its result. Later surveys no longer wait for
-   * this tab.
+   * Ends the attempt that `agree` started, so that other tabs stop deferring to this one. Call it after both success
+   * and failure.
    */
   giveUp(): void {
     this.#stage = 'idle';
   }
 
-  /** Waits for the condition. Throws as soon as the node ends, or this tab must not start anew. */
+  /**
+   * Waits until `holds` returns true or the timeout expires. Throws as soon as the node stops, or a successor is no
+   * longer allowed, for example because the majority has returned.
+   */
   async #waitAsSurvivor(timeoutMs: number, holds: () => boolean): Promise<void> {
     const { run } = this.deps;
     await waitWhileRunning(run, timeoutMs, () => whyNotStartRoomAnew(run.status) !== null || holds());
@@ -133,8 +141,9 @@ export class CreatorElection {
   }
 
   /**
-   * Surveys the connected tabs once, and resolves with the successor's initial state. Throws if one of them has a
-   * quorum. `later`: another tab goes first, or the tab with the newest copy has left. Null: as for `#newestCopy`.
+   * Surveys the connected tabs, and resolves with the successor's initial state, or null if no state is available.
+   * Resolves with `later` if another tab has priority, or the tab with the newest replica has disconnected. Throws if
+   * any tab has a quorum.
    */
   async #tryToCreate(mayJoin: boolean): Promise<BootstrapState | null | 'later'> {
     this.#stage = 'asking';
@@ -147,8 +156,9 @@ export class CreatorElection {
   }
 
   /**
-   * Asks the pages that share this node's history for the ends of their logs. Returns the responses that arrive in
-   * time. `refresh` renews this tab's own status, with which the callers compare them.
+   * Asks the pages for their last log positions, skipping those with conflicting replicas. Returns the responses that
+   * arrive before the timeout. It also refreshes this tab's status, so that callers compare the responses with its
+   * current log.
    */
   async #survey(pages: readonly string[]): Promise<SurvivorResponse[]> {
     const { run, mesh } = this.deps;
@@ -165,9 +175,9 @@ export class CreatorElection {
   }
 
   /**
-   * The state with the most up-to-date log: this tab's own, or one fetched from a respondent. `later`: that tab has
-   * left. Null: no respondent has a newer log, and this tab's node has no data or does not respond. Throws if the
-   * transfer fails.
+   * Returns the state of the tab with the newest log, fetching it if that is another tab. Returns `later` if that tab
+   * disconnects, and throws if the transfer fails. Returns null if no other log is newer and this tab's node has no
+   * data or does not respond.
    */
   async #newestCopy(responses: readonly SurvivorResponse[]): Promise<BootstrapState | null | 'later'> {
     const { run } = this.deps;
@@ -178,9 +188,9 @@ export class CreatorElection {
   }
 
   /**
-   * Answers a survey, and defers to its sender unless this tab goes first. Of two that ask at once, the lower page id
-   * goes first. `refresh` asks the node for its status, because
-   * the last report may have an older end of the log.
+   * Answers a survey, and lets its sender create the successor unless this tab has priority. If two tabs survey
+   * simultaneously, the lower page id has priority. The node's status is refreshed first, so that the response has its
+   * current log position.
    */
   async #respond(page: string): Promise<void> {
     const { run, mesh } = this.deps;

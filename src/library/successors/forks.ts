@@ -7,41 +7,50 @@ import { OwnFingerprint } from './own-fingerprint.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
 /**
- * The interval at which a cluster that was restored from a backup probes a cluster of another origin. After a contact,
- * the other cluster counts as open for that long, plus `OTHER_ORIGIN_TIMEOUTS` election timeouts.
+ * The interval at which a cluster restored from a backup probes for its original, or for another restored copy (an
+ * "other origin"). After each contact, the other cluster counts as open for this long, plus `OTHER_ORIGIN_TIMEOUTS`
+ * election timeouts.
  */
 const OTHER_ORIGIN_MS = 5000;
 const OTHER_ORIGIN_TIMEOUTS = 3;
 /**
- * How long such a cluster counts as open while this one has no quorum. The election timeout does not reflect the
- * latency then, so this allows for the slowest network.
+ * How long the other side of a `restored-backup` fork counts as open after a contact, if this side has no quorum.
+ * Without a quorum, the election timeout does not reflect latency, so this fixed value allows for the slowest network.
  */
 const OTHER_ORIGIN_IN_OUTAGE_MS = 30_000;
-/** The `weight` assumed for a tab whose release sends none. It outranks only a side without a quorum. */
+/**
+ * The rank (see `Forks.weight`) assumed for a tab whose release does not send one. It is higher than that of a side
+ * without a quorum, and lower than that of a side with one.
+ */
 const UNKNOWN_WEIGHT = '1';
 
 /** The other side of a fork, as seen by this tab or a peer. `prevails` is true if this side should join it. */
 export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
 
 /**
- * Tracks whether a room has forked into two sides that write separately, and which side should move. It reports a fork
- * in the `Lineage`, which the members share and the status shows (docs/decisions/recovery.md). There are three kinds:
+ * Detects whether a room has forked into two sides that write independently, and decides which side should join the
+ * other. A fork is recorded in the `Lineage`, which members share and the status shows (docs/decisions/recovery.md).
+ * There are three kinds:
  *
- * - `started-anew`: `startAnew()` created a successor, and its predecessor or a second successor is also running. A
- *   cluster with a quorum says so through announcers: its voters' connections to related clusters' signaling rooms.
+ * - `started-anew`: a successor is running at the same time as its predecessor or a second successor. They find each
+ *   other through *announcers*: connections that voters with a quorum open to related clusters' signaling rooms.
  * - `copied-browser`: the node has found a conflicting log of its own cluster, at a peer or stored in this browser.
- * - `restored-backup`: a restored cluster runs alongside its original. Each is the "other origin" for the other. An
- *   origin is a random id that a cluster gets when it is restored, not a web origin.
+ * - `restored-backup`: a restored cluster is running at the same time as its original. The two have different
+ *   *origins*. An origin is a random id assigned on restore, and is unrelated to web origins.
  *
- * A cluster's *secret* names it and lets a tab join it. A successor's *base* describes the data with which it began. A
- * page is *apart* if its node and this tab's exchange no Raft messages, because their stored data conflict.
+ * A cluster's *secret* identifies it and lets a tab join it. A successor's *base* identifies the replica from which it
+ * was created. A page is *apart* if its replica conflicts with this tab's, so that their nodes exchange no Raft
+ * messages.
  */
 export class Forks {
   readonly sides = new OpenSides();
   readonly fingerprint: OwnFingerprint;
   /** The latest report from each connected page. */
   readonly #pages = new Map<string, Pick<MessageOf<'lineage'>, 'otherSide' | 'weight'>>();
-  /** Non-null while a cluster of another origin counts as open. Cancels the timer that ends that period. */
+  /**
+   * Cancels the timer during which the other side of a `restored-backup` fork counts as open. Null if no such side is
+   * open.
+   */
   #cancelOtherOrigin: (() => void) | null = null;
   /** True if this tab saw a fork at the last `onChange`. */
   #sawFork = false;
@@ -51,8 +60,8 @@ export class Forks {
   }
 
   /**
-   * This cluster, as its announcers describe it. Each `startAnew()` skips `REVISION_GAP` indexes, so the last index
-   * gives the generation.
+   * The description of this cluster that is announced to related clusters. `generation` is the number of `startAnew()`
+   * calls that led to it. It can be derived from the last log index, because each call skips `REVISION_GAP` indexes.
    */
   get self(): OpenSide & { readonly secret: string; readonly generation: number } {
     const generation = Math.floor((this.deps.run.status?.lastIndex ?? 0) / REVISION_GAP);
@@ -60,15 +69,17 @@ export class Forks {
   }
 
   /**
-   * The other side as this tab or a connected tab of its own side sees it, preferably one that prevails. Null: none
-   * sees any. The status advises the user by it, and a tab that moves takes its destination from it.
+   * The other side of the fork, as seen by this tab or reported by a peer on this side. If there are several, one that
+   * this side should join (`prevails`) is preferred. Null if no tab sees another side. This determines the status
+   * advice, and the cluster that a recovery call joins.
    */
   get otherSide(): OtherSide | null {
     const told = [...this.#pages].flatMap(([page, { otherSide }]) =>
       otherSide === null || this.deps.run.connections.isApart(page) ? [] : otherSide,
     );
     const { seen } = this;
-    // Trust another tab only about a cluster that this tab does not see, because its view may be older.
+    // Use a peer's report only if it concerns a different cluster than the one this tab sees, because the report may be
+    // stale.
     const further = told.find(
       ({ prevails, cluster }) => prevails && cluster && cluster.secret !== seen?.cluster?.secret,
     );
@@ -76,9 +87,9 @@ export class Forks {
   }
 
   /**
-   * The other side that this tab sees itself: a conflicting peer, else the highest-ranking announced cluster, else
-   * another origin. `cluster` is the one to join. It is null for a conflicting peer, which is in this same cluster, and
-   * if the secret is unknown.
+   * The other side of a fork that this tab observes directly. In order of precedence, that is a peer with a conflicting
+   * log, the highest-ranking cluster that has announced itself, or a cluster related through a backup. `cluster`
+   * identifies the cluster to join. It is null if the other side is in this same cluster, or its secret is unknown.
    */
   get seen(): OtherSide | null {
     const { run } = this.deps;
@@ -89,13 +100,14 @@ export class Forks {
     }
     const prevailing = this.#prevailing;
     const best = prevailing ?? survivorOf(this.sides.all);
-    // Report a restored cluster (or its original) while its timer runs. `prevails` is false, because neither side knows
-    // the other's secret, so no tab can move.
+    // No cluster has announced itself, so report a `restored-backup` fork if one was seen recently. `prevails` is
+    // false, because neither side knows the other's secret, so no tab can move.
     if (best === undefined)
       return this.#cancelOtherOrigin && { kind: 'restored-backup', cluster: null, prevails: false };
     const { secret, base } = best;
     const cluster = secret === null ? null : { secret, base };
-    // An empty copy does not know its generation. It yields only to a cluster that announces itself as its successor.
+    // An empty replica cannot be ranked, because its generation is derived from its log. It should join the other
+    // cluster only if that cluster announces itself as this one's successor.
     const prevails = run.status?.lastIndex === 0 ? best.isSuccessor : prevailing !== null;
     return { kind: 'started-anew', cluster, prevails };
   }
@@ -108,12 +120,15 @@ export class Forks {
     if (fingerprint === 'pending') return null;
     const survivor = survivorOf([{ ...this.self, fingerprint }, ...others]);
     if (survivor === undefined || !others.includes(survivor)) return null;
-    // Without a quorum, rank only the other sides, as they do themselves. This side's missing fingerprint could
-    // otherwise change the result.
+    // If this side has no quorum, rank the other sides again without it, to get the same winner as they do. This side
+    // has no fingerprint then, which makes `survivorOf` use a different ranking.
     return this.deps.run.status?.hasQuorum === true ? survivor : (survivorOf(others) ?? null);
   }
 
-  /** Whether the side that stays is chosen without regard to writes, because a tab runs 0.6.0 or older. */
+  /**
+   * True if some side of the fork has no fingerprint (data summary), for example because a tab runs 0.6.0 or older. The
+   * winning side is then chosen by generation, regardless of which side has new writes.
+   */
   get ranksByGeneration(): boolean {
     return (
       this.fingerprint.current === undefined ||
@@ -122,8 +137,8 @@ export class Forks {
   }
 
   /**
-   * Whether guests should follow the members to the other side. That side must have their invitation, made at
-   * `revision`.
+   * Whether guests should move to the winning side of a fork. This is true only if that side has their invitation,
+   * which was created at `revision`.
    */
   sendsGuestsOn(revision: number): boolean {
     const side = this.#prevailing;
@@ -132,7 +147,8 @@ export class Forks {
     if (typeof own !== 'object' || side.fingerprint === undefined)
       return side.isSuccessor && revision <= (side.base?.lastIndex ?? Infinity);
     if (revision <= commonIndex(own, side.fingerprint)) return true;
-    // The fingerprint may be stale, so it covers only invitations created up to its last write.
+    // The other side also has the invitation if it has all of this side's writes. The fingerprint `own` may be stale,
+    // so it proves this only for invitations created up to `own.lastWrite`.
     return revision <= own.lastWrite && !hasOwnWrites(own, side.fingerprint);
   }
 
@@ -142,10 +158,12 @@ export class Forks {
   }
 
   /**
-   * Ranks this side of a `copied-browser` fork: the side with the greater string stays. Sides are compared by quorum
-   * and then by their number of open tabs, so each tab that moves widens the winner's lead. The pages' ids break a tie.
-   * Empty: this tab sees no such fork, or is still connecting. A tab that has just moved would otherwise miss its own
-   * side, and move back.
+   * This side's rank in a `copied-browser` fork. The side with the lesser string joins the other. Sides are compared by
+   * whether they have a quorum, then by their number of open tabs, and then by page ids. Each tab that moves therefore
+   * widens the winner's lead.
+   *
+   * The string is empty if there is no such fork, or while this tab is still connecting. Otherwise a tab that has just
+   * moved would undercount its new side, and be told to move back.
    */
   get weight(): string {
     const { run, mesh } = this.deps;
@@ -153,14 +171,14 @@ export class Forks {
     if ([run.signaling, ...mesh.peers()].some(({ state }) => state === 'connecting')) return '';
     if (!run.status.hasQuorum && (run.awaitsAnnouncement || run.hearsOfLeader)) return '';
     const own = [mesh.self, ...mesh.connectedPages().filter((page) => !run.connections.isApart(page))].sort();
-    // The padding makes the strings compare like the numbers.
+    // Pad the count, so that string comparison matches numeric order.
     const count = String(own.length).padStart(4, '0');
     return [Number(run.status.hasQuorum), count, own.at(-1), mesh.self].join('.');
   }
 
   /**
-   * Runs when the tab's status or connections change. Reports a fork that is new, or still visible after its report has
-   * ended.
+   * Called when the tab's status or connections change. Reports a newly detected fork, and reports a dismissed or
+   * expired fork again if its other side is still visible.
    */
   onChange(): void {
     const { run, mesh } = this.deps;
@@ -169,9 +187,9 @@ export class Forks {
     for (const page of this.#pages.keys()) if (!connected.includes(page)) this.#pages.delete(page);
     this.fingerprint.setWatching(run.isRunning && status?.hasQuorum === true && this.sides.all.length > 0);
     if (!run.isRunning || status === null) return;
-    // With a quorum, this cluster has outlived any known successor, which is then a fork.
+    // If this cluster has a quorum although a successor exists, both can write, so record the successor as a fork.
     if (status.hasQuorum) lineage.onQuorum();
-    // These are closed members of this browser with writes that this history lacks.
+    // Report a fork for each closed member in this browser whose replica has writes that this node's log lacks.
     for (const member of status.forkedSiblings ?? []) lineage.reportClosedCopy(member);
     const kind = this.#seenFork;
     if (kind !== null && !(this.#sawFork && lineage.isForked)) lineage.reportFork(kind);
@@ -183,8 +201,9 @@ export class Forks {
   }
 
   /**
-   * Records the cluster of an announcer in this cluster's signaling room. That cluster counts as open while the page
-   * stays there without a connection: an announcer hangs up after its message, unlike a member.
+   * Records a related cluster that `page` has announced. That cluster counts as open while the page is in this
+   * cluster's signaling room but not connected to this tab. This distinguishes announcers, which disconnect after their
+   * message, from members, which stay connected.
    */
   onAnnouncer(page: string, side: OpenSide): void {
     const { mesh } = this.deps;
@@ -192,10 +211,12 @@ export class Forks {
   }
 
   /**
-   * Records a twin: another cluster whose announcer has met this tab's in the signaling room of a common predecessor.
-   * `isOpen` tells whether that announcer is still there. A twin is not known to be created from this cluster, so it
-   * gets `NO_BASE`. The lineage stores it as the fork's other side, which this tab can join and its announcer visits. A
-   * predecessor is not stored, because it is visited anyway.
+   * Records a *twin*: another cluster that announces itself as the successor of one of this cluster's predecessors.
+   * `isOpen` returns whether the announcing page is still present. The twin gets `NO_BASE`, because it is not known to
+   * be created from this cluster's data.
+   *
+   * The twin is also stored as the fork's other side, so that this tab can join it and announce itself to it. That is
+   * skipped if the twin is itself a predecessor, because predecessors already receive announcements.
    */
   onTwin(
     page: string,
@@ -217,9 +238,9 @@ export class Forks {
   }
 
   /**
-   * Called when this tab meets a cluster of another origin that has a quorum, or another tab broadcasts that it has.
-   * That cluster counts as open for a while. If this one has no quorum, no fork is reported, but `startAnew()` by
-   * default refuses to create a successor meanwhile.
+   * Called when this tab or a peer finds a cluster that is related to this one through a restored backup, and has a
+   * quorum. Marks that cluster as open for a limited time. If this cluster has no quorum, no fork is reported, but
+   * during that time `startAnew()` refuses by default to create a successor.
    */
   onOtherOrigin(): void {
     const { clock, run, onChange } = this.deps;
@@ -236,8 +257,8 @@ export class Forks {
   }
 
   /**
-   * Ends the report for all members, when the user dismisses it or the other side's last tab has moved here. A tab that
-   * still sees the other side reports it again.
+   * Clears the fork report for all members. Called when the user dismisses the fork, or the other side's last tab has
+   * moved here. Any tab that still sees the other side reports the fork again.
    */
   end(): void {
     this.#cancelOtherOrigin?.();

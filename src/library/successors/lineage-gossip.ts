@@ -4,24 +4,25 @@ import type { Forks } from './forks.ts';
 import { NO_BASE } from './lineage.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
-/** A message that returns to a tab within this time, or `ECHO_TIMEOUTS` election timeouts, is an echo. */
+/**
+ * After forwarding news of a successor, a tab does not forward it again for `ECHO_MS` or `ECHO_TIMEOUTS` election
+ * timeouts, whichever is longer.
+ */
 const ECHO_MS = 10_000;
 const ECHO_TIMEOUTS = 5;
 
 /**
- * Shares a cluster's `Lineage` among its tabs, also with those that open later: its successor (the cluster that
- * `startAnew()` created from it), its predecessors, and the report of a fork (two sides that write separately). This is
- * gossip and not a log entry, because it must work without a quorum (docs/decisions/recovery.md).
- *
- * A cluster's *secret* names it and lets a tab join it. A successor's *base* describes the data with which it began.
- * `NO_BASE` is the empty one. An *announcer* is a page of another cluster that connects to say that it has a quorum.
+ * Shares a cluster's `Lineage` (its successor, predecessors and fork report) among its tabs, including tabs that open
+ * later. This uses gossip instead of log entries, because it must work without a quorum (docs/decisions/recovery.md).
+ * See `Forks` for the terms *secret*, *base* and *announcer*.
  */
 export class LineageGossip {
   /**
-   * The last broadcast as JSON, without its countdowns, to detect changes. Null: this tab has had nothing to report.
+   * The last broadcast as JSON, for change detection. It omits the `leftMs` fields, which change constantly. Null
+   * before the first broadcast.
    */
   #told: string | null = null;
-  /** When this tab forwarded the news of each successor, by its secret. */
+  /** Maps each successor's secret to the time at which this tab last forwarded news of it. */
   readonly #passedOn = new Map<string, number>();
 
   constructor(
@@ -41,9 +42,8 @@ export class LineageGossip {
   }
 
   /**
-   * Runs when the tab's status or connections change. Sends the lineage to all connected pages if it differs from the
-   * last broadcast. The first broadcast waits until this tab knows of a report (`stamp` above 0) or a predecessor, or
-   * sees another side.
+   * Broadcasts the lineage if it has changed. Called when the tab's status or connections change. Nothing is sent until
+   * there is something to share: a fork record (`stamp` above 0), a predecessor, or an open side of a fork.
    */
   onChange(): void {
     const { record, predecessors, otherSide, weight } = this.#message;
@@ -61,7 +61,7 @@ export class LineageGossip {
     else if (message.type === 'fork') this.#onFork(page, message);
     else {
       run.lineage.mergeRecord(message.record);
-      // A cluster must not become its own predecessor, or it would announce itself to its own tabs.
+      // Filter out this cluster. As its own predecessor, it would announce itself as a successor to its own tabs.
       run.lineage.addPredecessors(message.predecessors.filter((each) => each.secret !== secret));
       this.forks.onLineageMessage(page, message);
     }
@@ -73,9 +73,9 @@ export class LineageGossip {
   }
 
   /**
-   * Sends the lineage to a page. A tab of 0.5.0 or older reads only `fork` messages, and treats each report as new. So
-   * it is told only of a fork whose other side is open now, or whose report has ended. `twin` names the other side only
-   * if that has an empty base, as a second successor of the same predecessor has.
+   * Sends the lineage to a page. Tabs of 0.5.0 and older understand only `fork` messages, and treat each one as a new
+   * fork. They are therefore notified only while the other side is open, or once the report has ended. `twin` is set if
+   * the other side was not created from this cluster (its base is empty), as with two successors of one room.
    */
   #tell(page: string): void {
     const { mesh, run } = this.deps;
@@ -91,24 +91,25 @@ export class LineageGossip {
   }
 
   /**
-   * Handles a `fork` message. Another cluster sends it to say that it has a quorum, and names itself in `from`. `twin`
-   * is the secret of a second successor of this cluster's predecessor. `isOver`: a tab has ended the report. The sender
-   * is not known to be created from this cluster's data, so it gets `NO_BASE`.
+   * Handles a `fork` message, in which a related cluster (`from`) announces that it has a quorum. That cluster gets
+   * `NO_BASE`, because it is not known to be created from this cluster's data. Older tabs also send this message to
+   * share the secret of a second successor (`twin`), or to end a fork report (`isOver`).
    */
   #onFork(page: string, { isOver, twin, from }: MessageOf<'fork'>): void {
     const { lineage } = this.deps.run;
     if (!isOver) this.forks.onAnnouncer(page, { secret: null, ...from, base: NO_BASE, isSuccessor: false });
     if (twin !== null) lineage.setTwin(twin);
-    // Without `from`, a tab of 0.5.0 or older is sending its own report. Adopt it if it differs from this browser's.
+    // A message without `from` is the fork state of a tab of 0.5.0 or older. Adopt that state if it differs from this
+    // browser's.
     if (from !== undefined || isOver !== lineage.isForked) return;
     if (isOver) lineage.endFork();
     else lineage.reportFork('unknown');
   }
 
   /**
-   * Stores and forwards the news of a successor. `isLive`: it comes from that cluster itself, which has a quorum, so it
-   * replaces a known successor. A second-hand report counts only if none is known, and this browser has not already
-   * failed to find a leader there.
+   * Stores and forwards news of a successor. If `isLive` is true, the message comes directly from a successor with a
+   * quorum, and replaces any known successor. Forwarded news is accepted only if no successor is known, and this
+   * browser has not already failed to find a leader in that cluster.
    */
   #onSuccessor(
     page: string,
@@ -117,7 +118,7 @@ export class LineageGossip {
     const { lineage } = this.deps.run;
     const { successor, fork } = lineage;
     if (isLive) this.forks.onAnnouncer(page, { secret, base, generation, fingerprint, isSuccessor: true });
-    // Already known. A successor that this cluster has outlived stays recorded as its fork.
+    // Ignore a successor that is already known. It is stored as `fork` if this cluster has since regained its quorum.
     if (secret === fork?.secret || secret === successor?.secret) return;
     if (!isLive && (successor !== null || lineage.hasFailed(secret, 'no-leader'))) return;
     lineage.setSuccessor({ secret, base });
@@ -125,8 +126,8 @@ export class LineageGossip {
   }
 
   /**
-   * Forwards the message to all pages, unless it is an echo. Two messages that replace each other would otherwise
-   * circulate forever.
+   * Forwards the message to all pages, unless this tab has recently forwarded news of the same successor. Otherwise,
+   * messages about two competing successors could circulate forever.
    */
   #passOn(message: MessageOf<'successor'>): void {
     const now = this.deps.clock.now();

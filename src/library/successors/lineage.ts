@@ -3,22 +3,28 @@ import { parsePredecessors, toForkKind, type ForkKind } from '../common/departur
 import type { Platform } from '../../tab/supervisor/platform.ts';
 import type { ReportedLogEnd } from '../common/votes.ts';
 
-/** The copy with which a successor began: the end of its log, and the checksum that tabs of 0.6.0 and older compare. */
+/**
+ * Identifies the replica from which a successor was created, by its last log position. Tabs of 0.6.0 and older also
+ * compare the checksum.
+ */
 export interface Base extends ReportedLogEnd {
   readonly checksum: number;
 }
 
-/** The base of a cluster that was not created from this one. */
+/** The placeholder `Base` for a related cluster that was not created from this cluster's data. */
 export const NO_BASE: Base = { lastTerm: 0, lastIndex: 0, checksum: 0 };
 
-/** A cluster that a tab has started anew from this one, or any other cluster to which its tabs can move. */
+/** A cluster that `startAnew()` created from this one, or any other cluster that this one's tabs can join. */
 export interface Successor {
   readonly secret: string;
-  /** Null: its creator runs release 0.2.0, which does not send the base. */
+  /** The replica from which the cluster was created. Null if its creator runs release 0.2.0, which does not send it. */
   readonly base: Base | null;
 }
 
-/** A cluster from which a tab has moved to this one. `base` is the copy of it with which this one began. */
+/**
+ * A cluster from which a tab has moved to this one. `base` identifies the predecessor's replica from which this cluster
+ * was created.
+ */
 export interface Predecessor extends Successor {
   /** For how much longer this cluster announces itself to the predecessor's tabs. */
   readonly leftMs: number;
@@ -26,7 +32,10 @@ export interface Predecessor extends Successor {
 
 /** The latest change to a cluster's fork report. */
 export interface ForkRecord {
-  /** The time of the change, adjusted to exceed all stamps known to its tab. The highest stamp wins. 0 if none. */
+  /**
+   * A timestamp that orders changes to the report: the highest wins. A tab always chooses one above the last that it
+   * knows. 0 if no fork was ever reported.
+   */
   readonly stamp: number;
   readonly kind: ForkKind;
   /** For how much longer the fork is reported. 0: the report has ended. */
@@ -39,38 +48,40 @@ export interface ForkRecord {
  */
 export type JoinFailure = 'newer-copy' | 'behind' | 'no-leader';
 
-/** For this long, a successor stays in the signaling room of each predecessor, and a tab reports a fork. */
+/** How long a fork is reported, and how long a successor keeps announcing itself to each predecessor's tabs. */
 const LIFETIME_MS = 7 * 24 * 3_600_000;
 /** Limits the list of predecessors, because every voter keeps a socket open for each one. */
 const MAX_PREDECESSORS = 6;
 
 /**
- * What a browser remembers, in its local storage, of the relatives of one cluster. `startAnew()` creates a successor
- * from the data of a cluster that has lost its majority, the predecessor. If two sides go on writing, that is a fork,
- * and the status reports it for a week or until a member ends the report. Clusters are named by their secrets. All of
- * this is a hint.
+ * Stores a cluster's successor, predecessors and fork report in `localStorage`. Related clusters are identified by
+ * their secrets. A fork is reported for a week, or until a member ends the report. All of this data is advisory.
  *
- * A change of several keys ends with the key that marks it as done, so that it is repeated after a crash. A key that
- * must also be cleared for other tabs is overwritten, because they restore a removed hint from their own copy.
+ * When an update writes several keys, the key that marks it as complete is written last, so that an interrupted update
+ * is repeated. To clear a key for other tabs too, overwrite it instead of removing it, because tabs restore removed
+ * keys from their in-memory copies.
  */
 export class Lineage {
   constructor(
     private readonly platform: Pick<Platform, 'clock' | 'browserStorage'>,
     private readonly clusterId: string,
-    /** The rooms from which this one descends, oldest first. They are stored with its data, and never expire. */
+    /** Returns the rooms from which this one descends, oldest first. The list is replicated, and never expires. */
     readonly ancestors: () => readonly Successor[] = () => [],
   ) {}
 
   // ── Successors ────────────────────────────────────────────────────────────────────────────────
 
-  /** Null: none is known, or this cluster has had a quorum since. */
+  /**
+   * This cluster's successor. Null if none is known, or if this cluster has regained a quorum, which turns the
+   * successor into the `fork`.
+   */
   get successor(): Successor | null {
     return this.#successorOf(this.#get(STORAGE_KEYS.successor.key(this.clusterId)));
   }
 
   /**
-   * The other side of a fork: a successor alongside which this cluster continued, or another successor of its
-   * predecessor.
+   * The other side of a fork: either this cluster's successor, if this cluster kept running, or another successor of
+   * the same predecessor.
    */
   get fork(): Successor | null {
     return this.#successorOf(this.#get(STORAGE_KEYS.otherSide.key(this.clusterId)));
@@ -99,21 +110,22 @@ export class Lineage {
   }
 
   /**
-   * Call it while this cluster has a quorum. It has then outlived any known successor, which becomes the `fork` and is
-   * reported.
+   * Call this while the cluster has a quorum. If a successor is known, both clusters can now write, so the successor is
+   * recorded and reported as a fork.
    */
   onQuorum(): void {
     const secret = this.#get(STORAGE_KEYS.successor.key(this.clusterId));
     if (secret === null) return;
     this.#set(STORAGE_KEYS.otherSide.key(this.clusterId), secret);
-    // A returning tab's old news must not reopen an ended report. `Forks` reports a successor that is still open.
+    // Do not reopen a fork report that has ended, because the news of the successor may be stale, from a tab that was
+    // closed. If the successor is still open, `Forks` reports it again.
     if (!this.hasEndedFork) this.reportFork('started-anew');
     this.setSuccessor(null);
   }
 
   /**
-   * Whether this browser's last join failure with this code was for that cluster. After `newer-copy`, the status
-   * advises dropping writes. After `no-leader`, second-hand reports of the cluster are ignored.
+   * Whether the last join attempt that failed with `code` was for the cluster with this secret. After `newer-copy`, the
+   * status advises dropping writes. After `no-leader`, forwarded news of that cluster is ignored.
    */
   hasFailed(secret: string, code: JoinFailure): boolean {
     return this.#get(STORAGE_KEYS.failedJoin.key(this.clusterId, code)) === secret;
@@ -128,8 +140,9 @@ export class Lineage {
   // ── Predecessors ──────────────────────────────────────────────────────────────────────────────
 
   /**
-   * The cluster from which this browser itself has moved here. Null: there was no such move. After a move, local reads
-   * must not show a new, empty copy. Release 0.5.0 stores only this predecessor, without a base.
+   * The cluster from which this browser moved to this one, or null if it did not move. `TabProgress` uses this to keep
+   * local reads from showing a new, empty replica after a move. Release 0.5.0 stores only this predecessor, without a
+   * base.
    */
   get predecessor(): Predecessor | null {
     const [, secret, until] =
@@ -138,8 +151,8 @@ export class Lineage {
   }
 
   /**
-   * The clusters from which any member has recently moved here, and their own predecessors. This cluster announces
-   * itself to their tabs. `predecessor` is added if the list lacks it, as when release 0.5.0 stored it.
+   * The unexpired predecessors, to whose tabs this cluster announces itself. They are the clusters from which any
+   * member has recently moved here, and those clusters' own predecessors.
    */
   get predecessors(): Predecessor[] {
     return this.allPredecessors.filter(({ leftMs }) => leftMs > 0);
@@ -154,7 +167,10 @@ export class Lineage {
     return [...predecessors, ...older.toReversed()];
   }
 
-  /** All stored predecessors, including expired ones. */
+  /**
+   * All stored predecessors, including expired ones. `predecessor` is added if the list lacks it, which happens when
+   * release 0.5.0 stored it.
+   */
   get allPredecessors(): Predecessor[] {
     const stored = parsePredecessors(this.#get(STORAGE_KEYS.predecessors.key(this.clusterId))).map(
       ({ secret, base, until }) => ({ secret, base, leftMs: until - this.#now }),
@@ -164,8 +180,8 @@ export class Lineage {
   }
 
   /**
-   * Appends the predecessors that another member has reported, or that a moving tab brings from its former cluster, as
-   * far as the list has space. Known ones stay unchanged.
+   * Adds predecessors that another member has reported, or that are inherited from the tab's former cluster. Existing
+   * entries are unchanged, and the list is truncated to `MAX_PREDECESSORS`.
    */
   addPredecessors(added: readonly Predecessor[]): void {
     const known = this.predecessors;
@@ -194,8 +210,8 @@ export class Lineage {
   }
 
   /**
-   * The report's state, as members exchange it. Release 0.5.0 stores only the expiry, from which the stamp is then
-   * derived.
+   * The fork report, in the form that members exchange. If release 0.5.0 stored it, only the expiry time exists, and
+   * `stamp` is derived from that.
    */
   get record(): ForkRecord {
     const until = Number(this.#get(STORAGE_KEYS.forkedUntil.key(this.clusterId))) || 0;
@@ -209,8 +225,8 @@ export class Lineage {
   }
 
   /**
-   * Stores a record, from another member or from `#changeRecord`, if it is later than the known one. A record carries
-   * the time left and not the expiry, because the devices' dates may differ.
+   * Stores a fork record if its `stamp` is higher than the current one. Records carry the remaining time instead of an
+   * expiry time, because device clocks may differ.
    */
   mergeRecord({ stamp, kind, leftMs }: ForkRecord): void {
     if (stamp <= this.record.stamp) return;
@@ -227,8 +243,8 @@ export class Lineage {
   }
 
   /**
-   * Reports a fork for a member that this browser stores, that no tab runs, and that has writes which the cluster
-   * lacks. It does so only once, because the member stays stored after the report has ended.
+   * Reports a fork because a closed member in this browser has writes that the cluster lacks. Each member is reported
+   * only once, because its replica stays stored and would otherwise reopen a dismissed report.
    */
   reportClosedCopy(member: string): void {
     if (this.#get(STORAGE_KEYS.reportedMember.key(this.clusterId, member)) !== null) return;
@@ -236,17 +252,18 @@ export class Lineage {
     this.#set(STORAGE_KEYS.reportedMember.key(this.clusterId, member), '1');
   }
 
-  /** Changes the report, with a stamp that wins over the known one even if this device's date is behind. */
+  /** Updates the fork report. The new `stamp` exceeds the current one even if this device's clock is behind. */
   #changeRecord(kind: ForkKind, leftMs: number): void {
     const earliest = Math.max(this.#now, this.record.stamp + 1);
-    // Reports get odd stamps and dismissals even ones. Gossip would never resolve a tie between the two.
+    // Use odd stamps for reports and even stamps for dismissals, so that the two can never tie. `mergeRecord` ignores
+    // equal stamps, so tabs would disagree forever after a tie.
     const parity = leftMs === 0 ? 0 : 1;
     this.mergeRecord({ stamp: earliest % 2 === parity ? earliest : earliest + 1, kind, leftMs });
   }
 
   /**
-   * Stores the first `MAX_PREDECESSORS`. Each countdown becomes a date, so that it also runs while the browser is
-   * closed.
+   * Stores up to `MAX_PREDECESSORS` entries. `leftMs` is converted to an expiry time, so that entries also expire while
+   * the browser is closed.
    */
   #setPredecessors(all: readonly Predecessor[]): void {
     const kept = all.slice(0, MAX_PREDECESSORS);

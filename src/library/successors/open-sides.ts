@@ -2,20 +2,23 @@ import { isBehind, type Fingerprint } from '../contract/fingerprint.ts';
 import type { Base } from './lineage.ts';
 
 /**
- * Absent announcers are evicted only once the map reaches this size, because one that returns does not announce again.
+ * The map size at which entries for absent pages are evicted. They are kept until then, because a page that reconnects
+ * to the signaling room does not repeat its announcement.
  */
 const MAX_KEPT = 100;
 
-/** Another cluster that has this one's data and a quorum. */
+/** A cluster that is related to this one through `startAnew()`, and currently has a quorum. */
 export interface OpenSide {
-  /** Null: its tabs run release 0.5.0 or older, and have not named it. */
+  /** The cluster's secret. Null if its tabs run release 0.5.0 or older and did not send it. */
   readonly secret: string | null;
   readonly base: Base | null;
   /** The number of `startAnew()` calls in this side's ancestry. Undefined if its tabs run 0.5.0 or older. */
   readonly generation?: number | undefined;
-  /** Undefined: one of its tabs runs release 0.6.0 or older. */
+  /** A summary of the side's data, for comparing writes. Undefined if one of its tabs runs release 0.6.0 or older. */
   readonly fingerprint?: Fingerprint | undefined;
-  /** The side announces itself as this cluster's successor: some of this cluster's tabs have moved there. */
+  /**
+   * True if the side announces itself as this cluster's successor, meaning that tabs have moved there from this one.
+   */
   readonly isSuccessor: boolean;
 }
 
@@ -25,7 +28,7 @@ export interface OpenSide {
  * quorum.
  */
 export class OpenSides {
-  /** Keyed by the announcer's page. */
+  /** The announced clusters, keyed by the id of the page that announced each. */
   readonly #sides = new Map<string, { readonly side: OpenSide; readonly isOpen: () => boolean }>();
 
   /**
@@ -39,7 +42,8 @@ export class OpenSides {
   }
 
   /**
-   * The open sides, one per cluster. Each uses its latest announcement, but is a successor if any announcement says so.
+   * The open sides, one per cluster. If several pages announced the same cluster, the latest announcement is used,
+   * except that `isSuccessor` is true if any of them set it.
    */
   get all(): OpenSide[] {
     const clusters = new Map<string, OpenSide>();
@@ -54,9 +58,9 @@ export class OpenSides {
 }
 
 /**
- * Chooses the side that the others should join. Every tab gets the same result: the highest by `compareSides` among
- * those that are not behind another side. If any side runs 0.6.0 or older, only `compareSides` is used, as in those
- * releases.
+ * Chooses the side of a fork that the others should join, with the same result in every tab. Sides that are merely
+ * behind another side are excluded, and `compareSides` ranks the rest. If any side has no fingerprint, none is
+ * excluded, which matches the behavior of 0.6.0 and older.
  */
 export function survivorOf(sides: readonly OpenSide[]): OpenSide | undefined {
   const ranked = sides.toSorted((one, other) => compareSides(other, one));
@@ -68,8 +72,8 @@ export function survivorOf(sides: readonly OpenSide[]): OpenSide | undefined {
 }
 
 /**
- * Positive if `one` has the higher generation, or else the higher secret. If a generation is unknown, a successor ranks
- * higher.
+ * Positive if `one` ranks higher. Sides are ranked by generation, with the secret as a tiebreaker. If either generation
+ * is unknown, a successor ranks higher.
  */
 function compareSides(one: OpenSide, other: OpenSide): number {
   if (one.generation === undefined || other.generation === undefined)

@@ -5,26 +5,34 @@ import type { SurvivorDeps } from './surviving-run.ts';
 const POLL_MS = 500;
 const MAX_PAUSE_MS = 30_000;
 /**
- * The pause is at least this many times as long as the last fingerprint took, so that a large room hashes less often.
+ * The polling interval as a multiple of the time that the last fingerprint took to compute, so that large rooms are
+ * hashed less often. The interval is clamped between `POLL_MS` and `MAX_PAUSE_MS`.
  */
 const PAUSE_FACTOR = 10;
 
 /**
- * The fingerprint by which this tab's side of a fork is ranked. It is kept up to date only while another side is open.
+ * Maintains the fingerprint of this tab's replica: a summary of its data, used to decide which side of a fork should
+ * join the other. It is refreshed only while another side is open.
  */
 export class OwnFingerprint {
-  /** Null: no other side is open. */
+  /** The latest fingerprint, and the function that cancels the next refresh. Null while polling is off. */
   #watch: { last: Fingerprint | 'pending'; cancel?: () => void } | null = null;
 
   constructor(private readonly deps: SurvivorDeps) {}
 
-  /** Undefined: this side is ranked without a fingerprint. */
+  /**
+   * The latest fingerprint, or `pending` until one is computed. Undefined if this side has no quorum or has a tab of
+   * 0.6.0 or older, in which case it is ranked without a fingerprint.
+   */
   get current(): Fingerprint | 'pending' | undefined {
     if (this.deps.run.status?.hasQuorum !== true || this.#hasOlderTab) return undefined;
     return this.#watch?.last ?? 'pending';
   }
 
-  /** A fresh fingerprint for an announcement. Null: the node has ended. */
+  /**
+   * Computes a fresh fingerprint for an announcement. Returns undefined if a connected member runs 0.6.0 or older, and
+   * null if the node has stopped.
+   */
   async take(): Promise<Fingerprint | undefined | null> {
     return this.#hasOlderTab ? undefined : this.deps.run.node.fingerprint().catch(nullIfGone);
   }
@@ -53,8 +61,8 @@ export class OwnFingerprint {
   }
 
   /**
-   * Whether a connected member runs 0.6.0 or older, and so ranks sides by generation alone. The fingerprint is then
-   * withheld, or each side could be told to join the other.
+   * Whether a connected member runs 0.6.0 or older, and so ranks sides by generation alone. This side must then omit
+   * its fingerprint, so that all tabs use that ranking. Otherwise each side could be told to join the other.
    */
   get #hasOlderTab(): boolean {
     const { mesh, run } = this.deps;

@@ -5,8 +5,9 @@ import { parseDeparture, tell, type DepartureMessage } from '../common/departure
 import type { PageNetworkOptions } from '../../tab/supervisor/connections.ts';
 
 /**
- * The delay between greeting a page and disconnecting from it. Members disconnect on the goodbye, but other visitors
- * and earlier releases do not. It must allow both greetings to arrive on the slowest network.
+ * How long a visit stays connected to a page after sending its greeting. Members disconnect as soon as they receive the
+ * goodbye, so this matters only for other visitors and earlier releases. It must be long enough for both sides'
+ * greetings to arrive on the slowest network.
  */
 export const HANG_UP_MS = 20_000;
 
@@ -19,7 +20,7 @@ export interface VisitDeps {
 }
 
 interface RoomVisitor {
-  /** The message for each page in the room. The visit then hangs up. Absent: it only listens. */
+  /** Returns the message to send to a page before disconnecting from it. If omitted, the visit only listens. */
   greeting?(room: ClusterKeys, page: string): Promise<DepartureMessage | null>;
   onMessage(page: string, message: DepartureMessage, mesh: PageMesh): void;
   /** Called when a page joins or leaves. */
@@ -46,8 +47,8 @@ export class RoomVisit {
   }
 
   /**
-   * Whether more pages may yet connect. With `hasServer` (the signaling server is reachable), that includes waiting for
-   * its list of pages. A tab that looks for a related cluster keeps listening while this is true.
+   * Whether more pages may still connect, so that a search should keep waiting. If the signaling server is reachable
+   * (`hasServer`), this is also true until the server has sent its list of pages.
    */
   isConnecting(hasServer: boolean): boolean {
     if (this.#mesh === null || (hasServer && !this.#hasPageList)) return true;
@@ -59,7 +60,7 @@ export class RoomVisit {
     return this.#mesh?.connectedPages().some((page) => !this.#heard.has(page)) === true;
   }
 
-  /** Whether the page is in the signaling room now, even if the visit has hung up on it. */
+  /** Whether the page is currently in the signaling room, even if this visit has disconnected from it. */
   isPresent(page: string): boolean {
     return !this.#isClosed && this.#mesh?.isPresent(page) === true;
   }
@@ -70,8 +71,8 @@ export class RoomVisit {
   }
 
   /**
-   * Enters the signaling room under a throwaway member id, once the keys are derived. The mesh holds the connections to
-   * its pages. `WITHOUT_NODE` gives it no Raft traffic, and `renewer` renews the ICE servers before they expire.
+   * Joins the signaling room under a throwaway member id, and opens a mesh to its pages. The mesh carries no Raft
+   * traffic (`WITHOUT_NODE`), and `renewer` refreshes its ICE servers before they expire.
    */
   #open(keys: ClusterKeys): void {
     if (this.#isClosed) return;
@@ -79,14 +80,14 @@ export class RoomVisit {
     const { platform, network } = this.deps;
     const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const memberId = platform.createSecret();
-    // This runs when the channel opens, and again on the page's first message (`onGreeted`). `tell` sends nothing until
-    // the page is both connected and known to read such messages.
+    // Called both when the connection opens and when the page's first message arrives. `tell` sends nothing until both
+    // have happened, because that first message says which message types the page supports.
     const greet = async (page: string): Promise<void> => {
       const greeting = await visitor.greeting?.(keys, page);
       if (!greeting || this.#isClosed) return;
       tell(mesh, page, greeting);
-      // The goodbye makes a member disconnect. The visit stays in the signaling room, which shows that its cluster is
-      // open. It holds no locks, so it names no `lease`.
+      // Send a goodbye so that the member disconnects. The visit stays in the signaling room, to show that its cluster
+      // is still open. `lease` is null, because a visit holds no locks.
       tell(mesh, page, { type: 'goodbye', page: mesh.self, member: memberId, lease: null });
       platform.clock.after(HANG_UP_MS, () => mesh.dismiss(page));
     };
@@ -102,9 +103,9 @@ export class RoomVisit {
         onMessage: (page, value) => {
           if (visitor.greeting === undefined) this.#heard.add(page);
           const message = parseDeparture(value);
-          // A string means that the message is unknown or damaged.
+          // Ignore unknown and damaged messages, for which `parseDeparture` returns a string.
           if (typeof message === 'object') visitor.onMessage(page, message, mesh);
-          // False would report a message of unknown type. A visit ignores those silently.
+          // Mark every message as handled, so that the mesh does not report unknown message types.
           return true;
         },
       },

@@ -5,7 +5,10 @@ import type { Forks } from './forks.ts';
 import { Lineage } from './lineage.ts';
 import { HANG_UP_MS, RoomVisit, type VisitDeps } from './room-visit.ts';
 
-/** How many older ancestors are visited at a time. Each is visited only once, because every visit needs a socket. */
+/**
+ * How many ancestors' signaling rooms are visited at a time. Every visit needs a socket, so each group is visited only
+ * once, for `PROBE_MS`.
+ */
 export const PROBED_ROOMS = 6;
 const PROBE_MS = 60_000;
 
@@ -20,18 +23,19 @@ interface Announcement {
   /** The fingerprint that each page in the room has received. */
   readonly told: Map<string, Fingerprint | undefined>;
   /**
-   * The visit that this one replaces. It stays until this one has connected, so that the cluster never seems closed.
+   * The previous visit to this room. It stays open for `HANG_UP_MS` while the new visit connects, so that this cluster
+   * never appears closed.
    */
   former: { readonly visit: RoomVisit; readonly cancel: () => void } | null;
 }
 
 /**
- * Tells the tabs of related clusters that this one has a quorum, by staying in their signaling rooms. Tabs that return
- * to a predecessor (a cluster from which `startAnew()` led here) can then follow. The other side of a fork learns that
- * both sides are running, and which of them has writes of its own (docs/decisions/recovery.md).
+ * Joins the signaling rooms of related clusters, and tells their tabs that this cluster has a quorum. A tab that
+ * reopens a predecessor can then move here. The other side of a fork learns that both sides are running, and which side
+ * has writes that the other lacks (docs/decisions/recovery.md).
  */
 export class SuccessorAnnouncer {
-  /** Keyed by room secret. */
+  /** The active announcements, keyed by the secret of the room that receives each. */
   readonly #announcements = new Map<string, Announcement>();
   #speaker: Speaker | null = null;
   /** How many ancestors have been probed since this tab began announcing. */
@@ -41,7 +45,8 @@ export class SuccessorAnnouncer {
   constructor(private readonly deps: VisitDeps) {}
 
   /**
-   * Opens and closes visits to match the speaker's lineage. Call it after each change. Null: this tab stops announcing.
+   * Joins and leaves signaling rooms to match the clusters that are currently related to this one. Call it after each
+   * change. Pass null to stop announcing.
    */
   update(speaker: Speaker | null): void {
     // A different `Forks` object means that the node has restarted, so the visits that report to it must restart too.
@@ -72,7 +77,7 @@ export class SuccessorAnnouncer {
     }
   }
 
-  /** Returns the ancestors whose turn it is, and schedules the next turn. */
+  /** Returns the secrets of the group of ancestors to visit now, and schedules the switch to the next group. */
   #probe({ lineage }: Speaker): string[] {
     const due = lineage
       .ancestors()
@@ -88,9 +93,9 @@ export class SuccessorAnnouncer {
   }
 
   /**
-   * Enters the signaling room with the secret `room`. Another successor that announces itself there is a twin, and so a
-   * fork. Other voters of this cluster announce there too, and are ignored. So is news that a tab only forwards, which
-   * lacks `isLive`. A twin counts as open while its page stays, so `forks` is told when pages come or go.
+   * Starts announcing this cluster in the signaling room with the secret `room`. If a different cluster also announces
+   * itself there as a successor, it is reported to `forks` as a twin. Forwarded news (without `isLive`) is ignored.
+   * `forks` is also notified when pages join or leave, because a twin counts as open only while its page is present.
    */
   #announce(room: string, speaker: Speaker, former?: RoomVisit): void {
     const { forks } = speaker;
@@ -120,9 +125,9 @@ export class SuccessorAnnouncer {
   }
 
   /**
-   * The message for each page in that signaling room. A predecessor's tabs get `successor`, so that they can follow.
-   * `isLive` says that it comes from the cluster itself. The other side of a fork gets `fork`, which only says that
-   * this cluster runs too. Its `isOver` and `twin` are set only to or by tabs of release 0.5.0 or older.
+   * Builds the announcement for the pages of `room`. A predecessor's tabs receive a `successor` message, so that they
+   * can move here; `isLive` marks it as first-hand. The other side of a fork receives a `fork` message, which only says
+   * that this cluster is also running. `isOver` and `twin` are used only with tabs of 0.5.0 and older.
    */
   #greeting(
     room: ClusterKeys,
@@ -133,14 +138,17 @@ export class SuccessorAnnouncer {
     const from = { secret, generation, fingerprint };
     const predecessor = lineage.earlierRooms.find((each) => each.secret === room.secret);
     if (predecessor === undefined) return { type: 'fork', isOver: false, twin: null, from };
-    // The base is the copy with which this cluster began. Release 0.5.0 stored it in the predecessor's lineage.
+    // `base` identifies the replica from which this cluster was created. Fall back to the predecessor's `Lineage`,
+    // where release 0.5.0 stored it.
     const base = predecessor.base ?? new Lineage(this.deps.platform, room.clusterId).baseOf(secret);
     return { type: 'successor', ...from, base, isLive: true };
   }
 }
 
 /**
- * The rooms to stay in: the first ancestor, where all related rooms meet, recent predecessors, and the sides of a fork.
+ * Returns the secrets of the rooms in which this cluster announces itself continuously: its oldest ancestor, its recent
+ * predecessors, and the other sides of a fork. All related clusters share the oldest ancestor, so they find each other
+ * there.
  */
 function roomsOf({ lineage, forks }: Speaker): string[] {
   const { predecessors, isForked, fork } = lineage;
@@ -154,8 +162,8 @@ function roomsOf({ lineage, forks }: Speaker): string[] {
 }
 
 /**
- * Whether the announcement must be repeated, because a page would rank the sides differently with the current
- * fingerprint. A visit sends only one announcement to each page.
+ * Whether a page would rank the sides of the fork differently with this side's current fingerprint than with the one
+ * that it received. The caller then starts a new visit, because a visit sends each page only one announcement.
  */
 function isOutdated({ told, visit }: Announcement, forks: Forks): boolean {
   const others = forks.sides.all;

@@ -6,10 +6,7 @@ import type { Lineage, Successor } from './lineage.ts';
 
 export const NO_RESPONSE = 'The tab with the newest data does not answer. Try again.';
 
-/**
- * One run of a member's node, from its start to its end, as the code of this folder sees it. That code replaces a
- * cluster that has lost its majority with a successor: a new cluster that the surviving tabs create from their data.
- */
+/** The subset of `AppHandle` that this folder needs to create successors and detect forks. */
 export interface SurvivingRun extends Pick<
   RoomRun,
   'status' | 'signaling' | 'isRunning' | 'refresh' | 'bootstrapState' | 'connections' | 'node'
@@ -39,9 +36,9 @@ export interface SurvivorDeps {
 }
 
 /**
- * Waits until `holds` is true or the timeout passes, which is no error. Throws as soon as the node does not run, so
- * that a recovery stops with its node. Without `holds`, it is a sleep. With no time left, it only checks that the node
- * runs.
+ * Waits until `holds` returns true or the timeout expires, and resolves in both cases. Throws as soon as the node is
+ * not running, which aborts the recovery. Without `holds`, it sleeps for the whole timeout. With a timeout of 0, it
+ * only checks the node.
  */
 export async function waitWhileRunning(
   run: SurvivingRun,

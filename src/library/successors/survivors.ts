@@ -6,9 +6,8 @@ import { LineageGossip } from './lineage-gossip.ts';
 import type { SurvivorDeps } from './surviving-run.ts';
 
 /**
- * Bundles the parts with which tabs recover from a lost majority: they elect the creator of a new cluster, transfer the
- * newest data to it, announce the new cluster, and detect a fork if the old one continues. It hands each message to its
- * part.
+ * Groups the components that recover from a lost majority, and routes messages to them. They elect the tab that creates
+ * a successor, transfer the newest data to that tab, spread news of the successor, and detect forks.
  */
 export class Survivors {
   readonly election: CreatorElection;
@@ -24,8 +23,8 @@ export class Survivors {
   }
 
   /**
-   * Call it when the tab's status or connections change, and after `onMessage`. `forks` goes first, because `gossip`
-   * sends what it finds.
+   * Call this when the tab's status or connections change, and after `onMessage`. `forks` is updated first, because
+   * `gossip` broadcasts its results.
    */
   onChange(): void {
     this.forks.onChange();
