@@ -1,6 +1,7 @@
 /**
- * The library's exports for add-ons, in addition to the public types. `seam/seam.ts` has the interface. The values here
- * are small and pure, because the add-on's bundle gets a copy of each. The package does not export this module.
+ * The library's exports for add-ons, in addition to the public types. `seam/seam.ts` defines the interface between the
+ * library and an add-on. Values exported here must be small and pure, because they are copied into the add-on's bundle.
+ * The package does not export this module.
  */
 
 export { SEAM, SEAM_ADDITIONS } from './seam/seam.ts';

@@ -1,4 +1,4 @@
-/** What the React bindings import besides the library's entry points. Only these exports are added to their bundle. */
+/** The library internals that the React bindings use. Only these exports are copied into the bindings' bundle. */
 
 export { targetOf } from './api/link-target.ts';
 export { linkUseOf } from './api/taken-link.ts';

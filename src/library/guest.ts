@@ -1,4 +1,4 @@
-/** `tabraft/guest`: docs/guests.md. It has no node, and loads no worker. */
+/** The entry point `tabraft/guest` (docs/guests.md). A guest runs no Raft node, and loads no worker. */
 
 import { open } from './open/open-guest.ts';
 import type { Guest, GuestOptions } from './api/guest-types.ts';

@@ -8,8 +8,8 @@ import { deleteRoom, listRooms } from './app/rooms.ts';
 import type { Cluster, KnownCluster } from './api/types.ts';
 
 /**
- * Opens a cluster as a member. Resolves once the tab's node runs, and `ready` waits until it can write. Throws a `TypeError` for
- * invalid options, and a `ClusterError` if no node can run.
+ * Opens a cluster as a member. Resolves once the tab's node is running; use `ready` to wait until it can write. Throws
+ * a `TypeError` for invalid options, and a `ClusterError` if the node cannot start.
  */
 export function openCluster<S extends Schemas = NoSchemas>(
   options: ClusterOptions<string, S> & { readonly codec?: undefined },

@@ -1,6 +1,6 @@
 /**
- * The library's exports for the simulator and the test kits (docs/decisions/library.md). They replace the browser, and
- * watch or disturb a tab. The package does not export this module.
+ * The library internals that the simulator and the test kits use to replace the browser, observe tabs and inject faults
+ * (docs/decisions/library.md). The package does not export this module.
  */
 
 // Interfaces that a platform implements
@@ -39,7 +39,7 @@ export { TAB_PARTS } from './seam/common-seam.ts';
 export { CLOCK_TOPIC } from './topics/shared-clock.ts';
 export type { Topics } from '../tab/supervisor/topics.ts';
 
-// A page without a mesh, for the simulation of locks and watches on bare nodes
+// The page's data layer, for simulating locks and watches directly on nodes, without a mesh
 export { TEXT } from '../tab/api/codec.ts';
 export { SharedData } from '../tab/data/writes/shared-data.ts';
 export { OperationCalls } from '../tab/supervisor/operation-calls.ts';

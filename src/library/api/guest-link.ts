@@ -1,7 +1,10 @@
 import { badInvitation } from '../../tab/api/cluster-error.ts';
 import { parseFragment, valuesIn } from '../../tab/net/fragment.ts';
 
-/** A guest's link is `#g=`, the address of the cluster's guest keys, and the invitation's token. */
+/**
+ * The parts of a guest link, `#g=<address><token>`. `address` identifies the cluster's guest keys, and `token` is the
+ * invitation's secret.
+ */
 export interface GuestLink {
   readonly address: string;
   readonly token: string;
@@ -9,7 +12,10 @@ export interface GuestLink {
 
 /** The address has `ADDRESS_LENGTH` characters, and the token has 22. A pasted link may end with punctuation. */
 const WHOLE = /^([\w-]{65})([\w-]{22})[^A-Za-z0-9]*$/;
-/** Matches a value long enough to be a guest link, even a damaged one. A short `g` value may be the app's own. */
+/**
+ * Matches a `g=` value that is long enough to be a guest link, even a damaged one. Shorter values are ignored, because
+ * the app may have its own `g` parameter.
+ */
 const RESEMBLES = /^[\w-]{40}/;
 
 export function linkOf({ address, token }: GuestLink): string {
@@ -21,7 +27,7 @@ export function isGuestLink(text: string): boolean {
   return typeof text === 'string' && guestValueIn(text) !== undefined && !isMemberLink(text);
 }
 
-/** Throws `bad-invitation` with the reason. */
+/** Parses a guest link. Throws `bad-invitation` if the link is damaged or is not a guest link. */
 export function parseGuestLink(text: string): GuestLink {
   if (isMemberLink(text))
     throw badInvitation(
@@ -38,7 +44,7 @@ function isMemberLink(text: string): boolean {
   return parseFragment(fragmentIn(text)).kind === 'secret';
 }
 
-/** Links are appended to a URL, so the last value wins. */
+/** Returns the `g=` value in a URL's fragment. If there are several, the last wins, because apps append links. */
 export function guestValueIn(text: string): string | undefined {
   return valuesIn(fragmentIn(text), 'g').findLast((value) => RESEMBLES.test(value));
 }

@@ -4,7 +4,10 @@ import type { PathKind } from '../../tab/net/path.ts';
 import type { ClusterOptions } from './options.ts';
 import type { Cluster, InvitationTerms } from './types.ts';
 
-/** The options that only members need are accepted and ignored, so that an app can share one object. */
+/**
+ * The options of `openGuest`. Member-only options are accepted and ignored, so that an app can pass the same object to
+ * `openCluster`.
+ */
 export interface GuestOptions<V = string, S extends Schemas = NoSchemas> extends ClusterOptions<V, S> {
   /** A guest's link: the result of `takeLink` or `invite`, or a URL that ends with it. */
   readonly invitation: string;
@@ -39,12 +42,15 @@ export interface GuestStatus {
   readonly code: GuestCode | null;
   /** A message for the user. Null: there is no problem. */
   readonly message: string | null;
-  /** The one thing that the user can do about `message`. A guest never has to call anything. Null: there is no problem. */
+  /**
+   * The recommended response to `message`, or null if there is no problem. Guests are never advised to call a recovery
+   * method.
+   */
   readonly advice: Advice | null;
-  /** The phase is `ready`. */
+  /** True if `phase` is `ready`. */
   readonly hasQuorum: boolean;
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';
-  /** The path to the member that serves this guest. Null: none does. */
+  /** How this guest is connected to the member that serves it, or null if no member serves it. */
   readonly path: PathKind | null;
   /** This guest's permissions. Null until a member or the cache provides them. */
   readonly invitation: InvitationTerms | null;
@@ -85,7 +91,10 @@ export interface Guest<V = string, S extends Schemas = NoSchemas>
   removeEventListener(...given: Parameters<EventTarget['removeEventListener']>): void;
 }
 
-/** A member's or a guest's room with any codec and schemas, for code that only handles its status. A guest lacks the optional calls. */
+/**
+ * A `Cluster` or a `Guest` with any codec and schemas, for code that only handles the status. The recovery methods are
+ * optional, because guests do not have them.
+ */
 export interface AnyRoom
   extends
     Pick<Cluster, 'self' | 'ready' | 'close'>,

@@ -2,14 +2,14 @@ import { targetOf } from './link-target.ts';
 
 /** The start of a percent escape, which may have been encoded more than once. */
 const ESCAPE = '%(?:25)*';
-/** What may precede `c=` or `g=`: the start of the text, a non-word character or an escape sequence. */
+/** Matches the context before `c=` or `g=`: the start of the string, a non-word character or an escape sequence. */
 const BEFORE = String.raw`^|[^\w-]|${ESCAPE}[\da-f]{2}|\\u[\da-f]{4}|\\[nrt]`;
 const NAME = String.raw`[cg](?:=|${ESCAPE}3d|\\u003d|&#(?:61|x3d);)`;
-/** Also matches a truncated secret, because its missing characters could be guessed. */
+/** Matches a link's secret. Truncated secrets match too, because their missing characters could be guessed. */
 const SECRET = String.raw`(?:[\w-]|${ESCAPE}(?:2d|5f)){16,}`;
 const LINK = `(${BEFORE})(${NAME})${SECRET}`;
 
-/** Replaces the secret of each member's and guest's link in a text, also in URLs and JSON that have escaped it. */
+/** Redacts the secret of every member link and guest link in a string, even if it is URL-encoded or JSON-escaped. */
 export function redactLinks(text: string): string {
   if (typeof text !== 'string')
     throw new TypeError('redactLinks: expected a string, such as JSON.stringify(report)');

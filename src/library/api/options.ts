@@ -13,7 +13,10 @@ import { DAMAGED_LINK, parseFragment } from '../../tab/net/fragment.ts';
 export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** The app's name. Tabs of different apps never connect to each other, even with the same invitation. */
   readonly app: string;
-  /** The address of a signaling server, such as `wss://example.org/signaling`. Absent: the tabs of this browser only. */
+  /**
+   * The URL of a signaling server, such as `wss://example.org/signaling`. If omitted, the tab connects only to other
+   * tabs of this browser.
+   */
   readonly signaling?: string | URL | undefined;
   /**
    * A member's link: the result of `takeLink`, a cluster's `invitation`, or a URL that ends with it. If it names no
@@ -27,8 +30,9 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    */
   readonly roomId?: string | null | undefined;
   /**
-   * STUN and TURN servers, for direct paths between networks. Default: those of the signaling server. A function is
-   * called again before new connections, at most every 30 seconds, because TURN credentials may expire.
+   * STUN and TURN servers, for connections between networks. By default, the signaling server supplies them. If you
+   * pass a function, it is called again before new connections, at most every 30 seconds, because TURN credentials may
+   * expire.
    */
   readonly iceServers?: readonly RTCIceServer[] | AskForIceServers | undefined;
   /**
@@ -58,13 +62,13 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** The maximum number of voters: 3, the default, or 5. The tab that creates a cluster chooses this. */
   readonly voters?: 3 | 5 | undefined;
   /**
-   * True: this browser stays open, and is a keeper until it calls `leave`. While a room has keepers, only they vote. So
-   * one keeper can write alone, and no tab can write without it.
+   * If true, this browser becomes a keeper (an always-on member) until it calls `leave`. While a room has keepers, only
+   * keepers vote. A sole keeper can therefore write alone, and no other tab can write without it.
    */
   readonly keeper?: boolean | undefined;
   /**
-   * True: a guest keeps the last entries of its views in this browser, and shows them at once after a reload. A member has a
-   * whole copy, and ignores this.
+   * If true, a guest caches the entries of its views in this browser, and shows them immediately after a reload.
+   * Members ignore this option, because they store a full replica.
    */
   readonly cache?: boolean | undefined;
   /**
@@ -85,10 +89,10 @@ export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extend
 export interface ParsedOptions<V> {
   readonly app: string;
   readonly signalingUrl: string | null;
-  /** Null: no invitation. */
+  /** The cluster secret from the `invitation` option, or null if no member link was given. */
   readonly secret: string | null;
   readonly roomId?: string;
-  /** Null: those of the signaling server. */
+  /** If null, the signaling server supplies the ICE servers. */
   readonly iceServers: RTCIceServer[] | AskForIceServers | null;
   readonly relay?: boolean;
   readonly worker: WorkerSource | null;
@@ -115,7 +119,10 @@ const COMMON = [
   'keeper',
   'cache',
 ];
-/** `listClusters` and `deleteCluster` take the options of `openCluster`, so that an app can share one object. */
+/**
+ * The option names that each call accepts. `listClusters` and `deleteCluster` use the list of `openCluster`, so that an
+ * app can pass the same object to all three.
+ */
 const NAMES = {
   openCluster: ['app', 'signaling', 'invitation', 'roomId', ...COMMON],
   createCluster: ['app', 'signaling', 'from', ...COMMON],
@@ -125,8 +132,8 @@ type MemberCall = OpeningCall | 'listClusters' | 'deleteCluster';
 const MAX_APP_LENGTH = 100;
 
 /**
- * Throws a `TypeError` that names the option, or a `ClusterError` for an invalid invitation. `base`: the base of
- * relative URLs.
+ * Validates a member's options, and resolves relative URLs against `base`. Throws a `TypeError` that names the invalid
+ * option, or a `ClusterError` for an invalid invitation.
  */
 export function parseOptions<V>(
   options: unknown,
@@ -206,7 +213,10 @@ function parseRoomId(roomId: unknown): string {
   throw new TypeError(`roomId: expected a string, received ${shown(roomId)}`);
 }
 
-/** With `hasRoomId`, any string other than a member's link is ignored, because the tab may have stored it long ago. */
+/**
+ * Returns the secret in a member link, or null if there is no link. If the app also passed a `roomId`, other strings
+ * are ignored instead of rejected, because they may be old links that `takeLink` stored in the tab.
+ */
 function parseInvitation(invitation: unknown, hasRoomId: boolean): string | null {
   if (invitation === undefined || invitation === null || invitation === '') return null;
   if (typeof invitation !== 'string')
@@ -219,7 +229,7 @@ function parseInvitation(invitation: unknown, hasRoomId: boolean): string | null
   if (isGuestLink(text))
     throw badInvitation('This is a guest’s link. Open it with openGuest from tabraft/guest.');
   if (fragment.kind === 'invalid') throw badInvitation(DAMAGED_LINK);
-  // A bare fragment may be a route or an anchor. Any other text is assumed to be a truncated link.
+  // Ignore a bare fragment, which may be a route or an anchor. Reject any other string as a truncated link.
   if (start === 0) return null;
   throw badInvitation('This is not an invitation: it has to end with #c= and 22 characters.');
 }

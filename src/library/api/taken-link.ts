@@ -9,7 +9,10 @@ export const TAKEN_LINK_KEY = STORAGE_KEYS.takenLink.key();
 
 export interface TakenLink {
   readonly link: string;
-  /** A `localStorage` key that exists until the browser signs out of the link's room. */
+  /**
+   * The name of a `localStorage` key that is removed when the browser signs out of the link's room. The link is
+   * discarded once that key is missing.
+   */
   readonly signIn?: string;
   /** True once the tab has opened the link's room. */
   readonly isUsed?: true;
@@ -17,19 +20,26 @@ export interface TakenLink {
   readonly app?: string;
 }
 
-/** `used`: this app has opened the tab's link. `other-app`: another app of the origin has. `new`: any other link. */
+/**
+ * Whether the link stored by `takeLink` was already opened by this app (`used`) or by another app on the same origin
+ * (`other-app`). Any other link is `new`.
+ */
 export type LinkUse = 'new' | 'used' | 'other-app';
 
-/** Holds a link that is damaged, or that `sessionStorage` has refused. It is global, because each entry point bundles this module. */
+/**
+ * The key of a global that holds the link if it is damaged or could not be saved in `sessionStorage`. A module variable
+ * would not work, because each entry point bundles its own copy of this module.
+ */
 const PAGE_LINK = Symbol.for('tabraft/link');
 const page = globalThis as { [PAGE_LINK]?: string | undefined };
 
 /**
- * Returns the link in the address, and removes it from there and from this entry of the history. The tab keeps the link
- * until it leaves that room, so later calls return it on any page of the origin. Empty: there is none.
+ * Returns the room link in the page's URL, and removes it from the address bar and the current history entry. The tab
+ * stores the link until it leaves that room, so later calls return it on any page of the origin. Returns an empty
+ * string if there is no link.
  */
 export function takeLink(): string {
-  // A server that renders the page has no address.
+  // `location` does not exist during server-side rendering.
   if (typeof location === 'undefined') return '';
   const target = targetOf(location.hash);
   if (target === null) return page[PAGE_LINK] ?? storedLink();
@@ -50,7 +60,7 @@ export function takeLink(): string {
   return link;
 }
 
-/** Null: the tab has taken no link that contains `part`. */
+/** Returns the link that `takeLink` stored in this tab if it contains `part`, or null otherwise. */
 export function takenLinkWith(tabStorage: HintStorage<TabKey>, part: string): TakenLink | null {
   const text = tabStorage.getItem(TAKEN_LINK_KEY);
   return text?.includes(part) === true ? (JSON.parse(text) as TakenLink) : null;
@@ -95,7 +105,8 @@ function storedLink(): string {
     const taken = takenLinkWith(sessionStorage, '');
     if (taken === null) return '';
     const isSignedOut = taken.signIn !== undefined && !isStored(taken.signIn);
-    // Leaving a room clears its link. A damaged link opens no room, so a navigation clears it instead.
+    // A stored link is normally cleared when the tab leaves its room. A damaged link never opens a room, so it is
+    // cleared when the user navigates to another page.
     const isAbandoned = !isIntact(taken.link) && hasNavigated();
     if (!isSignedOut && !isAbandoned) return taken.link;
     sessionStorage.removeItem(TAKEN_LINK_KEY);

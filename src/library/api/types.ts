@@ -45,18 +45,18 @@ export interface Rights {
   readonly read: readonly string[];
   /** The guest may read and watch keys that start with one of these prefixes followed by its own `self.id`. */
   readonly readOwn?: readonly string[];
-  /** The names of the actions that it may run. */
+  /** The names of the actions that the guest may run. */
   readonly actions: readonly string[];
-  /** The names of the channels on which it may send and listen. */
+  /** The names of the channels on which the guest may send and listen. */
   readonly channels: readonly string[];
-  /** The names of the presences that it may see and join. */
+  /** The names of the presences that the guest may see and join. */
   readonly presence: readonly string[];
 }
 
 export interface InviteOptions extends Partial<Rights>, CallOptions {
   /**
-   * Inviting again with the same name and terms returns the same link, until it is revoked or expires. Different terms
-   * throw `invalid`. The guest can see the name.
+   * A name for the invitation, which guests can see. Inviting again with the same name and options returns the same
+   * link, until it is revoked or expires. Reusing the name with different options throws `invalid`.
    */
   readonly name?: string | undefined;
   /** An app-defined label, visible to actions and to the guest. */
@@ -84,17 +84,17 @@ export interface Invitation extends InvitationTerms {
 }
 
 export interface InvitationsSnapshot {
-  /** False: the view has not read this tab's copy yet. */
+  /** False until the view has read the invitations from this tab's replica. */
   readonly loaded: boolean;
   /** The invitations that are neither revoked nor expired, oldest first. */
   readonly invitations: readonly Invitation[];
-  /** Why the view has ended. */
+  /** The error that ended the view, or null. */
   readonly error: ClusterError | null;
 }
 
 /** A live view of the invitations and their guests. Its functions need no `this`. */
 export interface InvitationsView {
-  /** The same object until something changes. */
+  /** Returns the current snapshot, which is the same object until something changes. */
   readonly getSnapshot: () => InvitationsSnapshot;
   /** Calls the listener at once, and after each change. Returns a function that removes it. */
   readonly subscribe: (listener: (snapshot: InvitationsSnapshot) => void) => () => void;
@@ -116,8 +116,9 @@ export interface ClusterEventMap {
 /** This tab's handle to a cluster. All calls throw a `ClusterError` if they do not succeed. */
 export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shared<V, S>, EventTarget {
   /**
-   * Reads a key, calls `change`, and writes what it returns. Null deletes the key. If another write came in between, it
-   * starts over, so `change` must have no side effects. Throws `conflict` after `timeoutMs`.
+   * Reads a key, passes its value to `change`, and writes the result. Return null to delete the key. The call retries
+   * after a conflicting write, so `change` must have no side effects. Throws `conflict` if the conflicts continue for
+   * `timeoutMs`.
    */
   update<K extends string>(
     key: K,
@@ -125,19 +126,25 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
     options?: RetryOptions,
   ): Promise<Updated<ValueAt<V, S, K>>>;
   /**
-   * Like `update`, for several keys. It is serializable. Resolves with what the callback returns. If it throws, nothing
-   * is written. It starts over after a conflict, so the callback must have no side effects.
+   * Runs the callback as a serializable transaction over several keys, and resolves with its result. If the callback
+   * throws, nothing is written. The callback runs again after a conflict, so it must have no side effects.
    */
   runTransaction<T>(callback: (tx: TransactionScope<V, S>) => T, options?: RetryOptions): Promise<Awaited<T>>;
-  /** Mirrors keys, and shows this tab's `put`, `delete` and `update` before the call returns. A write that fails is withdrawn. */
+  /**
+   * Creates a live view with optimistic updates: this tab's `put`, `delete` and `update` calls appear in it
+   * immediately. If a write fails, the view reverts it.
+   */
   live<P extends string>(
     options: LiveScope<P> & { readonly predict: true },
   ): PredictingView<ValueUnder<V, S, P>, EntryKey<S, P>>;
-  /** Mirrors keys until the view is closed. Once a write of this tab has resolved, the view shows it. */
+  /**
+   * Creates a view of some keys that stays up to date until it is closed. This tab's writes appear in the view by the
+   * time they resolve.
+   */
   live<P extends string>(options: LiveOptions<P>): LiveView<ValueUnder<V, S, P>, EntryKey<S, P>>;
   /**
-   * The tabs that are present. The entries are ephemeral keys under `name/`. Each call with one name returns the same
-   * object, which stays open until each caller has closed it.
+   * Returns a presence: one value per open tab, stored as ephemeral keys under `name/`. Calls with the same name return
+   * the same object, which stays open until every caller has closed it.
    */
   presence<N extends string>(name: N): Presence<ValueUnder<V, S, `${N}/`>>;
   /** Sends JSON values of up to 4,096 bytes to the other open tabs. They are not stored, and may be lost. */
@@ -147,7 +154,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * has first reached the cluster, which `ready` waits for.
    */
   now(): number;
-  /** Who this tab is in the cluster. */
+  /** This tab's identity in the cluster. */
   readonly self: {
     /** Names this browser in this cluster. It survives reloads, and differs between clusters. */
     readonly id: string;
@@ -158,9 +165,12 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   };
   /** Makes a guest's link, `#g=…`, with only these rights. Append it to your page's URL. `openGuest` opens it. */
   invite(options: InviteOptions): Promise<string>;
-  /** Lists the guests' links that are neither revoked nor expired, oldest first. The member's link is `invitation`. */
+  /**
+   * Lists the guest invitations that are neither revoked nor expired, oldest first. For the member link, see the
+   * `invitation` property.
+   */
   invitations(options?: ReadOptions): Promise<Invitation[]>;
-  /** Follows the guests' links and who is connected, until the view is closed. */
+  /** Creates a view of the invitations and their connected guests, which stays up to date until it is closed. */
   liveInvitations(): InvitationsView;
   /**
    * Revokes an invitation, given its link or its `id`. Once this resolves, no later write reaches its guests, and none
@@ -221,13 +231,15 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    */
   dismissFork(): Promise<void>;
   /**
-   * The last three replicas that this browser has discarded during recovery with writes of their own, newest first. Each is
-   * a backup, which `createCluster({ from })` restores. The call needs no quorum.
+   * Lists the last three rollbacks, newest first. A rollback is a backup of a replica that this browser discarded
+   * during recovery although it had writes that the room lacks. `createCluster({ from })` restores one. This call needs
+   * no quorum.
    */
   rollbacks(): Promise<Rollback[]>;
   /**
-   * Hands this tab's vote over where the cluster's `quorum` allows it, and closes. The tab's data stays in the browser, for
-   * the next time that the cluster is opened. It first waits for pending writes, at most for the default timeout of a `put`.
+   * Waits for pending writes, hands this tab's vote to another member if the `quorum` policy allows it, and closes. The
+   * wait for writes is limited to the default timeout of a `put`. The tab's data stays in the browser for the next time
+   * that the cluster is opened.
    */
   close(): Promise<void>;
   /**
@@ -241,7 +253,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
 
 /** A cluster that this browser knows. */
 export interface KnownCluster {
-  /** Its member's link. */
+  /** The cluster's member link. */
   readonly invitation: string;
   readonly roomId: string;
   /** When a tab of this browser last opened it, in milliseconds since 1970. */

@@ -42,9 +42,9 @@ import { CLOSED, DELETED, type ClusterStatus } from '../status/status.ts';
 export interface AppSetup<V> extends RoomSetup<V> {
   readonly app: string;
   readonly network: PageNetworkOptions;
-  /** Absent: this tab serves no guests. */
+  /** The network over which guests connect. If omitted, this tab serves no guests. */
   readonly guestNetwork?: GuestNetwork | undefined;
-  /** Gets the notices unless there is a `log`. */
+  /** Receives warnings and other notices. If `log` is set, they go to the log instead. */
   readonly onNotice: (notice: NodeNotice) => void;
   /** Called before the tab starts. The test kits attach here. */
   onCreated?(cluster: Cluster<V>, tab: RoomTab<V>): void;
@@ -66,7 +66,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #tab: RoomTab<V>;
   readonly #setup: AppSetup<V>;
   #standIns: StandIns;
-  /** During a recovery call, the extra run that fetches the data of the cluster to which the tab moves. */
+  /** A second node that a recovery call runs to download the data of the cluster that the tab is joining. */
   #fetchingRun: AppHandle | null = null;
   readonly #successorAnnouncer: SuccessorAnnouncer;
   readonly #renewal: CopyRenewal<V>;
@@ -134,8 +134,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   async #start(): Promise<this> {
     const { platform, app, secret, network, keeper, onNotice } = this.#setup;
     const { supervisor } = this.#tab;
-    // A flag in `localStorage` shows that the browser has had a copy. If the catalog is lost too, the tab is creating a
-    // new room in place of its last one, so only the flag of the whole app can show the loss.
+    // Read the `localStorage` flag that shows whether this browser stored a replica before, to detect data loss. If the
+    // browser has also lost its list of rooms, the tab is creating a new room and does not know the old room's id. In
+    // that case, read the app-wide flag instead of the room's.
     const flagKey =
       secret === null && this.#tab.bootstrap
         ? STORAGE_KEYS.appCopyFlag.key(app)
@@ -153,23 +154,25 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       });
       const reason = supervisor.run?.stoppedReason ?? null;
       if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
-      // A stop is not a failure while the supervisor replaces the run, as it does for a member that the cluster has
-      // removed.
+      // Throw if the node has stopped, unless the supervisor is already starting a replacement. That happens, for
+      // example, when the cluster has removed this member.
       if (reason !== null && !supervisor.isChanging) throw notRunning(reason);
-      // `isFirstStored`: the browser had no stored member of this room. `lost`: an earlier start has found the loss.
+      // The replica was lost if an earlier start recorded the loss, or if the flag is set although the browser had no
+      // stored member of this room (`isFirstStored`).
       this.#wasCopyLost = flag === 'lost' || (flag !== null && supervisor.run?.isFirstStored === true);
       if (this.#wasCopyLost) {
-        // Until the data is back, the next tab must not mistake the new, empty member for the lost replica.
+        // Record the loss until the data is back, so that the next tab does not mistake the new, empty member for the
+        // lost replica.
         if (this.status.phase !== 'ready') platform.browserStorage.setItem(flagKey, 'lost');
         onNotice({ level: 'warning', text: LOST_COPY });
       }
-      // The node's first report may still be in flight. Without it, the status would name no members.
+      // Wait for the node's first status report, so that `status.members` is filled in when the app gets the cluster.
       if (supervisor.run?.status === null) await supervisor.run.refresh();
       new TabRoom(platform, app).onOpened(supervisor.keys, secret);
       new OpenRooms(platform.clock, app).add(supervisor);
       return this;
     } catch (error) {
-      // If the tab was asked to create the cluster, its data is wiped: the app never got the secret.
+      // If the app asked for a new cluster, also delete its data, because the app never received its secret.
       await this.#close((run) => run.end(this.#setup.bootstrap === true));
       throw error;
     }
@@ -188,7 +191,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Returns a report for troubleshooting. The status is a callback, so that it is read after the worker has responded.
+   * Returns a troubleshooting report. The status is passed as a callback, so that it is read only after the worker has
+   * responded.
    */
   async diagnose(): Promise<Diagnosis> {
     return diagnose(this.#tab.supervisor.run, this.#setup, this.#wasCopyLost, () => ({
@@ -213,13 +217,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Recovers from a lost majority: the tab creates a successor from a surviving replica. If a successor exists, the
-   * choice `join` joins it unless that drops this browser's writes, `force` joins it even then, and `ignore` does not
-   * join.
+   * Recovers from a lost majority by creating a successor from a surviving replica, or by joining an existing
+   * successor. `StartAnewOptions` describes the choices.
    */
   async startAnew(options?: StartAnewOptions): Promise<void> {
     const choice = choiceOf(options);
-    // Recovery calls are named after the matching `status.advice`. Only the default choice, `join`, has such advice.
+    // `#recover` compares the call's name with `status.advice` to tell whether the user is following the advice. The
+    // advice `start-anew` corresponds only to the default choice, `join`.
     await this.#recover(choice === 'join' ? 'start-anew' : choice, (deps) => startAnew(deps, choice));
   }
 
@@ -248,19 +252,19 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Runs recovery calls one at a time. If a call that `status.advice` recommended fails with anything but `newer-copy`,
-   * that advice is withheld for a while.
+   * Runs recovery calls one at a time. If a call recommended by `status.advice` fails, the status stops recommending it
+   * for a while, unless the error is `newer-copy`.
    */
   #recover(name: CallName, operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
     return this.#recovery.run(name, this.status.advice === name, () => this.#runRecovery(operation));
   }
 
-  /** Gives a recovery operation the parts of this tab, and turns each of its failures into a `ClusterError`. */
+  /** Runs a recovery operation with this tab's dependencies, and converts any failure into a `ClusterError`. */
   async #runRecovery(operation: (deps: RecoveryDeps<V>) => Promise<void>): Promise<void> {
     const { supervisor } = this.#tab;
     const createRun = (options: RunOptions): AppHandle => {
       this.#fetchingRun = this.#createExtraRun(options, () => undefined);
-      // This stops the tab from announcing the cluster that it is about to leave.
+      // Notify the status subscribers, so that the tab stops announcing the cluster that it is about to leave.
       this.#model.update();
       return this.#fetchingRun;
     };
@@ -283,12 +287,12 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
     } finally {
       this.#fetchingRun = null;
-      // An operation closes the stand-ins when it moves the tab to another cluster or copy.
+      // Recreate the stand-in manager if the operation closed it to move the tab to another cluster or replica.
       if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
     }
   }
 
-  /** Without pending writes, the tab begins to close within this call. */
+  /** Waits for pending writes, and then closes the tab. If no writes are pending, closing starts synchronously. */
   async close(): Promise<void> {
     const { data } = this.#tab;
     if (!data.openWrites.isIdle) await data.openWrites.drain(data.startTimeout({}));
@@ -296,9 +300,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Asks the cluster to remove this tab's member, and closes. The room stays in the catalog while the browser has a
-   * copy: that of another tab, or this one if it was not removed. The room's last member is never removed, which is no
-   * error.
+   * Asks the cluster to remove this tab's member, and closes. The room stays in the browser's room list as long as the
+   * browser stores any replica of it. If this is the room's last member, the call succeeds without removing it.
    */
   async leave(): Promise<void> {
     const { supervisor, data } = this.#tab;
@@ -315,9 +318,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Called when any tab of this browser deletes the room. If this tab has a quorum and reaches a member of another
-   * browser, it leaves first, so that the room does not lose a vote. Each tab erases the data, because one that was
-   * starting may have stored more.
+   * Called when any tab of this browser deletes the room. If this tab has a quorum and can reach a member in another
+   * browser, it leaves the cluster first, so that its vote is handed over. Every notified tab erases the data again,
+   * because a tab that was still starting may have written more after the first erasure.
    */
   async #onDeleted(): Promise<void> {
     const { supervisor, catalog } = this.#tab;
@@ -331,8 +334,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Removes the tab's hints that would lead a reload to this room, before `leave` or a deletion. That includes the link
-   * with which the room was opened, which may have a predecessor's secret.
+   * Clears the stored values that would make a reload reopen this room. Called before leaving or deleting the room. The
+   * link that opened the room is cleared separately, because it may contain a predecessor's secret instead of the
+   * current one.
    */
   #forgetInTab(): void {
     const { platform, app, secret } = this.#setup;
@@ -341,8 +345,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Closes the tab. `end` replaces the usual end of its run. The stand-ins end last, because the hand-over may need
-   * their votes.
+   * Closes the tab. If given, `end` is called to shut down the node in place of the default shutdown. The stand-ins
+   * close last, because the handover may need their votes.
    */
   async #close(end?: (run: AppHandle) => Promise<unknown>): Promise<void> {
     const { platform, app } = this.#setup;
@@ -358,7 +362,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Called at the start, and after a recovery call has closed the stand-ins. The status names those that keep failing.
+   * Creates the stand-in manager, at startup or after a recovery call has closed the previous one. A stand-in's failure
+   * triggers a status update, because repeated failures affect the reported outage.
    */
   #createStandIns(): StandIns {
     const { supervisor } = this.#tab;
@@ -369,7 +374,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     });
   }
 
-  /** Creates a run alongside the tab's own, for a stand-in or a recovery call. The app gets none of its notices. */
+  /** Creates an additional node for a stand-in or a recovery call. Its notices are not passed to the app. */
   #createExtraRun(options: RunOptions, onChange: () => void): AppHandle {
     const { app, platform, config, network } = this.#setup;
     return new AppHandle({ ...options, app, platform, config, network, onChange, onNotice: () => undefined });
@@ -382,7 +387,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#standIns.depart();
   }
 
-  /** Subscribes the parts that act on the status. The app's listeners are called after them. */
+  /** Subscribes the internal components to status updates. They run before the app's `change` listeners. */
   #subscribe(): void {
     const model = this.#model;
     const { log } = this.#setup;
@@ -418,9 +423,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #problemsForGuests({ isForked }: ClusterStatus): RoomProblem[] {
     const problems: RoomProblem[] = [];
     if (isForked) problems.push('forked');
-    // All open members have too old a version of the actions to execute them.
+    // No open member has a recent enough version of the app's actions to execute them.
     if (this.actionsReport.health === 'no-executor') problems.push('older-tabs');
-    // This tab has failed to load the current version, so the site's owner must deploy a higher one.
+    // Reloading did not give this tab the actions version that the room uses, so the site's owner must deploy a higher
+    // version.
     if (this.actionsReport.remedy?.advice === 'ask-owner') problems.push('needs-deploy');
     return problems;
   }
@@ -429,22 +435,24 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setup.onNotice({ level: 'error', text: messageOf(error) });
 
   /**
-   * Fires `change` if the status differs. A ready tab also flags that the browser has a copy, so that a later loss
-   * shows.
+   * Fires `change` if the status has changed. Once the tab is ready, this also records in `localStorage` that the
+   * browser has a replica, so that a later start can detect its loss.
    */
   #publish(status: ClusterStatus): void {
     if (status === this.#published) return;
     this.#published = status;
     const { platform, app } = this.#setup;
     const { keys, isClosed } = this.#tab.supervisor;
-    // A closing tab keeps its last phase. It must not set the flags again after `leave` or a deletion has cleared them.
+    // Skip this while closing. A closing tab still reports `ready`, and would restore the flags that `leave` or a
+    // deletion has just cleared.
     if (status.phase === 'ready' && !isClosed) setCopyFlags(platform.browserStorage, app, keys, true);
     this.dispatchEvent(Object.assign(new Event('change'), { status }));
   }
 
   /**
-   * Returns the tab's own run, for a recovery call. Throws if the tab is closed, has no run yet, or its node has a
-   * `stoppedReason`. It also returns a run that is still starting, or that `#depart` has ended.
+   * Returns the tab's own run for a recovery call. Throws if the tab is closed, has no run yet, or its node has a
+   * `stoppedReason`. The returned run is not necessarily running: it may still be starting, or `#depart` may have ended
+   * it.
    */
   #requireRun(): AppHandle {
     const { run } = this.#tab.supervisor;
@@ -455,7 +463,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 }
 
-/** Only a voter with a quorum tells related rooms that this one is running. */
+/**
+ * Returns the state needed to announce this room to its predecessors and forks. Returns null unless this tab is a voter
+ * with a quorum, because only those tabs announce.
+ */
 function speakerOf(run: AppHandle | null): Speaker | null {
   const isWorkingVoter = run?.status?.hasQuorum === true && ['leader', 'follower'].includes(run.status.role);
   return isWorkingVoter && run.survivors !== null

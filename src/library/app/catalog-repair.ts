@@ -10,27 +10,30 @@ import { lastSuccessor } from '../../tab/supervisor/platform.ts';
  */
 export class CatalogRepair<V> {
   #hadQuorum = false;
-  /** The last run of the node for which a predecessor was looked up. Once for each run is enough. */
+  /** The last run for which `#returnToPredecessor` was called, so that it is called only once per run. */
   #checkedRun: AppHandle | null = null;
 
   constructor(private readonly tab: RoomTab<V>) {}
 
   /**
-   * Called after each change of the running node. `findsNoCopy`: the tab has had time to search, and neither it nor a
-   * tab that it reaches has any data.
+   * Called after each change of the running node. `findsNoCopy` is true if the tab has finished searching, and neither
+   * this tab nor any reachable tab has the room's data.
    */
   async update(run: AppHandle, findsNoCopy: boolean): Promise<void> {
     const hadQuorum = this.#hadQuorum;
     this.#hadQuorum = run.status?.hasQuorum === true;
-    // The old cluster has regained its quorum alongside a successor (a fork), so this tab may write to it. Another tab
-    // of this browser may have moved to the successor, and its redirect would hide those writes.
+    // When this room gains a quorum, remove any redirect to a successor that another tab of this browser has stored.
+    // This tab can write here again, and the redirect would hide those writes.
     if (this.#hadQuorum && !hadQuorum) await this.#undoRedirect();
     if (!findsNoCopy || run === this.#checkedRun) return;
     this.#checkedRun = run;
     await this.#returnToPredecessor(run);
   }
 
-  /** Removes the catalog's redirect from this room, if any. Unlike `Redirects`, this does not need `localStorage`. */
+  /**
+   * Removes the catalog's redirect from this room, if any. The `Redirects` class also removes unsafe redirects, but
+   * only if `localStorage` is available.
+   */
   async #undoRedirect(): Promise<void> {
     const { catalog, supervisor } = this.tab;
     const { secret } = supervisor.keys;
@@ -38,8 +41,9 @@ export class CatalogRepair<V> {
   }
 
   /**
-   * Moves the tab from an empty successor back to the old room, if release 0.2.0 made the redirect. That release
-   * redirected before it had the successor's data, which may never arrive. Its entries lack `isWhole`.
+   * Moves the tab from an empty successor back to the old room, if release 0.2.0 stored the redirect. That release
+   * redirected before it had the successor's data, which may never arrive. Its catalog entries are recognized by their
+   * missing `isWhole` field.
    */
   async #returnToPredecessor(run: AppHandle): Promise<void> {
     const { catalog, supervisor, setup, data } = this.tab;
@@ -47,14 +51,15 @@ export class CatalogRepair<V> {
     const former = (await catalog.list()).find((entry) => entry.successor === secret && !entry.isWhole);
     if (former === undefined || run !== supervisor.run) return;
     const keys = await setup.platform.deriveKeys(former.secret, setup.app);
-    // The callback runs before the old room's node starts. `null` names no member to run. `false` wipes no data.
+    // Switch to the old room without choosing a particular member (`null`). The callback runs first, and stops the
+    // current node without deleting its data.
     await supervisor.moveTo(keys, null, async (last) => {
       await last.end(false);
       // Also clear the record of the successor in `localStorage`.
       new Lineage(setup.platform, keys.clusterId).setSuccessor(null);
       await catalog.undoRedirect(former.secret);
       await catalog.remember(former.secret);
-      // The revisions that watches have seen in the successor mean nothing in the old room.
+      // Reset the watches, because the successor's revisions are not valid in the old room.
       data.forgetRevisions();
     });
   }

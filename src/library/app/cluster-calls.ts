@@ -69,7 +69,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     this.#invitations = new Invitations(this.guestServer);
     this[TAB_PARTS] = { data: deps.data, topics: deps.topics, sharedClock: this.identity.clock };
     this[SEAM] = createMemberSeam(deps, this.guestServer, this.actionsReport);
-    // From now on, the page wakes an idle node when it sends a request of the add-on for actions.
+    // Wake this tab's idle node whenever the page sends an action request.
     wakeForActions(deps);
   }
 
@@ -176,7 +176,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#changeInvitations(() => this.#invitations.revoke(invitation, options));
   }
 
-  /** The status reports the call if it is slow, and `close()` waits for it like for any other write. */
+  /** Runs `change` as a tracked write, so that `close()` waits for it and the status reports it if it is slow. */
   #changeInvitations<R>(change: () => Promise<R>): Promise<R> {
     const { openWrites, waits } = this.#deps.data;
     const end = openWrites.begin();
@@ -184,8 +184,8 @@ export abstract class ClusterCalls<V> extends EventTarget {
   }
 
   /**
-   * Returns a backup file. The node captures its state, and the worker writes the file from that. With `invitations`,
-   * the guests' links also work after a restore. An export changes nothing, so no error has the outcome `unknown`.
+   * Returns a backup file, which the worker writes from a captured state. If `invitations` is true, guest links keep
+   * working after a restore. Errors always have the outcome `failed`, because an export changes nothing.
    */
   async export(options: Data.ExportOptions = {}): Promise<Blob> {
     const { data, supervisor } = this.#deps;
@@ -221,9 +221,8 @@ function quorumStateOf({ hasQuorum, outage }: ClusterStatus): QuorumState {
 }
 
 /**
- * Whether the member is reachable in a tab that stays open. `ending` lists those whose tab is closing, or is closed
- * while another tab runs them. Without a quorum, a closed tab's presence entries cannot be deleted, so this check is
- * used to hide them.
+ * Whether the member is reachable and its tab is staying open. `ending` lists the members run by a closing tab or a
+ * stand-in. Presence uses this check to hide the entries of closed tabs, which cannot be deleted without a quorum.
  */
 function isReached(run: RoomRun | null, member: string): boolean {
   const { members = [], voting } = run?.status ?? {};

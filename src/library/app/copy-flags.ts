@@ -9,7 +9,10 @@ import type { HintStorage } from '../../tab/supervisor/platform.ts';
 export const LOST_COPY =
   'This browser has lost its copy of the room. Open the room’s link while another member is open, or restore a backup.';
 
-/** Sets both flags when the room is ready. Clears them when a tab starts to leave or delete the room. */
+/**
+ * Sets or clears the per-room and per-app flags that record that this browser has a replica. They are set when the room
+ * is ready, and cleared when a tab starts to leave or delete the room.
+ */
 export function setCopyFlags(
   storage: HintStorage<BrowserKey>,
   app: string,

@@ -14,12 +14,13 @@ import { electionTimeoutOf } from '../common/votes.ts';
 import type { Topics } from '../../tab/supervisor/topics.ts';
 
 /**
- * The executor's page gets this many election timeouts to respond, but at least `MIN_SILENCE_MS`. The margin is added.
+ * The executor's response timeout, in election timeouts. `patienceMs` raises the result to at least `MIN_SILENCE_MS`,
+ * and then adds `SILENCE_MARGIN_MS`.
  */
 const SILENCE_TIMEOUTS = 1.5;
 const MIN_SILENCE_MS = 3000;
 const SILENCE_MARGIN_MS = 1000;
-/** A woken room stays awake for longer than this, so further actions within this time need not wake it. */
+/** The minimum interval between wake-up messages to the node. A woken room stays awake for longer than this. */
 const AWAKE_MS = 1000;
 
 export type MemberParts<V> = TabParts<SharedData<V>, Topics>;
@@ -55,7 +56,7 @@ export function createMemberSeam<V>(
       const peer = peerAt(page);
       if (peer === undefined) return false;
       const member = supervisor.run?.status?.members.find(({ id }) => id === peer.memberId);
-      // An observer is not a member, so only its connection shows whether it is reachable.
+      // Observers are not in the member list, so treat them as reachable whenever they are connected.
       return member?.reachable ?? true;
     },
     nameOf(page) {
@@ -63,7 +64,8 @@ export function createMemberSeam<V>(
       return supervisor.run?.status?.members.find(({ id }) => id === memberId)?.name ?? null;
     },
     /**
-     * How long a reachable page may be silent before it counts as blocked. A crashed page becomes unreachable sooner.
+     * Returns how long a reachable page may be silent before it is considered blocked. Crashes do not depend on this
+     * timeout, because a crashed page becomes unreachable sooner.
      */
     patienceMs() {
       const electionTimeoutMs = electionTimeoutOf(supervisor.run?.status ?? null);
@@ -76,8 +78,8 @@ export function createMemberSeam<V>(
     commit: (instructions, place) => data.commit(instructions, data.startOwnTimeout(), place),
     takeClaim: () => data.calls.claims.take(),
     /**
-     * Notifies the page's node of a commit immediately, because the page is waiting for it. Otherwise the leader would
-     * wait until the next tick.
+     * Sends the latest commit to the node of `page` immediately, because that page is waiting for it. Otherwise the
+     * leader would not send it until the next tick.
      */
     pushCommitTo(page) {
       const member = peerAt(page)?.memberId;
@@ -85,7 +87,7 @@ export function createMemberSeam<V>(
     },
     commitIfBlocked: (instructions) => data.calls.node?.post({ type: 'watchdog', instructions }),
 
-    // The browser notes the cluster time up to which its pages have begun to run timers, which are scheduled actions.
+    // Read and store the cluster time up to which this browser has started running timers (scheduled actions).
     timersBegunUpTo: () => Number(platform.browserStorage.getItem(timersKey())) || 0,
     noteTimersBegun: (upTo) => platform.browserStorage.setItem(timersKey(), String(upTo)),
 
@@ -95,10 +97,12 @@ export function createMemberSeam<V>(
     askForExecutor: () => topics.broadcast(GUESTS_WAIT_TOPIC, null),
 
     /**
-     * The add-on calls this before each action and periodically, with the highest version of the actions that has run.
-     * If this page's is lower, this puts advice for the user into the status, and returns the text with which the
-     * add-on rejects the page's calls. Otherwise it clears the advice, and returns null. `remedyFor` also notes the
-     * version in the tab, so that the next page can tell whether a reload has helped.
+     * Updates the status advice about outdated actions. The add-on calls this periodically and before each action, with
+     * the highest actions version that has run in the room.
+     *
+     * If this page is outdated, returns the message with which the add-on rejects its calls. Otherwise, clears the
+     * advice and returns null. `remedyFor` also stores the version, so that the next page can tell whether reloading
+     * helped.
      */
     noteVersion(highest, isOutdated) {
       const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
@@ -114,9 +118,9 @@ export function createMemberSeam<V>(
 }
 
 /**
- * Installs a hook that wakes this tab's node when the page sends an action, its own or a guest's. In an idle room,
- * nodes stop their heartbeats, and only ping every few seconds. Actions go from page to page, bypassing the nodes. So
- * if the tab that executes them leads and hangs, an idle node would not notice until the next ping is due.
+ * Wakes this tab's node whenever the page sends an action request, for itself or for a guest. Actions travel between
+ * pages and bypass the nodes, so they would not otherwise wake an idle room. Idle nodes only ping every few seconds,
+ * and would be slow to notice that a tab that is both executor and leader has hung.
  */
 export function wakeForActions<V>({ data, topics, setup }: RoomTab<V>): void {
   const { clock } = setup.platform;

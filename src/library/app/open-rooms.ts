@@ -6,7 +6,10 @@ interface Opening {
   readonly keys: ClusterKeys;
 }
 
-/** Simulated pages share this module, so a page is identified by its clock. */
+/**
+ * Maps each page to its open rooms and their app names. A page is identified by its clock, because simulated pages
+ * share one instance of this module.
+ */
 const PAGES = new WeakMap<Clock, Map<Opening, string>>();
 
 /** The rooms of one app that a page has open, in the order of their opening. */
@@ -25,7 +28,10 @@ export class OpenRooms {
     this.#apps.set(opening, this.app);
   }
 
-  /** Returns the room that replaces this one as the latest. Null: it was not the latest, or no other room is open. */
+  /**
+   * Removes an opening. If it was the most recent one, returns the keys of the room that is now the most recent.
+   * Returns null if the most recent room is unchanged, or no room remains open.
+   */
   remove(opening: Opening): ClusterKeys | null {
     const wasLatest = this.#latest === opening;
     this.#apps.delete(opening);

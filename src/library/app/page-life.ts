@@ -4,9 +4,9 @@ import type { LongWaits } from '../../tab/data/calls/long-waits.ts';
 import type { PageEvent } from '../../tab/supervisor/platform.ts';
 import type { Supervisor } from '../../tab/supervisor/supervisor.ts';
 
-/** A page is unloaded or frozen within this time after the browser's event. */
+/** How long the browser may take to unload or freeze a page after the `departing` event. */
 const DEPARTURE_MS = 3000;
-/** A page that is about to be suspended gives its calls in flight this long. */
+/** How long to wait for in-flight calls before pausing a page that is about to be suspended. */
 const LAST_CALLS_MS = 500;
 const POLL_MS = 20;
 
@@ -20,32 +20,37 @@ interface PageLifeDeps {
 }
 
 /**
- * Ends a page's nodes before the browser unloads, freezes or suspends the page, and restarts its own node afterwards. A
- * frozen worker would keep its member's Web Lock, so no other tab could run that member (docs/decisions/voters.md).
+ * Stops a page's nodes before the browser unloads, freezes or suspends the page, and restarts the tab's own node when
+ * the page resumes. Otherwise a frozen worker would keep its member's Web Lock, and no other tab could run that member
+ * (docs/decisions/voters.md).
  *
- * A *run* is one life of a node. A run *departs* by telling the other tabs that it ends, and ending its worker at once.
+ * A node *departs* by sending a goodbye to the other tabs and terminating its worker immediately.
  */
 export class PageLife {
   /** The last run that has ended because the page was hidden. */
   pausedRun: AppHandle | null = null;
   /**
-   * `pausing`: the page may be suspended at any moment, and finishes its calls. `paused`: it runs no node until it is
-   * visible.
+   * In `pausing`, the page is finishing its calls, because the browser may suspend it at any moment. In `paused`, the
+   * page runs no node until it becomes visible again.
    */
   #state: 'active' | 'pausing' | 'paused' = 'active';
   #cancelDeadline: (() => void) | null = null;
   /**
-   * The node is restarting after the page's return. One return fires several events, which must cause only one restart.
+   * True while the node restarts after the page resumes. Resuming fires several events, and this flag prevents
+   * duplicate restarts.
    */
   #isRestarting = false;
 
   constructor(private readonly deps: PageLifeDeps) {}
 
   /**
-   * Handles the browser's events. `departing`: the page is about to be unloaded or frozen. `suspending`: it is hidden,
-   * and its browser (on iOS) will stop it without another event. `resumed`: it is no longer frozen, but may still be
-   * hidden, so a pause continues. `restored`: it has returned from the back/forward cache with closed connections, so
-   * it always needs a new run. After `visible` and `resumed`, only a run that has departed is replaced.
+   * Handles a page lifecycle event:
+   *
+   * - `departing`: the page is about to be unloaded or frozen, so its nodes stop immediately.
+   * - `suspending`: the page is hidden, and iOS will suspend it without another event, so it pauses.
+   * - `resumed`: the page is no longer frozen. A departed node restarts, unless the page is still paused.
+   * - `visible`: any pause ends, and a departed node restarts.
+   * - `restored`: the page is back from the back/forward cache with closed connections, so its node always restarts.
    */
   onEvent(event: PageEvent): void {
     const { clock, supervisor, onError } = this.deps;
@@ -61,33 +66,36 @@ export class PageLife {
     }
   }
 
-  /** Call this after each change of the member, because a new run may begin while the page is paused. */
+  /** Stops any node that has started while the page is paused. Call this after each change of the member. */
   onChange(): void {
     if (this.#state === 'paused') this.deps.clock.soon(() => this.#departIfPaused());
   }
 
-  /** Pauses once no call is in flight, or after `LAST_CALLS_MS`. Apps often save at the moment when they are hidden. */
+  /**
+   * Pauses once no call is in flight, or after `LAST_CALLS_MS`. The wait is needed because apps often save their state
+   * when the page is hidden.
+   */
   async #finishCallsAndPause(): Promise<void> {
     const { clock, supervisor, waits } = this.deps;
     if (this.#state === 'active') this.#state = 'pausing';
     this.#cancelDeadline?.();
     this.#cancelDeadline = clock.after(LAST_CALLS_MS, () => this.#pause());
-    // This round trip to the worker is only a delay, so that the app's `visibilitychange` listeners can start their
-    // writes first. A hidden page's timer would be late.
+    // Wait for one round trip to the worker, so that the app's `visibilitychange` listeners can start their writes
+    // first. A timer is unsuitable, because browsers throttle timers in hidden pages.
     await supervisor.run?.refresh();
     while (this.#state === 'pausing' && !waits.isIdle) await sleep(clock, POLL_MS);
     this.#pause();
   }
 
-  /** Does nothing if the page has become visible again meanwhile. */
+  /** Pauses the page and stops its nodes, unless the page has become visible again. */
   #pause(): void {
     if (this.#state === 'pausing') this.#state = 'paused';
     this.#departIfPaused();
   }
 
   /**
-   * Ends the runs of a paused page. It does not interrupt a hand-over, a wipe or a move to another cluster: `onChange`
-   * tries again afterwards. It may interrupt the restart that this class has begun.
+   * Stops the page's nodes if the page is paused. During a handover, a wipe or a move to another cluster, this does
+   * nothing, and `onChange` retries afterwards. Only a restart begun by `#restartNode` may be interrupted.
    */
   #departIfPaused(): void {
     const { run, isChanging } = this.deps.supervisor;

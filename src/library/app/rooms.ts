@@ -12,7 +12,7 @@ import { TabRoom } from './tab-room.ts';
 // Lists and deletes an app's rooms in this browser, without opening them. The *catalog* is the browser's list of these
 // rooms. `startAnew` replaces a room by a *successor* with a new secret, and the old room's entry then points to that.
 
-/** The rooms that an app can offer its user to open. A replaced room is left out, because it leads to its successor. */
+/** Lists the app's rooms in this browser. Replaced rooms are omitted, because they redirect to their successors. */
 export async function listRooms(platform: RoomPlatform, app: string): Promise<KnownCluster[]> {
   await new PendingRooms(platform, app).finish();
   const rooms = await currentRooms(platform, app);
@@ -25,7 +25,10 @@ export async function listRooms(platform: RoomPlatform, app: string): Promise<Kn
   );
 }
 
-/** Deletes a cluster together with its predecessors and successors, which hold its data and lead to its secret. */
+/**
+ * Deletes a cluster and all its predecessors and successors, because they also contain its data and can reveal its
+ * secret.
+ */
 export async function deleteRoom(platform: RoomPlatform, app: string, secret: string): Promise<void> {
   const catalog = platform.openCatalog(app);
   const known = await new Redirects(catalog, platform.browserStorage).list();
@@ -34,17 +37,18 @@ export async function deleteRoom(platform: RoomPlatform, app: string, secret: st
   const all = await Promise.all(
     [...new Set([secret, ...related])].map((each) => platform.deriveKeys(each, app)),
   );
-  // An interrupted `startAnew` may have stored a copy of a successor that the catalog lacks. `Lineage` reads its secret
-  // from `localStorage`. It is noted as `fork` if the old room has continued alongside it.
+  // Also delete successors that are recorded only in `localStorage`. An interrupted `startAnew` can store a replica
+  // without adding its room to the catalog. `Lineage` lists such a room as `successor`, or as `fork` if the old room
+  // kept running.
   const hinted = all.flatMap(({ clusterId }) => {
     const { successor, fork } = new Lineage(platform, clusterId);
     return [successor, fork].flatMap((each) => each?.secret ?? []);
   });
   for (const each of hinted.filter((one) => !known.some((entry) => entry.secret === one)))
     all.push(await platform.deriveKeys(each, app));
-  // A reload must neither open these rooms nor report their data as lost.
+  // Clear the stored references to these rooms, so that a reload neither opens them nor reports their data as lost.
   for (const keys of all) new TabRoom(platform, app).forget(keys);
-  // The tabs that have the room open close it when they hear this.
+  // Tell this browser's tabs to close these rooms.
   for (const { clusterId } of all) platform.announceDeletion(clusterId);
   for (const { clusterId } of all) await eraseRoom(platform, app, clusterId);
   // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the cluster and delete
@@ -53,8 +57,8 @@ export async function deleteRoom(platform: RoomPlatform, app: string, secret: st
 }
 
 /**
- * Deletes the replicas, hints and rollbacks of one room. Rollbacks go last, because a running node could still save
- * one.
+ * Deletes a room's replicas, Web Storage keys and rollbacks. Rollbacks are deleted last, because a node can save
+ * another one until it has stopped.
  */
 export async function eraseRoom(platform: RoomPlatform, app: string, clusterId: string): Promise<void> {
   await platform.erase(clusterId);

@@ -16,11 +16,9 @@ import { clusterStatus, type ClusterStatus } from '../status/status.ts';
 import { electionTimeoutOf } from '../common/votes.ts';
 import type { PageLife } from './page-life.ts';
 
-/** A tab that has just started may take this long to find the others. Until then, users need not be told. */
+/** The grace period in which a newly started tab looks for other tabs before its status message reports an outage. */
 const SETTLING_MS = 3000;
-/**
- * An election that takes this many of the shortest election timeouts has stalled. That allows at least three attempts.
- */
+/** An election is considered stalled after this many minimum election timeouts, enough for at least three attempts. */
 const ELECTION_TIMEOUTS = 6;
 /** How long an outage lasts before the user is advised to act. This leaves time for a voter to reload. */
 const LONG_OUTAGE_MS = 10_000;
@@ -39,8 +37,8 @@ interface StatusDeps<V> {
 }
 
 /**
- * Derives a member's public status from the state of its tab, and times the problems whose advice changes after a
- * while. Computing the status changes nothing in the tab. Parts that act on it subscribe.
+ * Derives a member's public status from the state of its tab. It also runs the timers that change the advice when a
+ * problem persists. Computing the status has no side effects; components that react to it call `subscribe`.
  */
 export class StatusModel<V> {
   #current: ClusterStatus;
@@ -63,21 +61,24 @@ export class StatusModel<V> {
       if (advice !== null) deps.onNotice({ level: 'warning', text: advice });
       update();
     });
-    // These updates are deferred, because a call ends in the middle of other work, and the app's listeners may make new
-    // calls.
+    // Defer these updates. They are triggered in the middle of call handling, which the app's `change` listeners could
+    // reenter by making new calls.
     tab.data.waits.onChange = () => clock.soon(update);
     actionsReport.onChange = () => clock.soon(update);
-    // The phase is not `ready` until the tab knows the cluster's shared time.
+    // Update again once the tab knows the cluster time, because the phase cannot be `ready` before then.
     if (!identity.clock.isSet) void identity.hasTime.then(update);
     this.#current = this.#compute(false);
   }
 
-  /** The object keeps its identity until its content changes. */
+  /** The current status. The same object is returned until its content changes. */
   get current(): ClusterStatus {
     return this.#current;
   }
 
-  /** The current problem, even while the tab is still settling. The error of a call that times out includes it. */
+  /**
+   * Describes the current problem, for use in timeout errors. Unlike `current.message`, this ignores the startup grace
+   * period (`SETTLING_MS`).
+   */
   get trouble(): string | null {
     return this.#compute(true).message;
   }
@@ -88,12 +89,12 @@ export class StatusModel<V> {
     return run?.isRunning === true && !isClosed ? run : null;
   }
 
-  /** The status of `liveRun`, unless its node has abandoned its replica. */
+  /** The node status of `liveRun`. Null if no node is running, or if its replica is about to be replaced. */
   get usableStatus(): RoomStatus | null {
     return this.liveRun?.isOutdated === false ? this.liveRun.status : null;
   }
 
-  /** The search for the room's data has ended without a result: this tab's log and all reachable logs are empty. */
+  /** True if the tab has finished searching for the room's data, and its own log and all reachable logs are empty. */
   get findsNoCopy(): boolean {
     const { run } = this.deps.tab.supervisor;
     if (run?.newestLog?.lastIndex !== 0 || this.#settlesInMs > 0) return false;
@@ -110,7 +111,8 @@ export class StatusModel<V> {
   update(): void {
     if (this.#current.phase === 'closed') return;
     const { run, isClosed } = this.deps.tab.supervisor;
-    // Count failed connections only while signaling is connected, because they refer to pages that the server lists.
+    // A connection counts as failed if the signaling server lists a page that this tab cannot reach. Without the
+    // server, that list is unavailable, so count none.
     this.#failedConnections.update(run?.signaling.state === 'connected' ? run.peers() : []);
     // A closing tab keeps its last status. Its removal and shutdown were requested, so they are not reported as
     // problems.
@@ -148,7 +150,10 @@ export class StatusModel<V> {
     });
   }
 
-  /** During an outage, either a leader or voters are missing. Each case has a timer that changes the advice. */
+  /**
+   * Runs the election timer while the tab is only waiting for a leader, and the outage timer while too many voters are
+   * missing. The advice changes when either timer expires.
+   */
   #timeOutage({ outage }: ClusterStatus): void {
     const { status = null, hearsOfLeader = false } = this.liveRun ?? {};
     const awaitsLeader = outage !== null && (outage.needed === 0 || hearsOfLeader);
@@ -158,14 +163,15 @@ export class StatusModel<V> {
   }
 
   /**
-   * Computes the public status. `isSettled`: the message may explain why the tab is not ready. That holds after
-   * `SETTLING_MS`, and always for the error of a call that has timed out.
+   * Computes the public status. If `isSettled` is false, the message omits problems that are normal just after startup,
+   * such as a missing quorum.
    */
   #compute(isSettled: boolean): ClusterStatus {
     const { run } = this.deps.tab.supervisor;
     const newestLog = run?.newestLog ?? null;
     const peers = run?.peers() ?? [];
-    // A hidden tab on iOS ends its run on purpose, and starts another when it is visible. So it counts as restarting.
+    // Report a paused tab as restarting instead of stopped. On iOS, a hidden tab stops its node deliberately, and
+    // restarts it when it becomes visible.
     const isPaused = run === this.deps.pageLife.pausedRun && run?.stoppedReason === null;
     const status = clusterStatus({
       isSettled,
@@ -178,7 +184,7 @@ export class StatusModel<V> {
       standIns: this.deps.standIns().members,
       failedConnections: this.#failedConnections.count,
       broken: this.deps.standIns().broken,
-      // A member that has left may have noted newer voters than any reachable log has.
+      // Prefer the voter list that a member recorded when it left, if that list is newer than every reachable log.
       newestLog: run?.lastVoters.ifNewerThan(newestLog) ?? newestLog,
       hearsOfLeader: run?.hearsOfLeader ?? false,
       isElectionOverdue: this.#electionTimer.isOverdue,
@@ -186,15 +192,15 @@ export class StatusModel<V> {
       isKeeper: this.deps.tab.setup.keeper === true,
       ...forkSourcesOf(run),
       isLinked: peers.some(({ state }) => state === 'connected'),
-      // `mayFindLeader`: some page has not announced itself yet, or says that it has a quorum.
+      // Do not report the data as missing while another page has a quorum, or has yet to announce its state.
       findsNoCopy: run !== null && !run.mayFindLeader && this.findsNoCopy,
       permission: missingPermission(peers),
       lacksTime: !this.deps.identity.clock.isSet,
-      // This is the advice for a page whose actions are outdated. It is unrelated to an outdated node.
+      // The advice to show if this page has an old version of the app's actions. Unrelated to `run.isOutdated`.
       outdated: this.deps.actionsReport.remedy,
       waitMessage: this.#waitMessage(),
     });
-    // The filter withholds the advice to make a recovery call while one runs, or if that call has just failed.
+    // Do not advise a recovery call while another is running, or if the same call has just failed.
     return { ...status, ...this.deps.recovery.filter(status) };
   }
 

@@ -27,18 +27,17 @@ export class TabRoom {
   }
 
   /**
-   * Returns the secret of the room to open: that of the link, or else of `roomId`, or else of the tab's last room.
-   * Null: the caller opens the browser's last room, or a new one. Throws for an unknown `roomId`.
+   * Returns the secret of the room to open. The link takes precedence, then `roomId`, then the tab's last room. If this
+   * returns null, the caller opens the browser's last room or creates one. Throws for an unknown `roomId`.
    */
   async choose({ secret, roomId }: RoomRequest): Promise<string | null> {
     const { tabStorage } = this.platform;
     await new PendingRooms(this.platform, this.app).finish();
     if (roomId === undefined) return secret ?? this.#findSecret(tabStorage.getItem(this.#key));
     if (secret !== null) {
-      // The app's call `takeLink` moves a link from the address into the tab's storage, and keeps returning it after
-      // the tab has moved to another room. So `roomId` overrides a *used* link: one whose room the tab has opened
-      // before. A used link still counts for its own room, which the catalog may lack until the tab has reached a
-      // member.
+      // `roomId` overrides a link that this tab has already opened, because `takeLink` keeps returning that link after
+      // the app switches rooms. If both refer to the same room, use the link's secret, because the catalog may not list
+      // the room until the tab has reached a member.
       const isUsed = takenLinkWith(tabStorage, secret)?.isUsed === true;
       if (!isUsed || roomId === (await this.platform.roomIdOf(secret))) return secret;
     }
@@ -48,8 +47,8 @@ export class TabRoom {
   }
 
   /**
-   * Remembers the opened room, and records that its link is used. `asked` is the secret that the tab asked for. It
-   * differs from the room's own if the room was started anew since.
+   * Remembers the opened room, and marks its link as used. `asked` is the requested secret, which differs from the
+   * opened room's secret if the tab was redirected to a successor.
    */
   onOpened({ clusterId, roomId }: ClusterKeys, asked: string | null): void {
     const { tabStorage } = this.platform;
@@ -59,15 +58,18 @@ export class TabRoom {
     if (asked !== null) onLinkOpened(tabStorage, asked, STORAGE_KEYS.selfId.key(clusterId), this.app);
   }
 
-  /** Makes a room that is still open the one that a reload or a new tab opens, because a later one has closed. */
+  /**
+   * Makes this room the default for reloads and new tabs again. Called when the page closes a room that it opened more
+   * recently.
+   */
   async returnTo({ roomId, secret }: ClusterKeys): Promise<void> {
     this.platform.tabStorage.setItem(this.#key, roomId);
     await this.platform.openCatalog(this.app).rememberKnown(secret);
   }
 
   /**
-   * Called when this tab starts to leave the room, or the browser starts to delete it. Removes the notes by which a
-   * reload would choose the room, or report its data as lost. The catalog stays unchanged.
+   * Clears the Web Storage values that would make a reload open this room or report its data as lost. Called when
+   * leaving or deleting the room starts. The catalog is not changed.
    */
   forget(keys: ClusterKeys): void {
     const { tabStorage, browserStorage } = this.platform;
@@ -79,7 +81,10 @@ export class TabRoom {
     if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
   }
 
-  /** A link to a room's predecessor leads to the room too, so leaving must remove it. */
+  /**
+   * Forgets the tab's stored link if it points to a predecessor of this room. After `leave`, that link would redirect
+   * the tab back here.
+   */
   async forgetEarlierLinks({ secret }: ClusterKeys): Promise<void> {
     const known = await this.platform.openCatalog(this.app).list();
     for (const entry of known)
@@ -88,8 +93,8 @@ export class TabRoom {
   }
 
   /**
-   * Looks up a room's secret in the catalog. Null: no room has the id, or several do. An id is so short that an
-   * attacker could make a room with the same one, so the tab must not guess.
+   * Looks up a room's secret in the catalog. Returns null unless exactly one room has the id. Room ids are short enough
+   * for an attacker to create a collision, so choosing among several matches would be unsafe.
    */
   async #findSecret(roomId: string | null): Promise<string | null> {
     if (roomId === null) return null;

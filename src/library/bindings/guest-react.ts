@@ -1,4 +1,7 @@
-/** `tabraft/guest/react`: docs/frameworks.md. It has the exports of `tabraft/react`, and takes only types from `tabraft`. */
+/**
+ * The entry point `tabraft/guest/react` (docs/frameworks.md). It has the same exports as `tabraft/react`, but imports
+ * only types from `tabraft`.
+ */
 
 import type { ReactNode } from 'react';
 import { isGuestLink, openGuest, type GuestStatus } from '../guest.ts';
@@ -12,8 +15,8 @@ import { useStatus as useAnyStatus } from './react/views.ts';
 export * from './react/common.ts';
 
 /**
- * Returns null if the tab should open as a guest. As with a member's link, `roomId` takes precedence over a guest's
- * link that the tab has already opened.
+ * Opens the room as a member, or returns null if the tab should open it as a guest. If the tab has opened its guest
+ * link before, `roomId` takes precedence over that link.
  */
 async function openIfMember(
   members: () => Library | Promise<Library>,
@@ -27,13 +30,17 @@ async function openIfMember(
   if (use === 'other-app') return open();
   if (use === 'new' || !options.roomId) return null;
   return open().catch((error: unknown) => {
-    // This browser does not have the room. The `roomId` may come from a guest link that was built from the host's URL.
+    // Fall back to the guest link if this browser does not store the room. A guest can have a `roomId` because the host
+    // appended the guest link to a URL that contained one.
     if ((error as Partial<ClusterError>).code === 'bad-invitation') return null;
     throw error;
   });
 }
 
-/** Gives its children a guest. With `members`, it gives them a member unless the link is a guest's. */
+/**
+ * Opens a room as a guest, and provides it to its children. If the `members` prop is set, the room is opened as a
+ * member unless the link is a guest link.
+ */
 export function ClusterProvider(props: ClusterProviderProps<'any'>): ReactNode {
   const { members } = props;
   if (members !== undefined && typeof members !== 'function')
@@ -55,5 +62,8 @@ export function ClusterProvider(props: ClusterProviderProps<'any'>): ReactNode {
 export const createHooks = ((config: unknown) =>
   bindHooks(ClusterProvider, config, ['members'])) as CreateHooks<'any'>;
 
-/** Only the status of a guest has `invitation`. */
+/**
+ * Returns the status of the provider's guest or member. To tell them apart, check for `invitation`, which only a
+ * guest's status has.
+ */
 export const useStatus: () => GuestStatus | ClusterStatus = useAnyStatus;

@@ -1,4 +1,7 @@
-/** `tabraft/react`: docs/frameworks.md. It takes only types from `tabraft/actions`, so that an app ships no add-on that it does not import. */
+/**
+ * The entry point `tabraft/react` (docs/frameworks.md). It imports only types from `tabraft/actions`, so that the
+ * add-on is bundled only if the app imports it.
+ */
 
 import type { ReactNode } from 'react';
 import { createCluster, openCluster, type ClusterStatus } from '../index.ts';
@@ -9,7 +12,7 @@ import { useStatus as useAnyStatus } from './react/views.ts';
 
 export * from './react/common.ts';
 
-/** Gives its children a cluster. All providers of a page share one opening of each cluster. */
+/** Provides a cluster to its children. Providers on the same page share one instance of each cluster. */
 export function ClusterProvider(props: ClusterProviderProps): ReactNode {
   return useProvider(props, (options, isNew) => openMember({ createCluster, openCluster }, options, isNew));
 }
@@ -17,5 +20,8 @@ export function ClusterProvider(props: ClusterProviderProps): ReactNode {
 /** Returns a provider that knows the app's options and actions, and hooks that have their types. Call it outside components. */
 export const createHooks = ((config: unknown) => bindHooks(ClusterProvider, config)) as CreateHooks;
 
-/** If the provider has a guest, this returns a guest's status. Import it from `tabraft/guest/react` for that type. */
+/**
+ * Returns the cluster's status. If the provider may hold a guest, import this hook from `tabraft/guest/react` instead,
+ * where the return type includes `GuestStatus`.
+ */
 export const useStatus = useAnyStatus as () => ClusterStatus;

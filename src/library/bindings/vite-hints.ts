@@ -1,4 +1,4 @@
-/** The part of Vite's build output that the hints need. A chunk has code, and an asset has none. */
+/** The part of Vite's build output that is needed to generate preload hints. Chunks have `code`; assets do not. */
 export type BuiltFiles = Readonly<Record<string, BuiltFile | undefined>>;
 
 export interface BuiltFile {
@@ -16,11 +16,17 @@ export interface HintTag {
   injectTo: 'head';
 }
 
-/** The options of the library's `new Worker` follow the file's name within this many characters. */
+/**
+ * How many characters after a file name to search for `name: 'tabraft'`, the `new Worker` option that identifies the
+ * library's worker.
+ */
 const OPTIONS_CHARS = 120;
-/** The name of the global in which `tabraft/guest` looks for an open socket. The string also identifies guest code. */
+/**
+ * The name of the global in which `tabraft/guest` looks for an already open socket. The plugin also searches for this
+ * string to detect whether a page bundles `tabraft/guest`.
+ */
 const EARLY_SOCKET = 'tabraft/early-socket';
-/** The option `signaling`, if it is written as a path on the page's own server. */
+/** Matches the `signaling` option in bundled code, if its value is a literal path on the page's own server. */
 const SIGNALING_PATH = /\bsignaling: ?["'`](\.?(?:\/[\w.-]+)+)["'`]/;
 
 /** Script lines that detect a guest link in the URL, or in `sessionStorage`, where `takeLink` moves it. */
@@ -54,8 +60,9 @@ export function hintsOf(
 }
 
 /**
- * Builds an inline script, because only a script can read the link to tell guests from members. A wrong guess costs
- * only time. Returns null if neither role needs a hint.
+ * Builds an inline script that opens the signaling socket for a guest, or preloads files for a member. Static tags
+ * cannot do this, because the role depends on the link. Detecting the wrong role only slows loading. Returns null if
+ * there is nothing to open or preload.
  */
 function scriptOf(memberUrls: readonly string[], signalingPath: string | undefined): string | null {
   const lines: string[] = [];
@@ -106,7 +113,7 @@ function startsWorker({ code = '' }: BuiltFile, fileName: string): boolean {
   return rests.some((rest) => /\bname: ?["'`]tabraft["'`]/.test(rest.slice(0, OPTIONS_CHARS)));
 }
 
-/** `page`: the path of the HTML file, from the site's root. */
+/** Returns the URL by which a page loads a built file. `page` is the HTML file's path from the site root. */
 export function urlOf(fileName: string, base: string, page: string): string {
   if (base !== './' && base !== '') return base + fileName;
   return ('../'.repeat(page.split('/').length - 2) || './') + fileName;

@@ -1,4 +1,4 @@
-/** `tabraft/vite`: docs/frameworks.md. */
+/** The Vite plugin, exported as `tabraft/vite` (docs/frameworks.md). */
 
 import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +8,10 @@ import { hintsOf, urlOf, type BuiltFile, type BuiltFiles, type HintTag } from '.
 export type { BuiltFile, BuiltFiles, HintTag };
 
 export interface PluginOptions {
-  /** The options of the signaling server, which listens at `/signaling` by default, also beneath `base`. False: the app has its own. */
+  /**
+   * Options for the signaling server, which by default listens at `/signaling` and `<base>/signaling`. Set to false if
+   * the app runs its own server.
+   */
   readonly signaling?: Omit<SignalingOptions, 'server'> | false;
   /** Set to false to stop built pages from preloading a member's files and opening a guest's socket early. */
   readonly hints?: boolean;
@@ -40,7 +43,7 @@ export interface VitePage {
   readonly chunk?: BuiltFile | undefined;
 }
 
-/** Fits `Plugin` of Vite 6, 7 and 8. */
+/** The plugin object, compatible with the `Plugin` type of Vite 6, 7 and 8. */
 export interface TabraftPlugin {
   readonly name: string;
   config(): { optimizeDeps: { exclude: string[] }; resolve: { dedupe: string[] } };
@@ -55,8 +58,9 @@ export interface TabraftPlugin {
 }
 
 /**
- * Keeps the library next to its worker in `vite dev`, and adds a signaling server to `vite dev` and `vite preview`. A
- * built page gets hints that load a member's files, or open a guest's socket, early.
+ * Creates the Vite plugin. It excludes the library from pre-bundling, which would separate it from its worker, and adds
+ * a signaling server to `vite dev` and `vite preview`. In builds, it adds tags that preload a member's files or open a
+ * guest's socket early.
  */
 export default function tabraft({ signaling = {}, hints = true }: PluginOptions = {}): TabraftPlugin {
   /** The base URL for preload hints. Null if hints are disabled, or the app builds its URLs with `renderBuiltUrl`. */
@@ -64,7 +68,7 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
   const attach = ({ httpServer: server, config }: ViteServer, hosts: ViteHosts = {}): void => {
     if (signaling === false) return;
     if (server === null) {
-      // Vitest loads the app's configuration in this mode, and needs no signaling.
+      // Do not warn under Vitest, which runs Vite as middleware but needs no signaling server.
       if (config.mode !== 'test')
         config.logger.warn(
           'tabraft: Vite runs as middleware. Attach tabraft/signaling to your own server, and give the plugin signaling: false.',
@@ -72,7 +76,7 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
       return;
     }
     const base = config.base?.startsWith('/') === true ? config.base.replace(/\/$/, '') : '';
-    // Vite does not check host names under HTTPS, because the certificate already restricts them.
+    // Allow all host names under HTTPS, as Vite does, because the certificate already restricts them.
     const allowedHosts = hosts.https ? true : (hosts.allowedHosts ?? true);
     const path = ['/signaling', `${base}/signaling`];
     const attached = createSignalingServer({ path, allowedHosts, ...signaling, server });
@@ -103,7 +107,7 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
 
 /** Returns the paths of the worker's files, next to the built plugin. Vite uses forward slashes on every system. */
 function workerFiles(): string[] {
-  // A plugin that is bundled as CommonJS does not know its folder.
+  // `import.meta.url` is missing if the plugin was bundled as CommonJS, so the files cannot be located.
   if (!import.meta.url) return [];
   return ['worker.js', 'worker-opfs.js'].map((name) =>
     fileURLToPath(new URL(name, import.meta.url)).replaceAll(sep, '/'),

@@ -1,4 +1,4 @@
-/** The channel's name and its messages must never change. */
+/** Tabs of different releases share this channel, so its name and message format must never change. */
 const CHANNEL = 'tabraft/deleted';
 
 export function announceDeletion(id: string): void {

@@ -6,7 +6,8 @@ import { pageClock } from '../../tab/browser/page-clock.ts';
 import { deleteSelfId } from './self-ids.ts';
 
 /**
- * How long an open tab may take to hand over its vote. Tabs of earlier releases stop when their database is deleted.
+ * How long `erase` waits for open tabs to hand over their votes and stop. Tabs of earlier releases stop only when their
+ * database is deleted.
  */
 const CLOSING_MS = 8000;
 const POLL_MS = 50;
@@ -30,7 +31,7 @@ export async function erase(clusterId: string): Promise<void> {
     try {
       for (const key of Object.keys(open()).filter(isOwn)) open().removeItem(key);
     } catch {
-      // A blocked storage holds nothing to delete.
+      // Ignore blocked storage, which holds nothing to delete.
     }
   }
   for (const { name = '' } of await indexedDB.databases()) if (isOwn(name)) await deleteDB(name);

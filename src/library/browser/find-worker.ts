@@ -5,7 +5,7 @@ import { adviceFor, isUntrustedUrl } from './worker-advice.ts';
 import type { NodeWorker } from '../../tab/supervisor/platform.ts';
 import { RELOAD, type StopAdvice } from '../../tab/supervisor/stop-advice.ts';
 
-/** Where the node's worker is: the address of its file, or a function that starts it. */
+/** The URL of the worker script, or a function that starts the worker. */
 export type WorkerSource = string | URL | (() => Worker);
 
 const OPTIONS = { type: 'module', name: 'tabraft' } as const;
@@ -14,9 +14,9 @@ const OPTIONS = { type: 'module', name: 'tabraft' } as const;
 const CLASSIC_SCRIPT = typeof document === 'undefined' ? null : document.currentScript;
 
 /**
- * Returns the function that starts the workers of one opening. A deploy may remove the worker's file. After a worker
- * has failed to load, the next one starts from the copy of the script that an earlier worker has sent, and further
- * attempts alternate between the two.
+ * Returns a function that starts a node's worker. A deploy may remove the worker's file while the page is open, so this
+ * keeps a copy of the script, which a running worker sends to the page. If the file fails to load, the next attempt
+ * uses that copy. Further failures alternate between the file and the copy.
  */
 export function workerStarter(source: WorkerSource | null): () => NodeWorker {
   let script: Blob | null = null;
@@ -65,7 +65,8 @@ function workerFrom(source: WorkerSource | null): Worker {
     return bundledWorker();
   } catch (error) {
     if (!(error instanceof TypeError) || isUntrustedUrl(error)) throw error;
-    // In a classic script, bundlers leave `import.meta.url` undefined.
+    // Retry with the script's own URL as the base, because bundlers leave `import.meta.url` undefined in classic
+    // scripts.
     const base = CLASSIC_SCRIPT !== null && 'src' in CLASSIC_SCRIPT ? CLASSIC_SCRIPT.src : '';
     if (base === '') throw new Error(`its file cannot be located (${error.message})`, { cause: error });
     return withArguments('URL', ([path]) => [path, base], bundledWorker);

@@ -9,15 +9,18 @@ export function isForeign({ protocol, origin }: URL): boolean {
   return protocol.startsWith('http') && origin !== location.origin && origin !== globalThis.origin;
 }
 
-/** Returns the URL of a script of this origin that loads a worker's file. Some bundlers make it a classic worker. */
+/**
+ * Returns a same-origin blob URL for a script that loads the cross-origin worker `file`. Both worker types are
+ * supported, because some bundlers turn module workers into classic ones.
+ */
 export function loaderOf(file: URL, type: WorkerType = 'classic'): string {
   const href = JSON.stringify(file.href);
   // Override `location`, because bundler code in the worker resolves other files relative to it.
   const relocate = `Object.defineProperty(self, 'location', { value: new URL(${href}) });`;
   if (type === 'classic') return urlOf(`${relocate} importScripts(${href});`);
-  // Use two statically imported modules. `relocate` needs its own, because imports run before statements, and a dynamic
-  // `import()` would miss the page's first messages. The file's import needs its own too, because Firefox reports a
-  // blocked import only if it is the module's only one.
+  // The loader statically imports two modules, because a dynamic `import()` would miss the page's first messages. The
+  // first module runs `relocate`, which as a plain statement would run only after all imports. The second imports just
+  // the worker's file, because Firefox reports a blocked import only if it is a module's only import.
   const modules = [relocate, `import ${href};`].map(urlOf);
   return urlOf(modules.map((url) => `import ${JSON.stringify(url)};`).join(' '));
 }

@@ -1,12 +1,12 @@
 import { withStore, type Store } from '../../tab/browser/database.ts';
 
 /**
- * Maps cluster ids to `self.id`. `localStorage` also has the id, for earlier releases, but an app may fill or clear
- * that storage.
+ * The IndexedDB store that maps cluster ids to `self.id`. The id is also kept in `localStorage` for earlier releases,
+ * but that is unreliable, because an app may fill or clear it.
  */
 const IDS = { database: 'tabraft-self', store: 'ids' };
 
-/** See `Platform.claimSelfId`. */
+/** Stores `id` unless this browser already has an id for the cluster, and returns the id to use. */
 export async function claimSelfId(clusterId: string, id: string): Promise<string> {
   const findOrPut = async (store: Store<'readwrite'>): Promise<string> => {
     const stored = (await store.get(clusterId)) as string | undefined;

@@ -5,7 +5,10 @@ const GENERAL =
   'option "worker" must say where it is. Some bundlers need extra configuration: see docs/frameworks.md in the ' +
   'tabraft package.';
 
-/** Whether `new Worker` has thrown because the page requires Trusted Types. Firefox does not name the type. */
+/**
+ * Whether `new Worker` threw because the page requires Trusted Types. Firefox's message says "Sink type" instead of
+ * "TrustedScriptURL".
+ */
 export function isUntrustedUrl(error: unknown): boolean {
   return /TrustedScriptURL|Sink type/.test(String(error));
 }
@@ -33,7 +36,7 @@ function remedyFor(file: URL): string {
     return "Vite has moved tabraft away from its worker. Add the plugin of tabraft/vite, or set optimizeDeps.exclude to ['tabraft'].";
   if (file.pathname.includes('/@fs/'))
     return 'Vite does not serve workers from outside the project. Add the plugin of tabraft/vite, or add the folder of tabraft to server.fs.allow.';
-  // Electron starts workers on `file:` pages, but Chrome does not.
+  // Chrome blocks workers on `file:` pages, but Electron allows them, so mention this only as a possible cause.
   if (location.protocol === 'file:')
     return `${GENERAL} Browsers may block workers on file: pages, so serve the folder, for example with npx tabraft --serve.`;
   const policy = 'A Content-Security-Policy must allow it, with';

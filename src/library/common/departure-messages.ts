@@ -22,13 +22,16 @@ const Ballot = v.pipe(
 const Secret = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/));
 const LOG_END = { lastTerm: Count, lastIndex: Count };
 const Base = v.nullish(v.object({ ...LOG_END, checksum: Count }), null);
-/** The most predecessors that a message or a hint may have. */
+/** The maximum number of predecessors in a `lineage` message. */
 const MAX_LISTED = 16;
 const StoredPredecessors = v.array(v.object({ secret: Secret, base: Base, until: Count }));
 /**
- * How a fork arose. `started-anew`: a tab has created a successor, and another cluster has continued too.
- * `copied-browser`: a browser's storage was copied or reverted. `restored-backup`: a backup was restored alongside its
- * original. `unknown`: a tab of another release has reported it.
+ * The cause of a fork:
+ *
+ * - `started-anew`: a tab created a successor, but the old room or a second successor is also in use.
+ * - `copied-browser`: a browser's storage was copied, or reverted to an earlier state.
+ * - `restored-backup`: a backup was restored while the original room was still in use.
+ * - `unknown`: a tab of another release reported the fork without a cause that this release recognizes.
  */
 export type ForkKind = 'started-anew' | 'copied-browser' | 'restored-backup' | 'unknown';
 const KINDS: readonly ForkKind[] = ['started-anew', 'copied-browser', 'restored-backup'];
@@ -37,8 +40,9 @@ const Kind = v.pipe(v.string(), v.transform(toForkKind));
 const Text = v.pipe(v.string(), v.maxLength(64));
 const CONTENT = { digest: Text, lastWrite: Count };
 /**
- * Summarizes the content of one side of a fork. It is absent if a tab on that side runs 0.6.0 or older, which compares
- * only generations to decide which side joins the other.
+ * Summarizes the data on one side of a fork, to decide which side should join the other. It is omitted if a tab on that
+ * side runs 0.6.0 or older. Those releases compare only generations (the number of `startAnew()` calls that led to each
+ * side).
  */
 const Fingerprint = v.optional(
   v.object({
@@ -52,9 +56,9 @@ const MemberLog = v.object({ ...LOG_END, ballot: Ballot, member: Id });
 /** The messages that an app's pages exchange about tabs joining and leaving. */
 const DepartureSchema = v.variant('type', [
   /**
-   * The sender runs `member`. It sends this to each new connection, and again after each change. It adds its `log`
-   * while it has no quorum, and `lastVoters` if it knows of a member that has left with a newer log. This is the tab's
-   * announcement. Despite its name on the wire, it is unrelated to the public feature `presence`.
+   * Announces that the sender runs `member`. It is sent on each new connection and after each change. `log` is included
+   * while the sender has no quorum. `lastVoters` is included if a member that has left had a newer log than the sender.
+   * Despite its type name, this message is unrelated to the public `presence` feature.
    */
   v.object({
     type: v.literal('presence'),
@@ -70,8 +74,8 @@ const DepartureSchema = v.variant('type', [
     lastVoters: v.optional(MemberLog),
   }),
   /**
-   * `page` has stopped running `member`, and has aborted the locks of `lease`. The page sends this itself, or another
-   * page of its browser does.
+   * Reports that `page` has stopped running `member`, and has aborted the locks held under `lease`. The sender is
+   * either that page or another page in the same browser.
    */
   v.object({ type: v.literal('goodbye'), page: Id, member: Id, lease: v.nullable(Count) }),
   /** Asks for the receiver's last log position and quorum state, before the sender creates a successor. */
@@ -84,11 +88,14 @@ const DepartureSchema = v.variant('type', [
     isAhead: v.boolean(),
   }),
   /**
-   * Asks for a chunk of the receiver's state. Offset 0 takes a new copy. `isLog`: it asks for `NodeApi.logCopy`
-   * instead.
+   * Requests a chunk of the receiver's state. At offset 0, the receiver captures its state anew. If `isLog` is true, it
+   * sends all its stored data, including the log (`logCopy`).
    */
   v.object({ type: v.literal('copy-request'), offset: Count, isLog: v.optional(v.boolean()) }),
-  /** `text` is base64url. `bytes` is the length of the whole state. 0: the sender has no copy. */
+  /**
+   * The response to `copy-request`. `text` is the chunk in base64url. `bytes` is the size of the whole state, or 0 if
+   * the sender has nothing to send.
+   */
   v.object({
     type: v.literal('copy-part'),
     index: Count,
@@ -102,8 +109,8 @@ const DepartureSchema = v.variant('type', [
     text: v.pipe(v.string(), v.maxLength(2 * COPY_CHUNK_BYTES)),
   }),
   /**
-   * A tab has started anew from the copy `base`, and this is the secret of the new cluster. `isLive`: the sender is a
-   * member of that cluster, and has a quorum.
+   * Announces a successor by its `secret`. `base` identifies the replica from which it was created. `isLive` is true if
+   * the sender is a member of the successor and has a quorum, and false if it is only forwarding the news.
    */
   v.object({
     type: v.literal('successor'),
@@ -114,9 +121,9 @@ const DepartureSchema = v.variant('type', [
     fingerprint: Fingerprint,
   }),
   /**
-   * Another cluster with the same history has a quorum. Its announcer names it in `from`. Members send this message
-   * only to or from release 0.5.0 and older. `twin` is the other secret if both are successors. `isOver`: the report
-   * has ended.
+   * Reports a fork: a related cluster also has a quorum. If that cluster sends the message itself, `from` identifies
+   * it. Within one cluster, this message is used only with tabs of 0.5.0 and older. If both sides are successors of the
+   * same room, `twin` is the other side's secret. `isOver` withdraws the report.
    */
   v.object({
     type: v.literal('fork'),
@@ -153,14 +160,17 @@ export type MessageOf<T extends DepartureMessage['type']> = Extract<DepartureMes
 
 const TYPES: readonly unknown[] = DepartureSchema.options.map(({ entries }) => entries.type.literal);
 
-/** `unknown`: only a later release knows the type. `damaged`: a field is invalid. */
+/**
+ * Parses a message from another page. Returns `unknown` for an unrecognized type, which may come from a later release,
+ * and `damaged` if a field is invalid.
+ */
 export function parseDeparture(value: object): DepartureMessage | 'unknown' | 'damaged' {
   if (!('type' in value) || !TYPES.includes(value.type)) return 'unknown';
   const result = v.safeParse(DepartureSchema, value, { abortEarly: true });
   return result.success ? result.output : 'damaged';
 }
 
-/** Null: the JSON is missing or damaged. */
+/** Parses JSON from Web Storage. Returns null if it is missing or invalid. */
 function parseHint<T>(json: string | null, parse: (value: unknown) => T): T | null {
   try {
     return json === null ? null : parse(JSON.parse(json));
@@ -189,7 +199,7 @@ export function tell(mesh: PageMesh, page: string, message: DepartureMessage): b
   );
 }
 
-/** Returns the pages that were told. */
+/** Sends a message to all connected pages that can read it, and returns their ids. */
 export function tellAll(mesh: PageMesh, message: DepartureMessage): string[] {
   return mesh.connectedPages().filter((page) => tell(mesh, page, message));
 }

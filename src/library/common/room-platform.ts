@@ -17,13 +17,13 @@ export interface RoomPlatform extends Platform {
   hasServiceWorker(): boolean;
   /** Tells all pages of this browser, this one included, that a cluster or a guest is being deleted. */
   announceDeletion(id: string): void;
-  /** Returns a function that removes the listener. */
+  /** Subscribes to `announceDeletion` calls. Returns a function that unsubscribes. */
   onDeletion(listener: (id: string) => void): () => void;
   /** Whether the browser stores any member of the cluster. */
   hasReplica(clusterId: string): Promise<boolean>;
   /**
-   * Waits a few seconds for the cluster's nodes to end. Then deletes its members, its `self.id`, and its keys in both
-   * hint storages.
+   * Waits a few seconds for the cluster's nodes to stop. Then deletes its replicas, its `self.id`, and its keys in
+   * `localStorage` and `sessionStorage`.
    */
   erase(clusterId: string): Promise<void>;
 }

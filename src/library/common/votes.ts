@@ -21,7 +21,10 @@ export function missingVotes(status: VoteStatus, present: readonly string[]): nu
   return missingVotesIn(electoratesOf(status), present);
 }
 
-/** Like `whyNotStartAnew`, but counts both sets of voters of a joint configuration. */
+/**
+ * Returns the reason why this tab must not create a successor, or null if it may. During a joint configuration, both
+ * voter sets are considered.
+ */
 export function whyNotStartRoomAnew(status: RoomStatus | null): string | null {
   return whyNotStartAnew(status, status?.voting?.electorates);
 }
@@ -46,7 +49,7 @@ export function logViewOf(status: RoomStatus): LogView {
   return { ...logEndOf(status), member: status.memberId, ballot };
 }
 
-/** The shortest election timeout. It is at least eight round trips. */
+/** Returns the lower bound of the randomized election timeout, which is at least eight round trips. */
 export function electionTimeoutOf(status: RoomStatus | null): number {
   return status?.voting?.electionTimeoutMs ?? APP_DEFAULTS.timing.electionTimeoutMs[0];
 }
@@ -58,7 +61,7 @@ export function roundTripOf(status: RoomStatus | null): number {
   return status?.voting?.roundTripMs ?? 0;
 }
 
-/** Positive if `one` is the newer log, as elections compare them. */
+/** Compares two logs by last term and then last index, as Raft elections do. Positive if `one` is newer. */
 export function compareLogs(one: ReportedLogEnd, other: ReportedLogEnd): number {
   return one.lastTerm - other.lastTerm || one.lastIndex - other.lastIndex;
 }

@@ -4,7 +4,7 @@ import type { Json, NoSchemas, Schemas } from '../../index.ts';
 import { ActionsContext, useClient } from './context.ts';
 import { logIfUnseen } from './unseen-errors.ts';
 
-/** The calls that one component has made of one action. */
+/** The result of `useAction`: the state of one component's calls to an action. */
 export interface ActionState<Arguments extends readonly unknown[], Result> {
   /** Calls the action. A failure also goes to `error`, so a handler may ignore the promise. */
   readonly run: (...args: Arguments) => Promise<Result>;
@@ -31,7 +31,10 @@ export function useAction(name: string): ActionState<unknown[], unknown> {
   return useSyncExternalStore(subscribe, read, read);
 }
 
-/** Uses an external store, so that React renders its changes in the same frame as the views' changes. */
+/**
+ * Tracks an action's calls in a store for `useSyncExternalStore`. Views use the same mechanism, so React renders
+ * changes to both in the same frame.
+ */
 function trackCalls(name: string, call: (...args: unknown[]) => Promise<unknown>) {
   const listeners = new Set<() => void>();
   let calls = 0;

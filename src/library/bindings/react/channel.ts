@@ -12,7 +12,10 @@ import { isGuest, useClient } from './context.ts';
 import { useLatest } from './latest.ts';
 import { useRefusal } from './refusal.ts';
 
-/** A channel's `send`. If a guest's invitation does not cover the channel, it returns false, and `error` says so. */
+/**
+ * A channel's `send` function. If a guest may not use the channel, the function returns false, and its `error` property
+ * holds the `forbidden` error.
+ */
 export type Send<T> = Channel<T>['send'] & { readonly error: ClusterError | null };
 
 /** Returns the channel's `send`. The listener gets the values of other tabs while the component is mounted. */
@@ -58,7 +61,10 @@ export function useChannel<T = Json>(name: string, listener?: (message: ChannelM
   }, [client, name, keep, error]);
 }
 
-/** Like `useChannel`. It drops a received value that fails the schema, because another deploy may have sent it. */
+/**
+ * Like `useChannel`, but validates values against a schema. Sending an invalid value throws. Invalid received values
+ * are dropped silently, because they may come from another version of the app.
+ */
 export function useCheckedChannel(
   name: string,
   schema: Schema | undefined,

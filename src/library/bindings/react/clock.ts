@@ -2,7 +2,10 @@ import { useMemo, useSyncExternalStore } from 'react';
 import type { Cluster, Json } from '../../index.ts';
 import { useClient } from './context.ts';
 
-/** The maximum interval between clock checks. The cluster time jumps when it is first known, and after sleep. */
+/**
+ * The maximum interval between clock checks. Polling is needed because the cluster time can jump: when it first becomes
+ * known, and when the device wakes from sleep.
+ */
 const MAX_WAIT_MS = 250;
 
 /** A hook's current value, and how long it remains valid. */

@@ -3,10 +3,13 @@ import { SEAM, type CommonSeam } from '../../binding.ts';
 import type { Guest } from '../../guest.ts';
 import type { Cluster, Json, NoSchemas, Schemas } from '../../index.ts';
 
-/** `member`: the provider of `tabraft/react`. `any`: that of `tabraft/guest/react`. */
+/**
+ * The kind of client that a provider holds: `member` for `tabraft/react`, and `any` (a member or a guest) for
+ * `tabraft/guest/react`.
+ */
 export type ClientKind = 'member' | 'any';
 
-/** What a provider gives its children. */
+/** The cluster or guest that a provider passes to its children. */
 export type Client<V = Json, S extends Schemas = NoSchemas, K extends ClientKind = 'any'> = {
   member: Cluster<V, S>;
   any: Cluster<V, S> | Guest<V, S>;
@@ -32,7 +35,7 @@ export function useCluster<V = Json, S extends Schemas = NoSchemas>(): Cluster<V
   return client;
 }
 
-/** The library's internal interface. It is empty for the mock that an app's test may give the provider. */
+/** Returns the client's internal interface, or an empty object if the client is a mock from an app's test. */
 export function seamOf(client: object): Partial<CommonSeam> {
   return (client as { readonly [SEAM]?: CommonSeam })[SEAM] ?? {};
 }

@@ -43,7 +43,7 @@ export interface HooksConfig<V, S extends Schemas, A, C extends Schemas, K exten
   readonly options: ClusterOptions<V, S>;
   /** Calls `withActions`, and returns its result. */
   readonly actions?: (cluster: Client<NoInfer<V>, NoInfer<S>, K>) => Actions<A, NoInfer<V>, NoInfer<S>>;
-  /** A Standard Schema for the values of a channel, by its name. */
+  /** Maps channel names to the Standard Schemas that validate their values. */
   readonly channels?: C;
 }
 

@@ -1,19 +1,25 @@
 import { seamOf } from './context.ts';
 import { logIfUnseen } from './unseen-errors.ts';
 
-/** What a field shows in place of its stored text. */
+/** The state of a field's draft: the text that the user typed, which is shown instead of the stored text. */
 export type DraftState =
-  /** The field shows the stored text. `error` says why the room did not store the last draft. */
+  /** There is no draft, so the field shows the stored text. `error` is set if the last draft could not be saved. */
   | { readonly kind: 'none'; readonly error: Error | null }
-  /** A `saved` draft stays while the user edits, because a transform such as `trim()` may have stored another text. */
+  /**
+   * The draft is being saved, or has been saved. A saved draft remains visible while the user is editing, because a
+   * schema transform such as `trim()` may have changed the stored text.
+   */
   | { readonly kind: 'saving' | 'saved'; readonly text: string; readonly error: null }
-  /** `rejected` by a schema or the app: the draft stays, for the user to correct. `failed`: it stays only during a composition. */
+  /**
+   * The draft was not saved. If a schema or the app `rejected` it, it remains visible for the user to correct. If the
+   * write `failed`, the draft remains only until the current IME composition ends.
+   */
   | { readonly kind: 'rejected' | 'failed'; readonly text: string; readonly error: Error };
 
 /** Stores a field's text, and resolves once that is done. */
 export type SaveText = (text: string) => PromiseLike<unknown>;
 
-/** Resolves with the text that was really stored. Null: that is not known. */
+/** Saves a draft. Resolves with the stored text after any schema transform, or null if that text is unknown. */
 export type SaveDraft = (text: string) => Promise<string | null>;
 
 /** The text typed into one field. Only one write is in flight at a time. When it ends, the latest text is saved. */
@@ -21,11 +27,16 @@ export class FieldDraft {
   readonly #listeners = new Set<() => void>();
   #state: DraftState = { kind: 'none', error: null };
   #newest: { readonly text: string; readonly save: SaveDraft } | null = null;
-  /** The stored form of a saved draft. If null, it is taken from the next stored text. */
+  /**
+   * The saved draft as it was stored, after any schema transform. If null, `onStored` assumes that it is the next
+   * stored text that it sees.
+   */
   #savedAs: string | null = null;
-  /** Since the last change, the field has neither lost the focus nor been overwritten by another write. */
+  /** True from the user's last input until the field loses focus, or `onStored` finds that the draft is obsolete. */
   #isEditing = false;
-  /** An input method is composing a word. Changing the field's text would interrupt it. */
+  /**
+   * True during an IME composition. The draft is kept meanwhile, because replacing the text would interrupt the IME.
+   */
   #isComposing = false;
 
   constructor(private readonly client: object) {}
@@ -37,7 +48,7 @@ export class FieldDraft {
     return () => {
       this.#listeners.delete(listener);
       if (this.#listeners.size > 0) return;
-      // A browser may send neither `compositionend` nor `blur` to an element that is removed.
+      // End editing on unmount, because a removed element may receive neither `compositionend` nor `blur`.
       this.#isComposing = false;
       this.endEditing();
     };
@@ -67,7 +78,10 @@ export class FieldDraft {
     this.#publish(this.#state);
   };
 
-  /** A component has rendered `state` together with this stored text. */
+  /**
+   * Called after a render with the stored `text`. Drops a saved draft if it equals the stored text, or if another write
+   * has replaced it.
+   */
   onStored(state: DraftState, text: string): void {
     if (state !== this.#state || state.kind !== 'saved') return;
     this.#savedAs ??= text;
@@ -109,7 +123,10 @@ export class FieldDraft {
   }
 }
 
-/** Whether a schema or the app has rejected the text itself. Other errors of the library are failures of the room. */
+/**
+ * Whether a schema or the app rejected the text itself, as opposed to a failure such as a timeout. The app's own errors
+ * are recognized by their missing `outcome`.
+ */
 function isRejection(error: unknown): boolean {
   const { code, outcome } = Object(error) as Partial<Record<string, unknown>>;
   return outcome === undefined || code === 'invalid';

@@ -8,7 +8,7 @@ import { usePredictedKey } from './views.ts';
 export interface FieldOptions<Path extends string = string> {
   /** The property to edit, such as `title` or `address.city`. Absent: the key's whole value is the text. */
   readonly path?: Path | undefined;
-  /** Replaces the field's own write. It must return the promise of its write. */
+  /** A function that saves the text instead of the default write. It must return the promise of its write. */
   readonly save?: SaveText | undefined;
 }
 
@@ -19,13 +19,13 @@ export interface FieldEvent {
 }
 
 export interface FieldState {
-  /** The user's draft, or else the stored text. Empty: the key has no text. */
+  /** The user's draft if there is one, or else the stored text. An empty string if neither exists. */
   readonly value: string;
   /** Takes the element's event, or the new text. */
   readonly onChange: (change: FieldEvent | string) => void;
   /** True while the text is being saved. */
   readonly pending: boolean;
-  /** Why the text was not saved, or why the key has no text to show. */
+  /** The error from saving the text, or from reading the stored value as a string. Null if there is none. */
   readonly error: Error | null;
   /** False until this tab has loaded the key. */
   readonly loaded: boolean;
@@ -54,7 +54,7 @@ export function useField(key: string, options: SaveText | FieldOptions = {}): Fi
   const onChange = useCallback(
     (change: FieldEvent | string): void => {
       const { save: ownSave, typeError: refusal, exists } = latest.current;
-      // The field cannot show the stored value, so typing would overwrite data that the user has not seen.
+      // Ignore input if the stored value is not a string, because saving would overwrite data that the user cannot see.
       if (refusal !== null) return;
       const saveDraft: SaveDraft = async (text) => {
         if (ownSave === undefined) return store(client, { key, path, exists }, text);
@@ -102,11 +102,11 @@ function parseOptions(options: unknown): FieldOptions {
 interface Target {
   readonly key: string;
   readonly path: string | undefined;
-  /** The key existed when the user typed. The write must not bring back an object that was deleted since. */
+  /** True if the key existed when the user typed. Used to avoid recreating an object that has since been deleted. */
   readonly exists: boolean;
 }
 
-/** The field's own write. Resolves with the text as the schema has transformed it. */
+/** Saves a field that has no `save` option. Resolves with the text after any schema transform. */
 async function store(
   client: Client<unknown>,
   { key, path, exists }: Target,

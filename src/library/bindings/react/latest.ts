@@ -1,6 +1,9 @@
 import { useInsertionEffect, useRef } from 'react';
 
-/** The value of the last committed render. Apps write their callbacks inline, so an effect must not depend on them. */
+/**
+ * Returns a ref to the value from the last committed render. Effects use it to call an app's inline callback without
+ * rerunning on every render.
+ */
 export function useLatest<T>(value: T): { readonly current: T } {
   const latest = useRef(value);
   useInsertionEffect(() => {

@@ -15,10 +15,16 @@ interface OpeningState {
 }
 
 const OPENING: OpeningState = {};
-/** Activity exists from React 19.2 on. Earlier versions do not end the insertion effects of a suspended component. */
+/**
+ * True for React 19.2 and later, which have `<Activity>`. Earlier versions must not hold a cluster open with an
+ * insertion effect, because they do not clean up such effects in a suspended component.
+ */
 const HAS_ACTIVITY = !/^(18|19\.[01])\./.test(version);
 
-/** The shared opening for `options`. It has neither a cluster nor an error while it opens. */
+/**
+ * Opens the cluster for `options`, or reuses the page's open instance. While it is opening, the result has neither
+ * `cluster` nor `error`.
+ */
 export function useOpening(
   open: Open,
   options: AnyOptions | undefined,
@@ -33,10 +39,12 @@ export function useOpening(
     stored.names?.includes(identity) === true &&
     stored.cluster?.status.phase !== 'closed';
   const state = stored.identity === identity || isNamed ? stored : OPENING;
-  // The cluster of the previous options closes, so a return to those options must not reuse it.
+  // Reset the state when the options change. The previous cluster is about to close, so it must not be reused if the
+  // options change back.
   if (state !== stored) setState(OPENING);
   const isShown = useRef(false);
-  // A hidden provider forgets a cluster that the app has closed, and opens it again when it is shown.
+  // If the app closes the cluster while this provider is hidden, reset the state, so that the provider waits for the
+  // reopened cluster when it is shown again.
   const forgetClosed = (): void => {
     if (!isShown.current) setState((now) => (now.cluster?.status.phase === 'closed' ? OPENING : now));
   };
@@ -76,7 +84,7 @@ export function useOpening(
   return state;
 }
 
-/** Reports each cluster once, although StrictMode, hot reload and Activity repeat effects. */
+/** Calls `onCreate` once per cluster, even if StrictMode, hot reload or `<Activity>` reruns the effect. */
 function useCreated(cluster: Cluster<unknown> | undefined, onCreate?: (invitation: string) => void): void {
   const listener = useLatest(onCreate);
   const reported = useRef<Cluster<unknown>>(undefined);

@@ -6,12 +6,13 @@ import { ActionsContext, ClusterContext, type Client, type ClientKind, seamOf } 
 import { useOpening } from './opening.ts';
 import type { Library, Open, AnyOptions } from './shared-openings.ts';
 
-/** The schemas of each room's providers, in the order in which those have mounted. */
+/** Maps each room to its providers' schemas, in the order in which the providers mounted. */
 const rooms = new WeakMap<object, Map<object, Schemas>>();
 
 /**
- * Gives a room the current schemas of its providers, because the room outlives a hot reload. If two providers name the
- * same prefix, the earlier one wins. Insertion effects run before any effect of the children can write.
+ * Keeps a room's schemas in sync with its providers, because a hot reload can change them while the room stays open. If
+ * two providers define the same prefix, the one that mounted first wins. Insertion effects are used so that the schemas
+ * are in place before a child's effect can write.
  */
 function useSchemas(client: object | undefined, schemas: Schemas | undefined): void {
   const provider = useRef(null);
@@ -32,7 +33,7 @@ function useSchemas(client: object | undefined, schemas: Schemas | undefined): v
 export interface ProviderSettings {
   /** Creates a new cluster instead of opening the one that `options.invitation` names. */
   readonly create?: boolean;
-  /** Gets the invitation of the new cluster. */
+  /** Called with the member link of the newly created cluster. */
   readonly onCreate?: (invitation: string) => void;
   /** Shown while the cluster opens, and on the server. */
   readonly fallback?: ReactNode;
@@ -52,7 +53,10 @@ export interface KindSettings {
 
 export type ClusterProviderProps<K extends ClientKind = 'member'> = ProviderSettings &
   KindSettings[K] & {
-    /** Calls `withActions`, and returns its result. `createHooks` passes it, and also gives the hooks its types. */
+    /**
+     * A function that calls `withActions` and returns its result. `createHooks` sets this prop for you, and infers the
+     * hooks' types from the function.
+     */
     readonly actions?: (cluster: Client<Json, NoSchemas, K>) => Record<keyof Actions<unknown>, unknown>;
   } & (
     | {
@@ -80,7 +84,8 @@ export function useProvider(props: ClusterProviderProps, open: Open): ReactNode 
   } = props;
   const { cluster = props.cluster, error } = useOpening(open, useLastLink(options, create), create, onCreate);
   useSchemas(options && cluster, options?.schemas);
-  // `withActions` may be called any number of times, so a render that is discarded does no harm.
+  // Calling `withActions` during rendering is safe even if React discards the render, because it can be called any
+  // number of times.
   const actions = useMemo(
     () => cluster && setUp?.(cluster as Client<Json, NoSchemas, 'member'>),
     [cluster, setUp],

@@ -2,8 +2,9 @@ import { useMemo, useState } from 'react';
 import type { ClusterError } from '../../index.ts';
 
 /**
- * The `forbidden` error that a guest has got for a channel or a presence. A host can end a guest's rights at any time, so
- * that error is state for the app to show. `keep` stores it, and throws any other error again.
+ * Keeps a guest's `forbidden` error for a channel or presence in React state. The error is shown instead of thrown,
+ * because a host can revoke a guest's permissions at any time. `keep` stores a `forbidden` error, and rethrows any
+ * other.
  */
 export function useRefusal(
   client: object,
@@ -13,7 +14,7 @@ export function useRefusal(
   const keep = useMemo(() => {
     const by = (error: unknown): void => {
       if ((Object(error) as Partial<ClusterError>).code !== 'forbidden') throw error;
-      // The first error stays, so that an effect which sends in each render does not loop.
+      // Keep the first error. Otherwise an effect that sends on every render would cause an endless render loop.
       setKept((last) => (last?.by === by ? last : { by, error: error as ClusterError }));
     };
     return by;

@@ -21,12 +21,15 @@ export interface Library {
 interface Opening {
   readonly opened: Promise<Client<unknown>>;
   users: number;
-  /** How many of the users have asked for a new cluster. */
+  /** How many of `users` requested a new cluster with the `create` prop. */
   creators: number;
   timer?: ReturnType<typeof setTimeout>;
 }
 
-/** How long a cluster stays open after its last user, because StrictMode and hot reload remount components. */
+/**
+ * How long a cluster stays open after its last provider unmounts, so that it survives a remount by StrictMode or hot
+ * reload.
+ */
 const LINGER_MS = 1000;
 /**
  * How long closing waits for pending saves. It covers two default timeouts: one for a field's write in flight, and one
@@ -55,8 +58,9 @@ export function namesOf(options: AnyOptions, client: Client<unknown>): string[] 
 }
 
 /**
- * Opens the cluster unless this page has it open. It is closed soon after the last user has released it. `hold` adds
- * another user of the same opening. `isNew`: creates a cluster, unless this page has just done so.
+ * Returns a reference-counted cluster, and opens it if the page has not already done so. `hold` adds a reference, and
+ * `release` removes one. The cluster closes `LINGER_MS` after the last release. If `isNew` is true, this creates a
+ * cluster, or shares the one that the page has just created.
  */
 export function acquire(
   start: Open,
@@ -80,8 +84,9 @@ export function acquire(
   };
   const opening = (openings.get(identity) as Opening | undefined) ?? open();
   openings.set(identity, opening);
-  // Once no remaining user has asked for a new cluster, the next such request must create another one. React releases
-  // and reacquires synchronously, so the count is checked in a microtask.
+  // Adjusts the reference counts. If the cluster is still in use, but not by a provider with `create`, stop sharing it
+  // with such providers, so that the next one gets a new cluster. The check runs in a microtask, because React may
+  // release and reacquire synchronously.
   const count = (change: number): void => {
     opening.users += change;
     if (isNew) opening.creators += change;
@@ -96,7 +101,7 @@ export function acquire(
     if (opening.users > 0) return;
     opening.timer = setTimeout(() => {
       forget();
-      // If the cluster failed to open, its users have already received the error.
+      // Ignore a failure to open, because the providers have already received that error.
       opening.opened.then(closeWhenSaved).catch(() => undefined);
     }, LINGER_MS);
   };

@@ -11,7 +11,10 @@ export type TextPath<T, Above extends readonly unknown[] = []> = unknown extends
         }[keyof T & (T extends readonly unknown[] ? number : string | number)]
     : never;
 
-/** The text at a path of a key's value, or the reason why a field cannot edit it. An absent or null property is empty. */
+/**
+ * Returns the string at `path` in a key's value, or a `TypeError` if the value there is not a string. A missing or null
+ * property yields an empty string.
+ */
 export function textAt(key: string, value: unknown, path: string | undefined): string | TypeError {
   let found = value;
   for (const name of namesOf(path)) {

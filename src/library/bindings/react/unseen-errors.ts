@@ -1,6 +1,6 @@
 /**
- * A hook handles the promise of its write, so the browser reports no unhandled rejection. This logs the error if the
- * component has unmounted, or probably will because its room has closed.
+ * Logs a write error that the UI cannot show, because the component has unmounted or its room has closed. The error
+ * would otherwise go unnoticed: hooks catch it, so the browser reports no unhandled rejection.
  */
 export function logIfUnseen(problem: string, error: unknown, isMounted: boolean): void {
   const isClosed = (Object(error) as { readonly code?: unknown }).code === 'closed';

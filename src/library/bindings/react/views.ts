@@ -22,7 +22,7 @@ export interface KeyState<V> {
 }
 
 export interface PredictedKeyState<V> extends KeyState<V> {
-  /** A pending write or action of this tab sets or deletes the key. */
+  /** True if a pending write or action from this tab sets or deletes the key. */
   readonly pending: boolean;
 }
 
@@ -54,7 +54,7 @@ export function useStatus(): Client['status'] {
   return useSyncExternalStore(subscribe, read, read);
 }
 
-/** The keys that start with `prefix`. */
+/** Returns a live snapshot of the entries in `scope`. A string is treated as a key prefix. */
 export function useEntries<V = Json>(scope: string | LiveScope): Snapshot<V> {
   const cluster: Pick<Cluster<V>, 'live'> = useClient<V>();
   const live = scopeOf(scope);
@@ -66,7 +66,7 @@ export function useKey<V = Json>(key: string): KeyState<V> {
   return useMemo(() => ({ loaded, stale, value: entries[0]?.value, error }), [loaded, stale, entries, error]);
 }
 
-/** The invitations and their guests. Only a member has them. */
+/** Returns a live snapshot of the invitations and their guests. Throws if the provider holds a guest. */
 export function useInvitations(): InvitationsSnapshot {
   const cluster = useCluster();
   return useView(() => cluster.liveInvitations(), NO_INVITATIONS, [cluster]);
@@ -117,7 +117,7 @@ export function usePresence<V = Json>(name: string, value?: V): PresenceState<V>
   return useMemo(() => ({ ...snapshot, error: snapshot.error ?? refusal, key }), [snapshot, refusal, key]);
 }
 
-/** Holds the presence only for the call, so that a render that is discarded leaks nothing. */
+/** Opens the presence only for the duration of `use`, so that nothing leaks if React discards the render. */
 function withPresence<V, T>(
   cluster: Pick<Cluster<V>, 'presence'>,
   name: string,

@@ -5,7 +5,7 @@ import type { Entry } from '../../../tab/api/types.ts';
 /** After regaining its quorum, a cluster deletes the keys of absent tabs within one lease period plus this time. */
 const CLEAN_UP_MS = 5000;
 
-/** `unknown`: the tab's node is starting, or an election is in progress. */
+/** Whether the tab has a quorum. It is `unknown` while the node is starting or an election is in progress. */
 export type QuorumState = 'present' | 'lost' | 'unknown';
 
 /**
@@ -13,7 +13,9 @@ export type QuorumState = 'present' | 'lost' | 'unknown';
  * hidden until its tab returns, or until the cluster has had time to delete it.
  */
 export class AbsentEntries {
-  /** The revision of each hidden key. If the key is written again, its tab must have returned. */
+  /**
+   * Maps each hidden key to its revision. A different revision means that the key's tab has returned and rewritten it.
+   */
   #revisions = new Map<string, number>();
   #cancelTimer: (() => void) | null = null;
 

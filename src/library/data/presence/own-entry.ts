@@ -23,7 +23,7 @@ interface OwnEntryDeps<V> {
 export class OwnEntry<V> {
   /** The newest value, encoded. Null: the tab has no entry. */
   #text: string | null = null;
-  /** The keys of this tab's earlier members, which the next write deletes. */
+  /** The keys that this tab used under its previous member ids. The next write deletes them. */
   readonly #formerKeys = new Set<string>();
   readonly #writer: EntryWriter;
 
@@ -53,8 +53,8 @@ export class OwnEntry<V> {
   }
 
   /**
-   * Resolves once this value or a later one is stored, or once the cluster has closed or stopped. Rejects if the link is too slow.
-   * The value is then stored once the link allows it.
+   * Sets the entry. Resolves once this value or a later one is stored, or the cluster has closed or stopped. Rejects
+   * with `too-slow` if the connection is too slow, but keeps retrying the write in the background.
    */
   async set(value: V | null): Promise<void> {
     const { data } = this.deps;
@@ -99,7 +99,7 @@ export class OwnEntry<V> {
   }
 }
 
-/** Stores an entry of a presence. Null deletes it. */
+/** Returns the instruction that stores a presence entry as an ephemeral key, or deletes it if `text` is null. */
 export function writeOfEntry(key: string, text: string | null): Instruction {
   return text === null ? { op: 'SET', key, val: null } : { op: 'OWN', key, val: text, owner: PENDING_OWNER };
 }

@@ -9,7 +9,7 @@ import { createViewStore, LOADING } from '../views/view-store.ts';
 
 export interface PresenceDeps<V> {
   readonly data: SharedData<V>;
-  /** This tab's member. Null: it has none now. */
+  /** Returns this tab's member id, or null if it currently has none. */
   memberOf(): string | null;
   quorumOf(): QuorumState;
   /** Whether this tab reaches an open tab that runs the member. */
@@ -30,7 +30,7 @@ export class Presences<V> {
 
   constructor(private readonly deps: PresenceDeps<V>) {}
 
-  /** Each call adds a holder, and each `close` removes one. */
+  /** Returns the shared presence with this name, and increments its reference count. `close` decrements the count. */
   hold(name: string): Presence<V> {
     if (checkKey(name, this.deps.data.deps.config.limits.keyBytes) !== null)
       throw invalid('presence: expected a name');
@@ -66,7 +66,7 @@ export class Presences<V> {
   }
 }
 
-/** The object that all holders of one name share. It shows the stored entries without those of absent tabs. */
+/** A presence shared by all callers that opened the same name. It hides the entries of absent tabs. */
 class HeldPresence<V> {
   holders = 0;
   readonly presence: Presence<V>;

@@ -1,20 +1,24 @@
 /**
- * How many microtasks to wait after a read, so that the code awaiting it can make its next `tx` call. Each nested async
- * function needs up to three. A timer would be throttled in a hidden tab, and too slow for a prediction.
+ * How many microtasks to wait after a read that the callback did not await, so that code chained to the read can make
+ * its next `tx` call. Each nested async function needs up to three. A timer is unsuitable: it would be throttled in a
+ * hidden tab, and too slow for a prediction.
  */
 const MICROTASKS_AFTER_LATE_READ = 1000;
-/** The wait if all reads have ended, but some overlapped. It is shorter, because a correct `Promise.all` pays it too. */
+/**
+ * How many microtasks to wait if all reads finished before the callback returned, but some ran concurrently. This wait
+ * is shorter, because it also delays correct callbacks that use `Promise.all`.
+ */
 const MICROTASKS_AFTER_OVERLAP = 128;
-/** The wait if each read ended before the next one began, as in most correct callbacks. */
+/** How many microtasks to wait if the reads ran one after another, as they do in most correct callbacks. */
 const MICROTASKS_AFTER_RETURN = 16;
 
-/** The reads of a callback, which may return without awaiting them. */
+/** Tracks a transaction callback's reads, so that the transaction can wait for any that the callback did not await. */
 export class PendingReads {
   /** The number of reads so far. */
   count = 0;
   readonly #pending = new Set<Promise<unknown>>();
   #microtasks = MICROTASKS_AFTER_RETURN;
-  /** The reads that had not ended when the callback returned. Null: it is still running. */
+  /** The reads that were pending when the callback returned, or started later. Null until the callback returns. */
   #late: Promise<unknown>[] | null = null;
 
   /** Tracks a read, and returns the same promise. */
@@ -29,8 +33,8 @@ export class PendingReads {
   }
 
   /**
-   * Waits for the reads, for the code that awaits them, and for the further reads of that code. Rejects if one of them
-   * fails, because the writes that would have followed it are then missing.
+   * Waits for all pending reads, and for any further reads that their continuations start. Rejects if a read fails,
+   * because the writes that would have followed it are then missing.
    */
   async drain(): Promise<void> {
     this.#late = [...this.#pending];

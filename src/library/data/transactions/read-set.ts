@@ -4,15 +4,15 @@ import type { ItemView } from '../../../node/contract/item-view.ts';
 import { WriteOverlay, type Source, type Write } from './write-overlay.ts';
 
 /**
- * Reads for a transaction, and collects the conditions under which everything that it has read is still true.
+ * Performs a transaction's reads, and collects commit conditions that assert that the data read is unchanged.
  *
- * `inFlight` has the writes of earlier transactions that are not committed yet. Reads see them. Their revisions are not
- * known, so their conditions compare values.
+ * Reads also see `inFlight`, the uncommitted writes of earlier transactions. Those writes have no revisions yet, so the
+ * conditions for their keys compare values instead.
  */
 export class ReadSet implements Source {
   readonly conditions: Instruction[] = [];
   readonly #items = new Map<string, Promise<ItemView | undefined>>();
-  /** Keyed by the range's JSON. */
+  /** Cached range reads, keyed by the range's JSON. */
   readonly #ranges = new Map<string, Promise<readonly ItemView[]>>();
   readonly #copy: Source;
 
@@ -56,7 +56,8 @@ export class ReadSet implements Source {
     const writes = [...this.inFlight.values()];
     const items = await this.#copy.range(range);
     const covered = coveredBy(range, items);
-    // Each write in flight gets its own condition, and so does each gap between them.
+    // Split the range at the keys with in-flight writes, which have no revision yet. Assert each of those keys by
+    // value, and each gap between them by its key count and highest revision.
     const own = writes.filter(({ key }) => isWithin(covered, key)).sort((a, b) => (a.key < b.key ? -1 : 1));
     const stored = range.isReversed ? [...items] : [...items].reverse();
     let { from } = covered;

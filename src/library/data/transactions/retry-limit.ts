@@ -16,11 +16,14 @@ import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 export class RetryLimit {
   conflicts = 0;
   readonly deadline: Deadline;
-  /** How long a commit may wait for another tab's claim. Later calls wait behind it, so by default it waits as long as a `put`. */
+  /**
+   * How long another tab's claim may delay the commit. By default, this is the same limit as for a `put`, despite a
+   * transaction's longer timeout, because the tab's later calls queue behind the commit.
+   */
   readonly maxHoldMs: number;
   /** Rejects at the deadline, or when the signal aborts. */
   readonly stopped: Promise<never>;
-  /** Call this when the call has ended. */
+  /** Releases the timer and the abort listener, and marks the write as finished. Call it when the transaction ends. */
   readonly end: () => void;
   readonly #signal: AbortSignal | undefined;
 
@@ -43,7 +46,7 @@ export class RetryLimit {
     this.maxHoldMs = timeoutOf(options, data.defaultTimeoutMs) / 2;
     let stop: (reason: unknown) => void;
     this.stopped = new Promise<never>((_, reject) => (stop = reject));
-    this.stopped.catch(() => undefined); // A commit in flight is not interrupted.
+    this.stopped.catch(() => undefined); // Avoid an unhandled rejection: a commit does not await `stopped`.
     const onAbort = (): void => stop(signal?.reason);
     signal?.addEventListener('abort', onAbort);
     const cancel = afterTimeout(clock, timeout, () => stop(this.#expired()));
@@ -54,12 +57,14 @@ export class RetryLimit {
     };
   }
 
-  /** Rejects if the call must end before `work` does. */
+  /** Waits for `work`, but rejects early if the deadline passes or the signal aborts. */
   race<T>(work: Promise<T>): Promise<T> {
     return Promise.race([work, this.stopped]);
   }
 
-  /** The options of the next read or write. Throws if the call must end. */
+  /**
+   * Returns the remaining timeout for the next read or write. Throws if the deadline has passed or the signal aborted.
+   */
   options(): { timeout: Timeout } {
     this.#signal?.throwIfAborted();
     const now = this.data.deps.platform.clock.now();

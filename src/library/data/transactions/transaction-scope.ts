@@ -15,25 +15,26 @@ const MAX_READS = 100_000;
 
 const MISSING_AWAIT = 'Is an `await` missing? For example, `forEach` does not await an async function.';
 
-/** One run of a callback. Its writes stay in the page until it has returned. */
+/** The state of one run of a transaction callback. Writes are buffered in the page until the callback returns. */
 export interface OpenScope<V> {
   /** The argument passed to the callback. */
   readonly tx: TransactionScope<V>;
   readonly writes: Map<string, Write>;
-  /** Throws if the scope has ended. */
+  /** Buffers an already encoded write. Throws if the scope has ended. */
   readonly write: (write: Write) => void;
   /**
    * Completes `writes` once the callback has returned `result`, and ends the scope. Rejects if the callback writes
    * after returning.
    */
   readonly finish: (result: unknown) => Promise<void>;
-  /** Later calls of `tx` throw. */
+  /** Ends the scope, so that further calls to `tx` throw. */
   readonly end: () => void;
 }
 
 /**
- * Creates the `tx` for one run of a callback. Unless `callsFinish` is set, each `put` restores unknown properties
- * immediately, because the actions add-on of 0.7.0 never calls `finish`.
+ * Creates the `tx` object for one run of a callback. If the caller sets `callsFinish`, properties that a schema
+ * stripped are restored in `finish`. Otherwise each `put` restores them immediately, because the actions add-on of
+ * 0.7.0 never calls `finish`.
  */
 export function openScope<V>(
   data: ReadableData<V>,

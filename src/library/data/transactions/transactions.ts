@@ -39,7 +39,8 @@ export class Transactions<V> {
   }
 
   /**
-   * Runs a transaction. The first attempt starts immediately. Retries queue in the lane of the first key that it read.
+   * Runs a transaction. The first attempt starts immediately. After a conflict, the transaction queues behind this
+   * tab's other retrying transactions that read the same first key.
    */
   async run<T>(callback: (scope: TransactionScope<V>) => T, options?: RetryOptions): Promise<Awaited<T>> {
     if (typeof callback !== 'function') throw invalid('runTransaction: expected a function');
@@ -92,7 +93,9 @@ class Attempt<V> {
   readonly #place: QueuePlace;
   /** The linearizable read with which a retry begins. */
   #firstRead: Promise<unknown> | null = null;
-  /** The node whose copy has everything that was committed before this attempt. */
+  /**
+   * The node that served this attempt's linearizable read. Its replica has every write committed before the attempt.
+   */
   #freshNode: unknown;
   readonly #historyChanges: number;
 
@@ -109,7 +112,7 @@ class Attempt<V> {
     return this.data.calls.historyChanges !== this.#historyChanges;
   }
 
-  /** Null: the attempt conflicted with another write. */
+  /** Runs the callback and commits its writes. Returns null if the attempt conflicted and must be retried. */
   async run<T>(callback: (scope: TransactionScope<V>) => T): Promise<{ value: Awaited<T> } | null> {
     const { data, limit } = this;
     limit.options();
@@ -136,7 +139,8 @@ class Attempt<V> {
       return applied ? ended : null;
     }
     this.instructions = conditions;
-    // A result or an error is valid only if all reads were current at a single moment during this call.
+    // There is nothing to write, but the result or error may be based on stale reads. Retry unless all reads were
+    // current at a single moment during this call.
     if (!(await limit.race(this.#holdTogether(conditions)))) return null;
     if ('error' in ended) throw ended.error;
     return ended;
@@ -149,7 +153,7 @@ class Attempt<V> {
       const reading = data.items(of, limit.options(), 'first');
       this.#firstRead = reading.then(
         () => (this.#freshNode = node),
-        () => undefined, // The callback gets the error.
+        () => undefined, // The callback receives the error through `reading`.
       );
       return reading;
     }

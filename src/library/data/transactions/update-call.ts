@@ -15,10 +15,13 @@ interface Prediction {
   readonly after?: PredictedText;
 }
 
-/** A pending `update`. Its function runs for a prediction only while a view predicts the key. */
+/**
+ * A pending `update` call. If a view with `predict` covers the key, the `change` function also runs to compute the
+ * optimistic value.
+ */
 export class UpdateCall<V> {
   readonly pending: PendingWrite;
-  /** The run whose commit is in flight, if any. */
+  /** The old and new values of the commit in flight, or null if none is in flight. */
   #sent: Prediction | null = null;
   /** The last prediction. It is reused until the key's value changes, even if the function is nondeterministic. */
   #last: Prediction | null = null;
@@ -36,7 +39,10 @@ export class UpdateCall<V> {
     return this.#sent !== null;
   }
 
-  /** Runs the function. The result is a promise only if the function returns one, and it never rejects. */
+  /**
+   * Runs `change` on the encoded value `before`. Returns a promise only if `change` does. Errors are returned in the
+   * result instead of thrown.
+   */
   run(before: string | null): MaybePromise<UpdateRun<V>> {
     const { data, key, change } = this;
     const writes = new Map<string, Write>();

@@ -9,7 +9,7 @@ import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 import { isRefusal } from './retry-limit.ts';
 import type { UpdateCall, UpdateRun } from './update-call.ts';
 
-/** Bounds how long one batch blocks the page. */
+/** The maximum number of updates in one batch, which limits how long a batch blocks the page. */
 const MAX_BATCH_CALLS = 256;
 
 const IN_FLIGHT: Failure = {
@@ -23,7 +23,7 @@ interface Resolvers<V> {
   readonly reject: (error: unknown) => void;
 }
 
-/** Calls that share a commit. Each has run on the result of the one before it. */
+/** The updates that share one commit, with their results. Each update's input is the previous update's output. */
 type Batch<V> = Map<UpdateCall<V>, UpdateRun<V>>;
 
 /**
@@ -33,7 +33,10 @@ type Batch<V> = Map<UpdateCall<V>, UpdateRun<V>>;
 export class UpdateQueue<V> {
   readonly #calls = new Map<UpdateCall<V>, Resolvers<V>>();
   #isWorking = false;
-  /** Taken after a conflict, and released once all calls that conflicted have ended. */
+  /**
+   * The claim that delays other tabs' writes to the key. It is taken after a conflict, and released once all calls that
+   * conflicted have ended.
+   */
   #claim: Claim | null = null;
 
   constructor(
@@ -54,7 +57,7 @@ export class UpdateQueue<V> {
     });
   }
 
-  /** Returns undefined if the call has already ended. */
+  /** Removes a call from the queue and returns its resolvers, or undefined if it was already removed. */
   #remove(call: UpdateCall<V>): Resolvers<V> | undefined {
     const resolvers = this.#calls.get(call);
     if (this.#calls.delete(call)) {
@@ -66,7 +69,7 @@ export class UpdateQueue<V> {
 
   async #work(): Promise<void> {
     this.#isWorking = true;
-    // The iterator skips the calls that a batch has ended, and includes those that are added meanwhile.
+    // A `Map` iterator is live: it skips calls that an earlier batch completed, and visits calls added in the meantime.
     for (const first of this.#calls.keys()) {
       if (first.limit.conflicts === 0) this.#releaseClaim();
       while (this.#calls.has(first)) await this.#attempt(first);
@@ -80,7 +83,10 @@ export class UpdateQueue<V> {
     this.#claim = null;
   }
 
-  /** The first attempt reads the tab's own copy, which may be stale. A retry claims the key, and reads the newest value. */
+  /**
+   * Tries to run and commit a batch that starts with `first`. The first attempt reads the local replica, which may be
+   * stale. A retry claims the key and uses a linearizable read.
+   */
   async #attempt(first: UpdateCall<V>): Promise<void> {
     const { calls } = this.data;
     const { historyChanges } = calls;
@@ -119,16 +125,16 @@ export class UpdateQueue<V> {
 
   async #runCalls(first: UpdateCall<V>, stored: string | null): Promise<Batch<V>> {
     const { calls, deps } = this.data;
-    // A retry overtakes the writes that a claim is delaying. Keep new updates out of its batch, so that they stay
-    // behind those writes.
+    // A retry skips ahead of this tab's writes that are waiting for a claim. Exclude updates that have not conflicted
+    // from its batch, so that they do not skip ahead too.
     const isOvertaking = first.limit.conflicts > 0 && calls.isHolding;
     const batch: Batch<V> = new Map();
     let text = stored;
     for (const call of [...this.#calls.keys()].slice(0, MAX_BATCH_CALLS)) {
       if (isOvertaking && call.limit.conflicts === 0) break;
       const running = call.run(text);
-      // Defer a slow function to the next batch, where it runs again. Waiting for it could deadlock, because it may be
-      // awaiting an earlier update in this batch.
+      // Except for the first call, defer a slow async `change` function to the next batch, where it runs again. Waiting
+      // for it could deadlock, because it may be awaiting an earlier update in this batch.
       const untilLate = (): Promise<void> =>
         call === first ? first.limit.stopped : sleep(deps.platform.clock, 0);
       const run = running instanceof Promise ? await Promise.race([running, untilLate()]) : running;

@@ -22,9 +22,9 @@ interface WrittenValue<V> {
 }
 
 /**
- * The values of one read-modify-write. A schema strips the properties that it does not know, such as those of a newer
- * deploy. This class restores them in the writes. It does so as late as possible, because a later write may show that an
- * object has moved to another key.
+ * Tracks the values that one transaction or update reads and writes. A schema strips properties that it does not know,
+ * such as those added by a newer version of the app, and this class restores them in the writes. Restoring happens as
+ * late as possible, because a later write may show that an object has moved to another key.
  */
 export class Edit<V> {
   readonly #marks = new Marks();
@@ -32,8 +32,8 @@ export class Edit<V> {
   readonly #lastReads = new Map<string, StoredValue>();
   readonly #readById = new Map<string | undefined, StoredObject[]>();
   /**
-   * Each key's last write, so that its object counts can be undone if the key is written again. It is removed once the
-   * callback reads the write back.
+   * Each key's last write, kept so that `#count` can be reversed if the key is written again. An entry is removed when
+   * the callback reads the written value back.
    */
   readonly #lastWrites = new Map<string, WrittenValue<V>>();
   readonly #unrestored = new Map<string, WrittenValue<V>>();
@@ -67,7 +67,8 @@ export class Edit<V> {
     const root = data.deps.codec.decode(write.val);
     const parts = partsOf(root);
     const inputs = inputsOf(parts, value, () => validate(data.schemas ?? {}, key, value));
-    // Ignore objects from a deleted value of this key: apps delete and rewrite a key to drop its unknown properties.
+    // Finds the stored objects that a written object came from. If the callback deleted this key first, objects from
+    // its old value are ignored, because deleting and rewriting is how apps drop unknown properties.
     const originsOf = (input: unknown): StoredObject[] =>
       (origins.get(input) ?? []).filter(({ owner }) => owner.key !== key || owner.fate !== 'deleted');
     const traced = new Set<unknown>(inputs.values());
@@ -86,7 +87,10 @@ export class Edit<V> {
     this.#lastReads.delete(key);
   }
 
-  /** Adds the unknown properties to the writes of these keys. Throws `invalid` if a value then exceeds the size limit. */
+  /**
+   * Restores unknown properties in the writes whose keys match `isIncluded`. Throws `invalid` if a value then exceeds
+   * the size limit.
+   */
   restore(isIncluded: (key: string) => boolean = () => true): void {
     for (const [key, { write, root, objects }] of this.#unrestored) {
       if (!isIncluded(key)) continue;
@@ -102,7 +106,7 @@ export class Edit<V> {
     }
   }
 
-  /** Completes the writes once the callback has returned `result`, and warns of the data that they lose. */
+  /** Finalizes the writes after the callback has returned `result`, and warns if they would lose stored data. */
   finish(result: unknown): void {
     if (this.#marks.isEmpty && !this.#hasLossyRead) return;
     this.restore();
@@ -185,7 +189,10 @@ export class Edit<V> {
     return inherits ? additions : [];
   }
 
-  /** Whether only part of `origin` goes under another schema's prefix, which is how apps redact data for guests. */
+  /**
+   * Whether the write copies only some properties of `origin` to a key with a different schema. Apps do this to redact
+   * data for guests, so unknown properties must not be copied along.
+   */
   #isExcerpt({ key, part }: WrittenObject, origin: StoredObject): boolean {
     const { schemas } = this.data;
     if (prefixOf(schemas, key) === prefixOf(schemas, origin.owner.key)) return false;

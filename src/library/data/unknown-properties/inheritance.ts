@@ -44,8 +44,9 @@ export function judgeRewrite(
     (other.owner === former.owner || other.owner.key !== former.owner.key) &&
     hasPropertiesOf(object, other.part);
   const hasMoved = former.uses > 0;
-  // Treat this as a swap, and inherit nothing. `former` has moved elsewhere, and the new object may be a copy of a
-  // rival without unknown properties, which has no mark to trace it by.
+  // Inherit nothing if two objects appear to have been swapped: `former` was written elsewhere, and a rival has left
+  // its old place. The new object may be a copy of that rival. This cannot be verified, because only objects with
+  // unknown properties carry a tracking symbol (`mark`).
   if (hasMoved && sameId.some((other) => other.mark === null && isReleased(other) && isRival(other)))
     return { inherits: false, warning: null };
   if (id === undefined) return { inherits: !hasMoved, warning: hasMoved ? 'dropped' : 'assumed' };
@@ -68,7 +69,8 @@ export function isMissing(stored: StoredObject): boolean {
 }
 
 /**
- * Whether a new object might be a rebuilt copy of a missing one. If none is, the app has simply removed that object.
+ * Whether the new `object` might be a rebuilt copy of `missing`, a stored object that appears in no write. If no new
+ * object matches, the app removed `missing` deliberately, and no warning is needed.
  */
 export function mayStandFor(object: WrittenObject, missing: StoredObject): boolean {
   const { key, part, replaced, isRewrite } = object;

@@ -1,7 +1,7 @@
 import { childOf, isContainer, type Container, type Part } from './parts.ts';
 import type { StoredObject, StoredValue } from './stored-value.ts';
 
-/** A written value without its marks, which a schema or a codec might reject. */
+/** A written value with its tracking symbols (marks) removed, because a schema or a codec might reject them. */
 interface Unmarked {
   readonly value: unknown;
   /** The stored objects from which each object of `value` was made. */
@@ -9,8 +9,9 @@ interface Unmarked {
 }
 
 /**
- * Recognizes the objects that a callback has read. An object with unknown properties has a mark: an enumerable symbol,
- * which spread syntax copies. Each has its own symbol, so that `{ ...a, ...b }` has both.
+ * Tracks the objects that a callback has read, so that they can be recognized in its writes. An object with unknown
+ * properties gets a *mark*: an enumerable symbol property, which spread syntax copies. Each object has a distinct
+ * symbol, so `{ ...a, ...b }` can be traced to both `a` and `b`.
  */
 export class Marks {
   readonly #byIdentity = new Map<object, StoredObject>();
@@ -21,7 +22,10 @@ export class Marks {
     return this.#bySymbol.size === 0;
   }
 
-  /** Returns the value for the callback. Marks go on copies, because a schema may return frozen or shared objects. */
+  /**
+   * Returns `parsed` with a mark on each object that has unknown properties. The objects are copied first, because a
+   * schema may return frozen or shared objects.
+   */
   attach(parsed: unknown, { objects }: StoredValue): unknown {
     const needsCopy = [...objects.values()].some(({ mark }) => mark !== null);
     const top = { '': parsed };
@@ -72,7 +76,10 @@ export class Marks {
     return { value: top.value, origins };
   }
 
-  /** Removes the marks from what the callback has read, written or returned, since equality checks would see them. */
+  /**
+   * Removes the marks from all objects that the callback read, wrote or returned, so that they do not affect the app's
+   * deep equality checks.
+   */
   clear(result: unknown): void {
     if (this.isEmpty) return;
     const reachable = new Set([result].filter(isContainer));

@@ -1,11 +1,14 @@
-/** A value as a tree of objects and arrays. Nothing in this folder recurses, because a value may have thousands of levels. */
+/**
+ * Helpers that treat a value as a tree of objects and arrays. This folder avoids recursion, because a value nested
+ * thousands of levels deep would overflow the stack.
+ */
 
 /** An object or an array. */
 export type Container = Record<string | symbol, unknown>;
 
 /** An object or an array within a schema's output. */
 export interface Part {
-  /** A private copy, as the codec decodes it. */
+  /** The object or array as decoded by the codec. The app has no reference to this copy. */
   readonly value: Container;
   readonly parent: Part | undefined;
   /** The property name or index under which the parent holds it. */
@@ -82,12 +85,15 @@ function compare(whole: unknown, subset: unknown, allowsMissing: boolean): boole
   return true;
 }
 
-/** Null: the value is not an array. */
+/** Returns an array's length, or null for any other value. */
 export function lengthOf(value: unknown): number | null {
   return Array.isArray(value) ? value.length : null;
 }
 
-/** A date equals its JSON. Other objects that an app's codec supports, such as maps, are compared only by type. */
+/**
+ * Converts a leaf value to a primitive for comparison. A date becomes its JSON string. Other objects from a custom
+ * codec, such as maps, become their type tag, so their contents are not compared.
+ */
 function leafOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   return value instanceof Date ? value.toJSON() : Object.prototype.toString.call(value);

@@ -15,8 +15,9 @@ export interface Addition {
 }
 
 /**
- * Encodes `root` with the additions to its objects. It omits those that the schema rejects, and those that change how
- * the rest parses, because they are inputs of a transform.
+ * Encodes `root` with the unknown properties in `additions` restored. A property is left out if the schema rejects it,
+ * or if it changes how the rest of the value parses, which means that a schema transform reads it. `isComplete` is
+ * false if the properties could not all be restored together.
  */
 export function encodeWith<V>(
   data: ReadableData<V>,
@@ -39,7 +40,7 @@ export function encodeWith<V>(
     }
   }
   function tryToAdd(tried: readonly Addition[]): boolean {
-    // An assignment to `__proto__` would not create a property.
+    // Use `defineProperty`, because assigning to a property named `__proto__` would set the prototype instead.
     const isAdded = tried.every(({ target, name, value }) =>
       Reflect.defineProperty(target, name, { value, enumerable: true, configurable: true }),
     );

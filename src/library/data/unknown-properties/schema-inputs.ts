@@ -1,4 +1,7 @@
-/** Traces objects through one run of a schema, which copies them and may also sort, filter or change them. */
+/**
+ * Matches the objects in a schema's output to those in its input. Identity is not enough, because a schema copies
+ * objects and may also sort, filter or change them.
+ */
 
 import {
   agrees,
@@ -62,7 +65,7 @@ function keepsOrder(part: Part, source: unknown[], parseAgain: () => unknown): b
   try {
     return contains(path.reduceRight(childOf, parseAgain()), Object.values(part.value).reverse());
   } catch {
-    return false; // A tuple rejects its reverse.
+    return false; // The schema rejected the reversed array, as a tuple schema may.
   } finally {
     source.reverse();
   }
@@ -76,7 +79,10 @@ function isFromSibling({ name, value, parent }: Part, source: Container): boolea
   );
 }
 
-/** Traces the elements of a sorted or filtered array: by `id`, by content, and the last one by elimination. */
+/**
+ * Matches the elements of a sorted or filtered array to those in `source`, first by `id` and then by content. If the
+ * arrays have the same length and one element remains in each, those two are matched.
+ */
 function traceElements(array: Part, source: readonly unknown[]): Map<Part, unknown> {
   const traced = new Map<Part, unknown>();
   const untraced = new Set(array.children.values());
@@ -94,7 +100,7 @@ function traceElements(array: Part, source: readonly unknown[]): Map<Part, unkno
   for (const { value } of untraced) {
     const equals = [...untraced].filter((other) => isEqual(other.value, value));
     const elements = [...unused].filter((element) => agrees(element, value));
-    // Sorting is stable, so equal elements keep their order.
+    // Pair equal elements in order, because a stable sort does not reorder them.
     if (equals.length === elements.length) equals.forEach((part, at) => pair(part, elements[at]));
   }
   if (source.length === lengthOf(array.value)) pair(onlyOne([...untraced]), onlyOne([...unused]));

@@ -13,7 +13,7 @@ export interface StoredValue {
   readonly objects: Map<Part, StoredObject>;
   /** True if the schema changed or omitted stored data other than unknown properties, for example with a fallback. */
   readonly isLossy: boolean;
-  /** What the callback has since done with the key. */
+  /** Whether the callback has overwritten or deleted the key since reading this value. */
   fate: 'kept' | 'overwritten' | 'deleted';
 }
 
@@ -24,13 +24,13 @@ export interface StoredObject {
   readonly unknown: readonly Property[];
   /** The symbol that identifies this object in spread copies. Null if it has no unknown properties. */
   readonly mark: symbol | null;
-  /** How many written objects are this object, or have its mark. */
+  /** How many times the writes contain this object, or a spread copy that carries its `mark`. */
   uses: number;
   /** How many written objects are recognized as new versions of this one. */
   rewrites: number;
 }
 
-/** Compares a stored text with `parsed`, the schema's output for it. */
+/** Finds the data that a schema stripped or changed, by comparing the stored `text` with its output, `parsed`. */
 export function storedValueOf<V>(data: ReadableData<V>, key: string, text: string, parsed: V): StoredValue {
   const { codec } = data.deps;
   const raw = codec.decode(text);

@@ -9,7 +9,7 @@ export interface WrittenObject {
   readonly removed: readonly string[];
   /** The stored objects that this object is identical to, or was spread from. Empty for a new object. */
   readonly origins: readonly StoredObject[];
-  /** The stored object whose place a new object takes. */
+  /** The stored object that was previously at this position. Set only if this object is new (has no `origins`). */
   readonly replaced: StoredObject | undefined;
   /** True if this object's id or property names identify it as a new version of `replaced`. */
   readonly isRewrite: boolean;

@@ -9,7 +9,10 @@ import type { ViewCache } from './view-cache.ts';
 import { ViewEntries } from './view-entries.ts';
 import { createViewStore } from './view-store.ts';
 
-/** Creates a view that shows the local replica, or a guest's cache, until it has loaded. */
+/**
+ * Creates a live view. While it is loading, it shows possibly stale entries from the local replica or, for a guest,
+ * from the cache.
+ */
 export function createLiveView<V>(
   data: ReadableData<V>,
   options: LiveOptions,
@@ -18,12 +21,18 @@ export function createLiveView<V>(
   return createView(data, { ...liveScopeOf(data, options), standing: 'early' }, cache, options.predict);
 }
 
-/** A presence view is empty until it has loaded, because a stale replica may list tabs that closed long ago. */
+/**
+ * Creates the view behind a presence. It stays empty until it has loaded, because a stale replica may list tabs that
+ * closed long ago.
+ */
 export function createPresenceView<V>(data: ReadableData<V>, name: string): LiveView<V> {
   return createView(data, { prefix: `${name}/`, standing: 'unconfirmed' }, null);
 }
 
-/** Only guests pass `predict`. They cannot write directly, so nothing is ever pending. */
+/**
+ * Creates a view without optimistic updates. `predict` only adds `pending: false` to the snapshot. It is used for
+ * guests, which cannot write directly and so have no pending writes.
+ */
 function createView<V>(
   data: ReadableData<V>,
   scope: WatchScope,
@@ -74,7 +83,7 @@ function createView<V>(
   return { getSnapshot, subscribe, close: () => void mirror.watch.return() };
 }
 
-/** Throws a `ClusterError` for an invalid scope. */
+/** Validates the options of `live`, and returns the keys to watch. Throws a `ClusterError` if they are invalid. */
 export function liveScopeOf<V>(data: ReadableData<V>, given: LiveOptions): KeyScope {
   const problem = checkNames(given, ['key', 'prefix', 'predict']);
   if (problem !== null) throw invalid(`live: ${problem}`);

@@ -13,7 +13,7 @@ type MirroredData = Pick<ReadableData<unknown>, 'open' | 'failure' | 'views'> & 
   readonly deps: Pick<ReadableData<unknown>['deps'], 'platform'>;
 };
 
-/** Receives the keys under a prefix, which the mirror then omits from its `items`. */
+/** A separate store for the keys under `prefix`. The mirror writes those keys here instead of to its `items`. */
 export interface MirrorTable {
   readonly prefix: string;
   clear(): void;
@@ -24,40 +24,43 @@ export interface MirrorTable {
 export interface MirrorListener {
   readonly table?: MirrorTable;
   /**
-   * `hasChanged` is false if only the revision has advanced. The returned promise, if any, must resolve once the views
-   * show the message.
+   * Called after the mirror applies a watch message. `hasChanged` is false if only the revision advanced. If this
+   * returns a promise, it must resolve once the views show the change.
    */
   onMessage(hasChanged: boolean): Promise<void> | undefined;
-  /** Null: the mirror or the cluster was closed. */
+  /** Called when the mirror stops. `error` is null if the mirror or the cluster was closed normally. */
   onEnd(error: ClusterError | null): void;
 }
 
-/** The page's copy of some keys, which one watch feeds. All keys are always at one revision. */
+/** An in-memory copy of some keys, kept up to date by one watch. It is always a consistent snapshot at `revision`. */
 export class Mirror {
-  /** An item stays the same object until its key changes. */
+  /** The mirrored items by key. An item keeps its object identity until its key is written. */
   readonly items = new Map<string, ItemView>();
-  /** The keys of `items` that the last message may have changed, each with its former item. Undefined: it had none. */
+  /** Maps each key that the last message may have changed to its previous item, or to undefined if the key is new. */
   readonly changed = new Map<string, ItemView | undefined>();
   /** The scopes that are fully mirrored. Empty before the first message. */
   scopes: readonly KeyScope[] = [];
-  /** An index of `scopes`. It is empty until a message reports additional scopes. */
+  /** A lookup index for `scopes`. It stays empty until a message reports scopes added with `watchAlso`. */
   index = ScopeIndex.of([]);
-  /** `changedKeys` of the last message. */
+  /** All keys that the last message reported as changed, even outside the mirrored scopes. Undefined if unknown. */
   changedInRoom: readonly string[] | undefined;
-  /** The last message replaced all keys, so a missing key may belong to another history instead of being deleted. */
+  /**
+   * True if the last message replaced the whole state. A key that disappeared was then not necessarily deleted: the
+   * node may have switched to a different log history.
+   */
   wasReplaced = false;
   revision = 0;
   /**
-   * How current the mirror is known to be. It starts as `early`. Unconfirmed messages arrive only if the watch's scope
-   * sets `standing`.
+   * Whether a majority has confirmed the mirrored state (see `CopyStanding`). The watch delivers unconfirmed state only
+   * if its scope opts in by setting `standing`.
    */
   standing: CopyStanding = 'early';
   readonly watch: Pick<Watch<WatchMessage>, 'ask' | 'reach' | 'watchAlso' | 'return'>;
-  /** Null until the first range read. */
+  /** The items sorted by key. Built lazily by the first range read. */
   #sorted: SortedList<ItemView> | null = null;
-  /** The revision that the listener has shown. */
+  /** The latest revision that the listener has made visible in its views. */
   #shown = 0;
-  /** The writes that wait for this mirror, with their revisions. */
+  /** The writes that are waiting to become visible. Maps the callback that releases each one to its revision. */
   readonly #waiting = new Map<() => void, number>();
 
   constructor(
@@ -130,7 +133,7 @@ export class Mirror {
     });
   };
 
-  /** Returns whether the keys, the scopes or the standing have changed. */
+  /** Applies a watch message. Returns true if the items, `scopes` or `standing` may have changed. */
   #apply(message: WatchMessage): boolean {
     const { also, standing = 'confirmed' } = message;
     const hasRisen = standing !== this.standing;
@@ -138,7 +141,8 @@ export class Mirror {
     this.changed.clear();
     this.wasReplaced = message.type === 'state';
     this.changedInRoom = message.changedKeys;
-    // Only a full state may lower the revision, because a restarted node can be behind this mirror.
+    // A restarted node can be behind this mirror, so ignore a lower revision unless the message replaces the whole
+    // state.
     this.revision = message.type === 'state' ? message.revision : Math.max(this.revision, message.revision);
     if (message.type === 'state') {
       this.listener.table?.clear();
@@ -160,8 +164,8 @@ export class Mirror {
   }
 
   /**
-   * Replaces the scopes, and deletes the keys outside them. Even the current message may contain such keys, if a scope
-   * was added and then removed.
+   * Replaces the scopes, and deletes the keys outside them. The keys in the current message are checked too, because
+   * they may belong to a scope that was added and then removed.
    */
   #setScopes(scopes: readonly KeyScope[]): void {
     const { views } = this.data;
@@ -190,7 +194,10 @@ export class Mirror {
     this.#beginChange(key).delete(key);
   }
 
-  /** Notes the key's former item, and returns where the key is kept. */
+  /**
+   * Returns the store for this key: the listener's table or `items`. For `items`, it first saves the key's previous
+   * item in `changed`.
+   */
   #beginChange(key: string): Pick<MirrorTable, 'set' | 'delete'> {
     const { table } = this.listener;
     if (table !== undefined && key.startsWith(table.prefix)) return table;

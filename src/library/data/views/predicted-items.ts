@@ -6,12 +6,12 @@ type ShownItem = ItemView & { readonly pending?: true };
 /** Returns a key's predicted value: null if it will be deleted, or undefined if no pending call writes it. */
 type Predict = (key: string, stored: string | null) => string | null | undefined;
 
-/** The items of a view that predicts: the stored ones, with the writes of this tab's pending calls on top. */
+/** The items of a view with optimistic updates: the stored items, overlaid with this tab's pending writes. */
 export class PredictedItems {
   /** The items to display. An unchanged item keeps its object identity, and so does its decoded entry. */
   readonly shown = new Map<string, ShownItem>();
   readonly #predictedKeys = new Set<string>();
-  /** The keys in which `shown` may be outdated. */
+  /** The keys whose items in `shown` must be recomputed by the next `update`. */
   readonly #dirtyKeys = new Set<string>();
 
   /** True if any prediction sets or deletes a key in the view. */
@@ -31,7 +31,7 @@ export class PredictedItems {
         if (covers(scope, key)) this.#dirtyKeys.add(key);
   }
 
-  /** Brings the touched keys up to date. Returns those that have changed. */
+  /** Recomputes the items marked by `touch`, and returns the keys whose items changed. */
   update(stored: ReadonlyMap<string, ItemView>, predict: Predict): string[] {
     const changed: string[] = [];
     for (const key of this.#dirtyKeys) {

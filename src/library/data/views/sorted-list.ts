@@ -1,7 +1,10 @@
 import { firstAt } from '../../../shared/base/first-at.ts';
 import { isWithin, type KeyRange } from '../../../core/kv/range.ts';
 
-/** Each insertion and deletion moves the later elements. For more changes than this, sorting once is faster. */
+/**
+ * The maximum number of changes to apply one at a time. Each insertion or deletion shifts the array, so sorting once is
+ * faster for larger updates.
+ */
 const MAX_SINGLE_CHANGES = 256;
 
 /** A list sorted by key. Small updates use binary search instead of visiting every element. */
@@ -10,7 +13,7 @@ export class SortedList<T> {
 
   constructor(private readonly keyOf: (element: T) => string) {}
 
-  /** The next `update` may change this array. */
+  /** The sorted elements. This is not a copy, so the next `update` may mutate it. */
   get elements(): readonly T[] {
     return this.#elements;
   }

@@ -7,7 +7,7 @@ export interface CachedView {
   readonly items: readonly ItemView[];
 }
 
-/** Keeps the entries of views for a later page. */
+/** Persists the entries of views across page loads. */
 export interface ViewCache {
   /** Returns the cached view of this scope, or null. */
   load(scope: KeyScope): CachedView | null;

@@ -5,8 +5,8 @@ import type { ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { Snapshot } from '../../../tab/api/types.ts';
 
 /**
- * How many writes in a burst notify listeners synchronously. A controlled input needs its new value before its event
- * handler returns.
+ * The maximum number of synchronous notifications before the rest are batched into a microtask. The first few are
+ * synchronous because a controlled input needs its new value before its event handler returns.
  */
 const MAX_URGENT_NOTIFICATIONS = 4;
 
@@ -51,10 +51,13 @@ export function createStore<T extends object>(clock: Clock, first: T): SnapshotS
   let notified = first;
   let dueRefresh: (() => void) | null = null;
   let isRefreshing = false;
-  /** Null: no microtask is scheduled. */
+  /** Counts the synchronous notifications until the scheduled microtask runs. Null if none is scheduled. */
   let burst: { urgentCount: number } | null = null;
 
-  /** Must not call listeners, because React reads snapshots during rendering. */
+  /**
+   * Runs any deferred refresh, and returns the snapshot. This must not notify listeners, because React calls it during
+   * rendering.
+   */
   function getSnapshot(): T {
     const refresh = dueRefresh;
     if (refresh === null || isRefreshing) return snapshot;
