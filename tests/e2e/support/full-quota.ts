@@ -1,5 +1,5 @@
-import { chromium, type Page } from '@playwright/test';
-import { expect, openCluster, Tab, test } from './fixtures.ts';
+import { chromium, type BrowserContext, type Page } from '@playwright/test';
+import { expect, openCluster, Tab } from './fixtures.ts';
 import { launchWith, type BackEnd } from './back-ends.ts';
 
 // Simulated tabs test the logic. This shows that Chromium gives back the space of deleted data, which only a profile on
@@ -47,44 +47,40 @@ const WAYS_TO_FILL: Record<string, (leader: Tab, full: Tab) => Promise<void>> = 
   },
 };
 
-export function testFullQuota(backEnd: BackEnd): void {
-  for (const [way, fillDisk] of Object.entries(WAYS_TO_FILL))
-    test(`another device's disk, full after ${way}, rejects writes until data is deleted, also after a reload`, async ({
-      context,
-      profile,
-      server,
-    }) => {
-      const [leader] = await openCluster(context, `${server.url}?trace=off`, 1);
-      if (leader === undefined) throw new Error('one tab');
-      const device = await chromium.launchPersistentContext(profile, {
-        ...launchWith(backEnd),
-        serviceWorkers: 'block',
-      });
-      try {
-        const full = await Tab.open(device, leader.page.url(), async (page) => {
-          const quota = { origin: new URL(server.url).origin, quotaSize: 30e6 };
-          await (await device.newCDPSession(page)).send('Storage.overrideQuotaForOrigin', quota);
-        });
-        await full.ready();
-        await fillDisk(leader, full);
-        await expect(leader.page.getByText('Another tab has no space left')).toBeVisible();
-
-        await full.reload();
-        await full.ready();
-        const count = await full.page.evaluate(async () => {
-          const { cluster } = window.tabraft;
-          const patient = { timeoutMs: 60_000 };
-          const entries = await cluster.entries({}, patient);
-          const oldest = entries.slice(0, 0.6 * entries.length);
-          await Promise.all(oldest.map(({ key }) => cluster.delete(key, patient)));
-          return entries.length;
-        });
-        expect(count).toBeGreaterThan(100);
-        await expect.poll(async () => (await full.status()).room, { timeout: 90_000 }).not.toBe('short');
-        await expect.poll(() => codeOfWrite(leader.page)).toBe('ok');
-        expect(await full.get('again')).toEqual({ outcome: 'ok', value: 'yes' });
-      } finally {
-        await device.close();
-      }
+export const FULL_QUOTA_CASES = Object.entries(WAYS_TO_FILL).map(([way, fillDisk]) => ({
+  title: `another device's disk, full after ${way}, rejects writes until data is deleted, also after a reload`,
+  run: async (backEnd: BackEnd, context: BrowserContext, profile: string, url: string) => {
+    const [leader] = await openCluster(context, `${url}?trace=off`, 1);
+    if (leader === undefined) throw new Error('one tab');
+    const device = await chromium.launchPersistentContext(profile, {
+      ...launchWith(backEnd),
+      serviceWorkers: 'block',
     });
-}
+    try {
+      const full = await Tab.open(device, leader.page.url(), async (page) => {
+        const quota = { origin: new URL(url).origin, quotaSize: 30e6 };
+        await (await device.newCDPSession(page)).send('Storage.overrideQuotaForOrigin', quota);
+      });
+      await full.ready();
+      await fillDisk(leader, full);
+      await expect(leader.page.getByText('Another tab has no space left')).toBeVisible();
+
+      await full.reload();
+      await full.ready();
+      const count = await full.page.evaluate(async () => {
+        const { cluster } = window.tabraft;
+        const patient = { timeoutMs: 60_000 };
+        const entries = await cluster.entries({}, patient);
+        const oldest = entries.slice(0, 0.6 * entries.length);
+        await Promise.all(oldest.map(({ key }) => cluster.delete(key, patient)));
+        return entries.length;
+      });
+      expect(count).toBeGreaterThan(100);
+      await expect.poll(async () => (await full.status()).room, { timeout: 90_000 }).not.toBe('short');
+      await expect.poll(() => codeOfWrite(leader.page)).toBe('ok');
+      expect(await full.get('again')).toEqual({ outcome: 'ok', value: 'yes' });
+    } finally {
+      await device.close();
+    }
+  },
+}));
