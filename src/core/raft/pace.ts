@@ -25,8 +25,8 @@ const TIMEOUT_ROUND_TRIPS = 8;
 /** The width of the timeout range, in round trips. It allows for a pre-vote and a vote, so votes rarely split. */
 const SPREAD_ROUND_TRIPS = 4;
 /**
- * The cap on the round-trip time used for timeouts. Higher latency does not widen the gaps between heartbeats, so it
- * needs no longer timeout.
+ * The maximum round-trip time used to compute election timeouts. Slower links do not need longer timeouts, because
+ * latency delays heartbeats without widening the gaps between them.
  */
 export const MAX_ROUND_TRIP_MS = 1500;
 

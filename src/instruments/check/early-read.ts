@@ -51,8 +51,8 @@ function asEarlyRead(operation: HistoryOperation, seen: string, writes: readonly
     by.f === 'append' && by.outcome !== 'fail' ? (value ?? []) : [],
   );
   const value = withoutSuffixes(seen, suffixes);
-  // The appends account for the whole value. An initial value of "" would not help, because appends already treat a
-  // missing key as an empty string.
+  // If appends alone produce the observed value, no initial value explains the violation: appending to "" gives the
+  // same result as appending to a missing key.
   if (value === '' && seen !== '') return null;
   return { operation, value, mayBeDirty: writes.some((write) => write.value === value) };
 }

@@ -212,9 +212,9 @@ export class Announcements {
   }
 
   /**
-   * Tells the node that another page has closed. The page is disconnected first, because the node considers a member
-   * open as long as it has a peer link to it. The goodbye comes from the page itself, or from `#watchForEnd` in a tab
-   * of its browser. `wasPeer` is false if this tab knows the page only from a stored lease.
+   * Handles another page's goodbye, sent by that page or on its behalf (see `#watchForEnd`). Disconnects the page
+   * before notifying the node, because the node treats any member with a peer link as open.
+   * `wasPeer` is false if this tab knows the page only from a stored lease.
    */
   onGoodbye({ page, member, lease }: MessageOf<'goodbye'>, wasPeer = true): void {
     const { mesh } = this.deps;

@@ -101,8 +101,8 @@ export class Lineage {
   }
 
   /**
-   * Records another successor of the same predecessor as the `fork`. The two logs cannot be compared, so its base
-   * defaults to `NO_BASE`.
+   * Records a twin as the `fork`. A twin is another successor of this cluster's predecessor. Its log cannot be compared
+   * with this cluster's, so the twin's base defaults to `NO_BASE`.
    */
   setTwin(secret: string): void {
     this.#set(STORAGE_KEYS.otherSide.key(this.clusterId), secret);
@@ -117,8 +117,8 @@ export class Lineage {
     const secret = this.#get(STORAGE_KEYS.successor.key(this.clusterId));
     if (secret === null) return;
     this.#set(STORAGE_KEYS.otherSide.key(this.clusterId), secret);
-    // Do not reopen a fork report that has ended, because the news of the successor may be stale, from a tab that was
-    // closed. If the successor is still open, `Forks` reports it again.
+    // If a member has already ended the fork report, do not reopen it: a reopened tab may have sent stale news of the
+    // successor. If the successor is still running, `Forks` reports the fork again.
     if (!this.hasEndedFork) this.reportFork('started-anew');
     this.setSuccessor(null);
   }

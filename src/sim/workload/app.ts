@@ -98,7 +98,10 @@ export class App<C = Shared> {
     void this.repeat(pauseMs, act).then(() => nextCalls.delete(call));
   }
 
-  /** Resolves with the value of a call, or with its error. `causes` replace the common ones. */
+  /**
+   * Awaits a call and returns its value or error. Checks that the call settles in time and that any error is justified.
+   * Entries in `causes` override those in `this.causes` for this call.
+   */
   async call<T>(
     what: string,
     call: Promise<T>,

@@ -6,7 +6,10 @@ import type { TrueTime } from './true-time.ts';
 
 /** The time between the two readings that tell whether a clock runs at half speed. */
 const READING_MS = 1000;
-/** The manual allows a tab to be behind for a second after a sleep. It may notice the sleep only at its next reading. */
+/**
+ * How long a tab's cluster time may lag after the device wakes: the documented second, plus a margin. The period starts
+ * at the first clock reading after waking, because the tab may not detect the sleep until then.
+ */
 const WAKING_MS = 1100;
 
 /** Checks cluster time while the app is open, including before and after each message, which may correct the clock. */

@@ -22,7 +22,7 @@ export interface DirectBlock {
   readonly other: readonly string[] | null;
 }
 
-/** The faults in force. Their rules name tabs, because a member gets its name only once it has joined. */
+/** The active faults. Rules use tab names instead of member names, because a member has no name until it joins. */
 export interface FaultView {
   /** Increases with each change, so that receivers can ignore an outdated view. */
   readonly version: number;

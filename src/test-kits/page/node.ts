@@ -16,7 +16,7 @@ import {
   type Uplink,
 } from '../contract/contract.ts';
 
-/** An app's node with the lab's fault proxy and trace. One object serves one worker. */
+/** Runs an app's node with the lab's fault proxy and tracing. Each worker has its own instance. */
 export class TestedNode implements NodeControl {
   readonly kind: AppKind = { ...APP_NODE, start: (parts) => this.#start(parts) };
   #view: FaultView = NO_FAULTS;

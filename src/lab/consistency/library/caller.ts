@@ -16,8 +16,8 @@ const TIMEOUT_MS = 2000;
 export class Caller {
   readonly recorder: Recorder;
   /**
-   * Records releases under a separate process name. A lock may be lost before its grant arrives, and the operations of
-   * one process must not overlap.
+   * Records lock releases under a separate process name, because one process's operations must not overlap. A release
+   * is backdated to when the lock was last seen held, or else to the request, so it may overlap its `acquire`.
    */
   readonly releases: Recorder;
   #names = 0;

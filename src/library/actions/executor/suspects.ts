@@ -64,7 +64,7 @@ export class TimerSuspects {
     return at <= this.#upTo && this.#trialsLeft > 0 ? 'suspect' : 'trusted';
   }
 
-  /** Returns the write that records the start of a timer's trial. The timer must not run until it is committed. */
+  /** Returns the write that records the start of a timer's trial. Commit this write before running the timer. */
   beginTrial(runId: string): Write {
     this.#trialsLeft -= 1;
     const others = this.#trials.filter((name) => name !== this.#ownTrial);

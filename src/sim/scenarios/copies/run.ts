@@ -91,7 +91,7 @@ class CopyStory {
     await life.open(room.people);
     const meeting = new CopiesMeeting(room, this.#histories, life, wiped);
     if (!(await meeting.judge()) || room.chance(0.6)) return;
-    // Reopen all tabs, to check that replicas which were closed do not reintroduce the problem.
+    // Reopen all tabs and check again, because a replica that was closed until now could bring a resolved fork back.
     await life.work(room.people, 0);
     life.close(room.people);
     await life.open(room.people);

@@ -41,8 +41,9 @@ export class InvitationModel {
    * value, which may overtake others.
    */
   readonly #awaitedEndings = new Map<number, Ending | undefined>();
-  /** The browser that has each id, and the id that each browser has had with each invitation. */
+  /** Maps each guest id to the browser that owns it. */
   readonly #owners = new Map<string, string>();
+  /** Maps each pair of browser and invitation link to the first guest id that it received. */
   readonly #ids = new Map<string, string>();
 
   constructor(private readonly referee: Referee) {}

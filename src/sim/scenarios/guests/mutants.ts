@@ -26,7 +26,7 @@ function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): T
   return patch(Permit.prototype, 'allows', (allows) => (want) => allows(want) || accepts(want, allows));
 }
 
-/** Both the member's page and its node let the guest read these prefixes. */
+/** Returns a patch that lets a guest read extra prefixes. It affects the checks in both the member's page and node. */
 function readingAlso(prefixesOf: (rights: Rights) => string[]): TabMutant['patchTabs'] {
   return patch(GuestSession.prototype, 'handle', (handle, { permit }) => (request) => {
     const { prefixes } = permit.readable;
