@@ -20,8 +20,11 @@ export interface Speaker {
 
 interface Announcement {
   readonly visit: RoomVisit;
-  /** The fingerprint that each page in the room has received. */
-  readonly told: Map<string, Fingerprint | undefined>;
+  /**
+   * The fingerprints that were sent to each page in the room. A page is greeted more than once, and disconnects after
+   * the first greeting that arrives, so it may have any of them.
+   */
+  readonly told: Map<string, readonly (Fingerprint | undefined)[]>;
   /**
    * The previous visit to this room. It stays open for `HANG_UP_MS` while the new visit connects, so that this cluster
    * never appears closed.
@@ -105,7 +108,7 @@ export class SuccessorAnnouncer {
         const fingerprint = await forks.fingerprint.take();
         if (fingerprint === null) return null;
         for (const known of told.keys()) if (!visit.isPresent(known)) told.delete(known);
-        told.set(page, fingerprint);
+        told.set(page, [...(told.get(page) ?? []), fingerprint]);
         return this.#greeting(keys, speaker, fingerprint);
       },
       onMessage: (page, message) => {
@@ -162,8 +165,8 @@ function roomsOf({ lineage, forks }: Speaker): string[] {
 }
 
 /**
- * Whether a page would rank the sides of the fork differently with this side's current fingerprint than with the one
- * that it received. The caller then starts a new visit, because a visit sends each page only one announcement.
+ * Whether a page would rank the sides of the fork differently with this side's current fingerprint than with one that
+ * it may have received. The caller then starts a new visit, because the page has disconnected from this one.
  */
 function isOutdated({ told, visit }: Announcement, forks: Forks): boolean {
   const others = forks.sides.all;
@@ -179,7 +182,7 @@ function isOutdated({ told, visit }: Announcement, forks: Forks): boolean {
           ),
     );
   const now = rank(current);
-  return [...told].some(([page, fingerprint]) => visit.isPresent(page) && rank(fingerprint) !== now);
+  return [...told].some(([page, sent]) => visit.isPresent(page) && sent.some((each) => rank(each) !== now));
 }
 
 function closeFormer(announcement: Announcement): void {
