@@ -56,11 +56,12 @@ test('over HTTPS two tabs form a cluster at an address that is not localhost', a
       const { page } = tab;
       await tab.show();
       await openMembers(page);
-      await expect(page.getByText(/wss:\/\/table\.test:\d+\/signaling/)).toBeVisible();
       await expect(page.getByText('Other devices cannot open a localhost link')).toHaveCount(0);
       const rows = page.getByRole('group', { name: /^Member / });
       await expect(rows.filter({ hasText: 'this tab' })).toHaveText(/Chrom\w+ on /);
       await expect(rows.filter({ hasText: 'this browser' })).toHaveText(/Chrom\w+ on /);
+      await goTo(page, 'Inspect');
+      await expect(page.getByText(/wss:\/\/table\.test:\d+\/signaling/)).toBeVisible();
     }
   });
 });

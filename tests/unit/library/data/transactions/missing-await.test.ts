@@ -53,7 +53,7 @@ describe.each(['transaction', 'predicted action'])('a %s that returns before its
     const shown = new Set<string>();
     view.subscribe(({ entries }) => void shown.add(entries.map(({ value }) => value).join()));
     const run = (name: Name) =>
-      kind === 'transaction' ? room.runTransaction<unknown>(actions[name]) : app.run(name);
+      kind === 'transaction' ? room.runTransaction<unknown>((tx) => actions[name](tx)) : app.run(name);
     for (const name of [
       'latePut',
       'lateDeleteAfterTwoReads',

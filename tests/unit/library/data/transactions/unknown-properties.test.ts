@@ -7,7 +7,7 @@ import type { Cluster, Json, LogEvent, Schema } from '../../../../../src/library
 import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
 
 /** A room whose key `k` was written without the schema. `raw` reopens it without one. */
-async function setUp<T>(schema: Schema<T>, stored: Json, otherSchemas: Record<string, Schema<unknown>> = {}) {
+async function setUp<T>(schema: Schema<T>, stored: Json, otherSchemas: Record<string, Schema> = {}) {
   const network = createTestNetwork({ seed: 1 });
   onTestFinished(() => network.close());
   const options = { app: 'test', codec: 'json' } as const;
@@ -219,7 +219,7 @@ describe('a seat', () => {
     expect([(await room.get('archive'))?.value, await raw(), warnings]).toEqual([stored, known, []]);
   });
 
-  it.each<[string, Schema<unknown>, object]>([
+  it.each<[string, Schema, object]>([
     ['the other key’s schema', seat.omit({ buyer: true }), {}],
     ['the callback', seat, { buyer: undefined }],
   ])('is published without its unknown properties if %s redacts it', async (_, schema, redaction) => {
