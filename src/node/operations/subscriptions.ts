@@ -50,7 +50,7 @@ export class Subscriptions {
     private readonly isBehind: () => boolean,
     markAt?: MarkAt,
   ) {
-    this.watches = new Watches(replica.values, clock, markAt);
+    this.watches = new Watches(replica.values, clock, markAt, () => replica.raft.appliedIndex);
     this.#watchdog = new PageWatchdog(replica, clock);
     replica.values.listener = this.watches;
     this.#holders = new BlockedHolders({

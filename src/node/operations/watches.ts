@@ -38,15 +38,25 @@ export class Watches implements KeyValueListener {
     private readonly values: KeyValueMachine,
     private readonly clock: Pick<Clock, 'soon' | 'after'>,
     private readonly markAt: MarkAt = () => undefined,
+    private readonly appliedIndex: () => number = () => values.revision,
   ) {}
 
   /** Starts a watch. `standing` says whether a majority has confirmed the replica since the watch was requested. */
   add(scope: WatchScope, port: WatchPort, standing?: CopyStanding): ServedWatch {
-    const watch = new Watch(scope, port, this.values, this.clock, this.markAt, this.#routes, () => {
-      this.#watches.delete(watch);
-      this.#listing.delete(watch);
-      this.#routes.delete(watch);
-    });
+    const watch = new Watch(
+      scope,
+      port,
+      this.values,
+      this.clock,
+      this.markAt,
+      this.appliedIndex,
+      this.#routes,
+      () => {
+        this.#watches.delete(watch);
+        this.#listing.delete(watch);
+        this.#routes.delete(watch);
+      },
+    );
     this.#watches.add(watch);
     if (scope.listsKeys === true) this.#listing.add(watch);
     if (standing === undefined) watch.tell();
@@ -115,6 +125,7 @@ class Watch {
     private readonly values: KeyValueMachine,
     private readonly clock: Pick<Clock, 'after'>,
     private readonly markAt: MarkAt,
+    private readonly appliedIndex: () => number,
     private readonly routes: WatchRoutes<Watch>,
     private readonly onEnd: () => void,
   ) {
@@ -183,7 +194,10 @@ class Watch {
 
   /** True if the reader has seen a revision that this node has not reached. */
   get #isAhead(): boolean {
-    return this.#isUnverified && this.values.revision + 1 < (this.scope.from ?? 0);
+    if (!this.#isUnverified) return false;
+    // An app may start after any committed log index, even one whose entry changed no key and so set no revision.
+    const reached = this.scope.mark === undefined ? this.appliedIndex() : this.values.revision;
+    return reached + 1 < (this.scope.from ?? 0);
   }
 
   get needsConfirmation(): boolean {

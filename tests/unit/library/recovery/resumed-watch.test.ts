@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { Cluster } from '../../../../src/library/index.ts';
+import { replicaOf } from '../../../support/resting-room.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
@@ -71,5 +72,18 @@ it(
     await write(cluster, 1);
     await expectResume(cluster, shared, 'changes');
     await expectResume(cluster, lost, 'state');
+  }),
+);
+
+it(
+  'a watch resumes after a committed entry that changed no key',
+  inTabs(async (tabs) => {
+    const [host] = await tabs.gather('ab');
+    const { raft, values } = replicaOf(host);
+    expect(raft.commitIndex).toBeGreaterThan(values.revision);
+    await Promise.all([
+      expectResume(host.cluster, raft.commitIndex, 'changes'),
+      tabs.sleep(3000).then(() => write(host.cluster, 1)),
+    ]);
   }),
 );
