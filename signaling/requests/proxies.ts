@@ -7,7 +7,7 @@ import { limitKeyOf } from './ip-address.ts';
 /** Whether an address belongs to a trusted proxy. Hop 0 is the one that has connected to the server. */
 export type ProxyTrust = (address: string, hop: number) => boolean;
 
-/** Used to reject a proxy count given as a string, because `proxy-addr` would read "1" as the address 0.0.0.1. */
+/** Matches a proxy count given as a string. We reject it, because `proxy-addr` reads "1" as the address 0.0.0.1. */
 const DIGITS = /^\d+$/;
 
 const PROXY_HEADERS = ['x-forwarded-for', 'x-forwarded-host', 'x-real-ip', 'forwarded'];

@@ -9,7 +9,7 @@ const FEW_LEARNERS = 2;
 const places = new WeakMap<Configuration, ReadonlyMap<MemberId, number>>();
 
 /**
- * Returns a learner's index among the configuration's learners, which is used to stagger the messages to them. Returns
+ * Returns a learner's index among the configuration's learners. The leader staggers messages by this index. Returns
  * null if `id` is not a learner, or if there are at most `FEW_LEARNERS` learners.
  */
 export function learnerPosition(configuration: Configuration, id: MemberId): number | null {

@@ -25,7 +25,7 @@ const TIMEOUT_ROUND_TRIPS = 8;
 /** The width of the timeout range, in round trips. It allows for a pre-vote and a vote, so votes rarely split. */
 const SPREAD_ROUND_TRIPS = 4;
 /**
- * The maximum round-trip time used to compute election timeouts. Slower links do not need longer timeouts, because
+ * Election timeouts grow with the round-trip time up to this limit. Slower links do not need longer timeouts, because
  * latency delays heartbeats without widening the gaps between them.
  */
 export const MAX_ROUND_TRIP_MS = 1500;

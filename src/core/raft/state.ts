@@ -148,7 +148,7 @@ export interface Leadership {
   readonly unoffered: Map<MemberId, Placement[]>;
   /** The highest index in any commit offer that this leader has sent. A follower may have committed up to it. */
   offeredIndex: number;
-  /** The number of commit offer broadcasts in the current tick, which is used to limit their rate. */
+  /** Counts this tick's broadcasts of commit offers, so that the leader can limit their rate. */
   offerRounds: number;
 }
 

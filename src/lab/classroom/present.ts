@@ -24,7 +24,7 @@ const ANSWER_MS = 8000;
  * lesson's longer headline.
  */
 const HEIGHT = { fixed: 31, row: 2, lesson: 4 };
-/** The range of row counts used to scale the stage. A cluster of more than nine members shows only voters' rows. */
+/** The stage scales to fit three to nine rows. A cluster of more than nine members shows only voters' rows. */
 const ROWS = { least: 3, most: 9 };
 
 interface Deed {

@@ -4,8 +4,8 @@ import type { RegisterCall } from '../history/history.ts';
 
 /**
  * Prunes search branches in which a value that must still be observed can no longer occur. An *observation* is a read
- * or a successful cas. A *source* of a value is a put or cas that may write it. An operation is *unplaced* until the
- * search adds it to the order.
+ * or a successful compare-and-swap. Any operation that may write a value is a *source* of that value. An operation is
+ * *unplaced* until the search adds it to the order.
  *
  * Without appends, a value with an unplaced observation may be overwritten only if an unplaced source was called before
  * that observation returned. With appends, the value can also be built from a prefix, and only the next observation is

@@ -5,7 +5,7 @@ import type { TraceEvent } from '../events/event.ts';
 export type EventStream = Iterator<TraceEvent>;
 
 export interface MergeOptions {
-  /** Returns an event's time on a clock shared by all nodes. It is used to order concurrent events. */
+  /** Returns an event's time on a clock shared by all nodes. The merge orders concurrent events by this time. */
   readonly timeOf: (event: TraceEvent) => number;
   /**
    * Called if the vector clocks are contradictory, so that every remaining event depends on another one. The merge

@@ -30,7 +30,7 @@ export class TraceMonitor {
   /** The last event that was read from each member's tab. */
   readonly #cursors = new Map<string, number>();
   /**
-   * The sequence number of the last event checked for each member, used to skip duplicates. A wiped tab briefly keeps
+   * Each member's last checked sequence number, so that the monitor can skip duplicates. A wiped tab briefly keeps
    * its old name, so its events can arrive twice.
    */
   readonly #checkedSeqs = new Map<MemberId, number>();
