@@ -32,7 +32,7 @@ it('whole tabs keep the guarantees of actions, and their seed repeats exactly', 
 it('a seed with actions notices a takeover that forgets the deleted receipts', async () => {
   const mutant = findMutant('takeover-forgets-receipts');
   const { failure } = await sweep({
-    profile: 'room',
+    profile: 'released',
     from: 7,
     seeds: 6,
     nodes: null,

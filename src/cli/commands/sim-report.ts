@@ -89,8 +89,7 @@ function commandFor(
   { seed, algorithm, profile = 'released', nodes, mutant }: SeedOptions,
   keep: readonly number[],
 ): string {
-  const options = [`--from ${seed} --seeds 1 --algorithm ${algorithm}`];
-  if (!isOfTabs(algorithm)) options.push(`--profile ${profile}`);
+  const options = [`--from ${seed} --seeds 1 --algorithm ${algorithm} --profile ${profile}`];
   if (nodes !== null) options.push(`--nodes ${nodes}`);
   if (mutant !== null) options.push(`--mutant ${mutant.name}`);
   if (!isScripted(algorithm)) options.push(`--keep ${keep.join() || 'none'}`);

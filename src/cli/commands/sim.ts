@@ -46,7 +46,7 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
   --seeds N       the number of runs (default: 100)
   --from N        the first seed (default: 1)
   --keep LIST     run one seed with only these of its faults, such as 2,5, or "none"
-  --nodes 3|5     the number of voters at the start (default: the seed chooses)
+  --nodes 3|5     the number of voters at the start (default: the seed chooses); for whole tabs, their limit
   --algorithm A   the workload (default: raft):
                     raft          reads and writes through Raft
                     abd           the quorum registers
@@ -65,6 +65,7 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
                     lab           the lab's options
                     room          the options of an app's room; abd seeds use lab, since rooms have no registers
                     released      replays seeds of 0.7.0 and earlier (default if --from selects a single seed)
+                  In the other workloads, each seed draws its room's shape, unless the profile is released.
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and
@@ -180,7 +181,7 @@ function readProfile(text: string | undefined, algorithm: SimAlgorithm | null): 
   const profile = SWEEP_PROFILES.find((name) => name === text);
   if (profile === undefined)
     throw new UsageError(`--profile: expected one of ${SWEEP_PROFILES.join(', ')}, received "${text}"`);
-  if (isOfTabs(algorithm) && (profile === 'lab' || profile === 'released'))
+  if (isOfTabs(algorithm) && profile === 'lab')
     throw new UsageError(
       `--profile ${profile} cannot be used with ${algorithm}: whole tabs always form a room`,
     );

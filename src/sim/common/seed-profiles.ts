@@ -7,12 +7,12 @@ export const SWEEP_PROFILES = ['shipped', 'lab', 'room', 'released'] as const;
 export type SweepProfile = (typeof SWEEP_PROFILES)[number];
 
 /**
- * Chooses a seed's profile. Whole-tab runs always use `room`, and register runs never do, because only the lab has
- * registers.
+ * Chooses a seed's profile. Whole-tab runs never use `lab`, and register runs never use `room`, because only the lab
+ * has registers.
  */
 export function profileOf(seed: number, algorithm: SimAlgorithm, wanted: SweepProfile): ProfileName {
-  if (isOfTabs(algorithm)) return 'room';
   if (wanted === 'released') return wanted;
+  if (isOfTabs(algorithm)) return 'room';
   if (algorithm === 'abd') return 'lab';
   if (wanted !== 'shipped') return wanted;
   // Use a random draw, because `seed % n` would correlate with the other features that depend on the seed's remainder.

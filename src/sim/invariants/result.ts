@@ -10,7 +10,7 @@ export interface SeedOptions {
   /** Voters at the start. Null: the seed chooses. */
   readonly nodes: number | null;
   readonly algorithm: SimAlgorithm;
-  /** Absent: `released`, as in the links of earlier releases. Whole tabs ignore it. */
+  /** Absent: `released`, as in the links of earlier releases. For whole tabs, it selects only the room's shape. */
   readonly profile?: ProfileName | undefined;
   readonly mutant: Mutant | null;
   /** Replaces the faults of the seed. */

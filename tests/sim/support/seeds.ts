@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { SweepProfile } from '../../../src/sim/common/seed-profiles.ts';
 import { run } from '../../../src/sim/run.ts';
 import { seedOptionsOf } from '../../../src/sim/sweep.ts';
 import type { SeedRange } from '../../../mutate/coverage/seed-ranges.ts';
@@ -9,16 +10,16 @@ export function firstHalfOf(range: SeedRange): SeedRange {
 }
 
 /** Each seed is a test of its own, so that mutation testing can choose the seeds that reach an edit. */
-export function describeSeeds(ranges: readonly SeedRange[]): void {
+export function describeSeeds(ranges: readonly SeedRange[], profile: SweepProfile = 'shipped'): void {
   describe.each(ranges)(
-    'the simulator with --algorithm $algorithm --profile shipped --nodes $nodes',
+    `the simulator with --algorithm $algorithm --profile ${profile} --nodes $nodes`,
     ({ algorithm, nodes, from, seeds }) => {
       it.each(Array.from({ length: seeds }, (_, at) => from + at))(
         'keeps every invariant with --from %i --seeds 1',
         async (seed) => {
           const chosen = algorithm === 'both' ? null : algorithm;
           const { violation, acknowledged } = await run(
-            seedOptionsOf(seed, { nodes, algorithm: chosen, profile: 'shipped', mutant: null }),
+            seedOptionsOf(seed, { nodes, algorithm: chosen, profile, mutant: null }),
           );
           expect(violation, JSON.stringify(violation)).toBeNull();
           expect(acknowledged).toBeGreaterThan(0);
