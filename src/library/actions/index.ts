@@ -57,7 +57,10 @@ function install(cluster: Opening, options: AnyActionsOptions): Installed {
       ? new GuestRuntime(cluster, seam, options)
       : new MemberRuntime(cluster, seam, options);
   const actions: Installed['actions'] = {
-    run: (name, ...args) => runtime.caller.run(name, args),
+    run: (name, ...args) => {
+      const result = runtime.caller.run(name, args);
+      return seam.observeAction?.(name, result) ?? result;
+    },
     live: (scope) => runtime.views.open(scope),
   };
   const installed = { runtime, actions };

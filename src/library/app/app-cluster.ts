@@ -34,6 +34,14 @@ import { diagnose, type Diagnosis } from '../status/diagnosis.ts';
 import { logNotice } from '../status/logger.ts';
 import type { GuestNetwork } from '../guests/network/network.ts';
 import type { RoomProblem } from '../guests/protocol/messages.ts';
+import type { MessageStream } from '../guests/protocol/message-stream.ts';
+import {
+  INSPECTION,
+  kindOfCodec,
+  OpenObjects,
+  type InspectedRun,
+  type MemberInspection,
+} from '../seam/inspection.ts';
 import { nextChange } from '../status/next-change.ts';
 import { othersOf } from '../status/outage.ts';
 import { fragmentOf } from '../../tab/net/fragment.ts';
@@ -65,6 +73,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   declare [Symbol.asyncDispose]: () => Promise<void>;
   readonly #tab: RoomTab<V>;
   readonly #setup: AppSetup<V>;
+  readonly #runs = new OpenObjects<InspectedRun>((run) => run.hasNode);
   #standIns: StandIns;
   /** A second node that a recovery call runs to download the data of the cluster that the tab is joining. */
   #fetchingRun: AppHandle | null = null;
@@ -145,7 +154,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#setup.onCreated?.(this, this.#tab);
     try {
       await this.#tab.start({
-        createHandle: (options) => new AppHandle({ ...options, app, network }, keeper),
+        createHandle: (options) => this.#runs.add(new AppHandle({ ...options, app, network }, keeper)),
         onPageEvent: (event) => this.#pageLife.onEvent(event),
         // The error of a call that times out includes this message.
         trouble: () => this.#model.trouble,
@@ -176,6 +185,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       await this.#close((run) => run.end(this.#setup.bootstrap === true));
       throw error;
     }
+  }
+
+  get [INSPECTION](): MemberInspection<MessageStream> {
+    return { ...this.guestServer.inspect(), codec: kindOfCodec(this.#setup.codec), runs: this.#runs };
   }
 
   get invitation(): string {
@@ -377,7 +390,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   /** Creates an additional node for a stand-in or a recovery call. Its notices are not passed to the app. */
   #createExtraRun(options: RunOptions, onChange: () => void): AppHandle {
     const { app, platform, config, network } = this.#setup;
-    return new AppHandle({ ...options, app, platform, config, network, onChange, onNotice: () => undefined });
+    return this.#runs.add(
+      new AppHandle({ ...options, app, platform, config, network, onChange, onNotice: () => undefined }),
+    );
   }
 
   /** Ends all runs of this page at once, because the browser is about to unload, freeze or suspend it. */

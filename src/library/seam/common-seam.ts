@@ -18,8 +18,8 @@ import type { PeerTopics } from '../../tab/supervisor/topics.ts';
 import { SEAM_ADDITIONS, type CommonSeam } from './seam.ts';
 
 /**
- * The internal objects that implement a `Seam`. They are exposed under the property `TAB_PARTS` for the test kits and
- * the simulator only.
+ * The internal objects that implement a `Seam`. They are exposed under the property `TAB_PARTS` for the test kits,
+ * the simulator and the devtools only.
  */
 export interface TabParts<Data, Topics = PeerTopics> {
   readonly data: Data;

@@ -70,6 +70,8 @@ export interface CommonSeam {
   noteVersion(highest: number, isOutdated: boolean): string | null;
   /** Advice for a guest's user when the members run an older version. */
   remedyForMembers(): string;
+  /** Set by the devtools while they are mounted. The app gets the returned promise in place of `result`. */
+  observeAction?: (<R>(name: string, result: Promise<R>) => Promise<R>) | undefined;
 
   /** Returns this page's id, or null while it has no connections. */
   page(): string | null;

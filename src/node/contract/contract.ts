@@ -201,7 +201,18 @@ export type LinkCommand =
   | { readonly type: 'reads'; readonly link: string; readonly reads: Capabilities }
   /** Asks the worker to ping the link's member, because WebRTC's connectivity checks (ICE) get no response. */
   | { readonly type: 'probe'; readonly link: string }
-  | { readonly type: 'remove'; readonly link: string };
+  | { readonly type: 'remove'; readonly link: string }
+  /** Puts a `MessageGate` on all links. Workers up to 0.7.0 ignore this command. */
+  | { readonly type: 'gate'; readonly port: MessagePort };
+
+/** A gate reports that it is in place, and then each incoming or outgoing message that it holds. */
+export type GateEvent =
+  | { readonly type: 'active' }
+  | { readonly type: 'held'; readonly id: number; readonly from: string; readonly to: string };
+
+/** The page's decision about a held message. `remove` lets all current and future messages pass. */
+export type GateCommand =
+  { readonly type: 'pass' | 'drop'; readonly id: number } | { readonly type: 'remove' };
 
 /**
  * An event that the worker reports to the page: it has taken over the link (`taken`), the link has closed (`closed`),

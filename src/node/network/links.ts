@@ -7,6 +7,7 @@ import { MemberLink } from '../transport/member-link.ts';
 import type { LinkStamps } from '../transport/stamps.ts';
 import type { LinkCommand, LinkEvent, LinkView, Capabilities } from '../contract/contract.ts';
 import type { LocalLinks, WorkerPlatform } from '../platform/platform.ts';
+import { MessageGate } from './message-gate.ts';
 
 /**
  * Decides which links may carry messages. To decide, the guards at the two ends of a link exchange summaries of their
@@ -80,6 +81,7 @@ export class LinkTable<S = never> {
   /** The links with an unanswered probe, each with a function that cancels the probe's timeout. */
   readonly #probed = new Map<string, () => void>();
   #local: LocalLinks | null = null;
+  #gate: MessageGate | null = null;
 
   constructor(
     private readonly platform: Pick<WorkerPlatform, 'clock' | 'openLocalLinks'>,
@@ -93,6 +95,11 @@ export class LinkTable<S = never> {
   }
 
   send(message: Message, stamp: S | null): boolean {
+    if (this.#gate?.isActive === true) return this.#gate.hold(message, () => this.#send(message, stamp));
+    return this.#send(message, stamp);
+  }
+
+  #send(message: Message, stamp: S | null): boolean {
     const link = this.#byMember.get(message.to);
     if (link === undefined || this.guard?.maySend(link) === false) return false;
     return this.#sessions.get(link)?.send(message, stamp) === true;
@@ -166,6 +173,9 @@ export class LinkTable<S = never> {
         this.#capabilities.delete(command.link);
         this.#sessions.get(command.link)?.close();
         return;
+      case 'gate':
+        this.#gate = new MessageGate(command.port);
+        return;
       default:
         this.handlers.onHint?.(command);
     }
@@ -191,7 +201,7 @@ export class LinkTable<S = never> {
           if (this.#withheld.has(link)) this.platform.clock.after(RULES_TIMEOUT_MS, () => this.#use(link));
           else this.#onOpen(link, member);
         },
-        onMessage: (message, stamp) => this.#onMessage(link, message, stamp),
+        onMessage: (message, stamp) => this.#onArrival(link, message, stamp),
         onFrame: (bytes) => this.handlers.onFrame?.(bytes),
         onTransfer: () => this.handlers.onTransfer?.(),
         onRejected: (reason) => this.handlers.onRejected(reason),
@@ -256,6 +266,15 @@ export class LinkTable<S = never> {
   #endProbe(link: string): void {
     this.#probed.get(link)?.();
     this.#probed.delete(link);
+  }
+
+  #onArrival(link: string, message: Message, stamp: S | null): void {
+    if (this.#gate?.isActive !== true) this.#onMessage(link, message, stamp);
+    // The guard can judge a message only while its link is open.
+    else
+      this.#gate.hold(message, () => {
+        if (this.#sessions.has(link)) this.#onMessage(link, message, stamp);
+      });
   }
 
   #onMessage(link: string, message: Message, stamp: S | null): void {

@@ -186,6 +186,11 @@ export const STORAGE_KEYS = {
   /** The invitations with a cache, most recently used first. If lost, their caches are no longer evicted. */
   guestCacheIndex: define('localStorage', 'site', () => 'tabraft/guest-cache'),
 
+  // ── The devtools ──────────────────────────────────────────────────────────────────────────────
+
+  /** The section that the open panel shows. If lost, a reload closes the panel. */
+  devtoolsSection: define('sessionStorage', 'tab', () => 'tabraft/devtools'),
+
   // ── The lab ───────────────────────────────────────────────────────────────────────────────────
 
   /** The tab's member. If lost, a reload may run another stored member. */

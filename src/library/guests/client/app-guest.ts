@@ -7,6 +7,7 @@ import { createLiveView } from '../../data/views/live.ts';
 import type { ReadDeps } from '../../../tab/data/reads/readable-data.ts';
 import { createCommonSeam, TAB_PARTS, type TabParts } from '../../seam/common-seam.ts';
 import { remedyFor, remedyForHosts, type Remedy, type RemedyPlatform } from '../../status/remedy.ts';
+import { INSPECTION, kindOfCodec, type Inspection } from '../../seam/inspection.ts';
 import { SEAM, type GuestSeam } from '../../seam/seam.ts';
 import { nextChange } from '../../status/next-change.ts';
 import type { RoomPlatform } from '../../common/room-platform.ts';
@@ -28,6 +29,7 @@ import {
   type TopicDelivery,
   type Welcome,
 } from '../protocol/messages.ts';
+import type { MessageStream } from '../protocol/message-stream.ts';
 import { Permit } from '../protocol/rights.ts';
 import { Dialer } from './dialer.ts';
 import { GuestData } from './guest-data.ts';
@@ -146,6 +148,10 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     });
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
     this.#status = this.#buildStatus();
+  }
+
+  get [INSPECTION](): Inspection<MessageStream> {
+    return { codec: kindOfCodec(this.#setup.codec), streams: this.#dialer.streams };
   }
 
   get status(): GuestStatus {

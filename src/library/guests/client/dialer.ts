@@ -1,5 +1,6 @@
 import { backoffMs } from '../../../shared/base/backoff.ts';
 import type { DeviceClock } from '../../../shared/base/clock.ts';
+import { OpenObjects } from '../../seam/inspection.ts';
 import type { ListeningMember, MemberSearch } from '../network/network.ts';
 import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
 import type {
@@ -79,6 +80,7 @@ interface DialerDeps {
 /** Keeps a guest connected to one member. When switching, it disconnects only after the next member has taken over. */
 export class Dialer {
   readonly search: MemberSearch;
+  readonly streams = new OpenObjects<MessageStream>((stream) => !stream.isClosed);
   /** The monotonic time at which the guest lost its serving member, or its start time if it has never had one. */
   aloneSince: number;
   /** The known members, keyed by member id. */
@@ -265,7 +267,7 @@ export class Dialer {
         if (stream === candidate.stream) this.#onLost(candidate, null);
       },
     });
-    candidate.stream = stream;
+    candidate.stream = this.streams.add(stream);
     candidate.changedAt = clock.now();
     stream.send(hello);
   }

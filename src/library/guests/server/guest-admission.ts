@@ -1,5 +1,6 @@
 import { whoMakesRoom } from '../../../../signaling/protocol/fair-share.ts';
 import { Budget } from '../../../shared/base/budget.ts';
+import { OpenObjects } from '../../seam/inspection.ts';
 import type { Wire } from '../network/network.ts';
 import { guestIdOf, tabOf, type Grant } from '../protocol/grants.ts';
 import {
@@ -78,6 +79,7 @@ type Verdict =
 export class GuestAdmission<V> {
   /** The sessions of admitted guests, keyed by tab id, oldest first. */
   readonly sessions = new Map<string, GuestSession<V>>();
+  readonly streams = new OpenObjects<MessageStream>((stream) => !stream.isClosed);
   /** The connections without a session. The oldest is first. */
   readonly #strangers = new Set<Stranger<V>>();
   readonly #uplink: SharedUplink = { unacknowledgedBytes: 0 };
@@ -104,7 +106,7 @@ export class GuestAdmission<V> {
       onEnd: () => this.#onEnd(stranger),
       isBusy: () => stranger.stage.name === 'admitted' && stranger.stage.session.isBusy,
     };
-    const stream = new MessageStream(wire, clock, owner, limits);
+    const stream = this.streams.add(new MessageStream(wire, clock, owner, limits));
     const stranger: Stranger<V> = {
       stream,
       limits,

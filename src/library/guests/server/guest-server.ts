@@ -10,6 +10,7 @@ import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 import { KnownRevocations } from '../../member/known-revocations.ts';
 import type { RoomTab } from '../../member/room-tab.ts';
 import type { PageLimits } from '../../../tab/supervisor/page-limits.ts';
+import type { MemberInspection } from '../../seam/inspection.ts';
 import type { InvitationAt } from '../../seam/seam.ts';
 import type { GuestsDiagnosis } from '../../status/diagnosis.ts';
 import type { PageNetworkOptions } from '../../../tab/supervisor/connections.ts';
@@ -27,7 +28,7 @@ import {
   termsOf,
   type Grant,
 } from '../protocol/grants.ts';
-import { TICK_MS } from '../protocol/message-stream.ts';
+import { TICK_MS, type MessageStream } from '../protocol/message-stream.ts';
 import {
   PROBLEMS_TOPIC,
   type OriginAnswer,
@@ -190,6 +191,14 @@ export class GuestServer<V> implements ServingMember<V> {
       invitations: invitations.length,
       connected: invitations.flatMap(({ guests }) => guests),
       servedTabs: this.#admission.sessions.size,
+    };
+  }
+
+  inspect(): Pick<MemberInspection<MessageStream>, 'streams' | 'servedTabs'> {
+    return {
+      streams: this.#admission.streams,
+      servedTabs: () =>
+        this.#sessions.map(({ grant, connection }) => ({ ...grant, path: connection.stream.wire.path })),
     };
   }
 

@@ -69,7 +69,7 @@ export class GuestSession<V> implements SessionContext<V> {
   constructor(
     readonly member: ServingMember<V>,
     guest: AdmittedGuest,
-    private readonly connection: GuestConnection,
+    readonly connection: GuestConnection,
   ) {
     this.grant = guest.grant;
     this.tab = guest.tab;
