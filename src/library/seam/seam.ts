@@ -27,7 +27,7 @@ import type { ViewEntries } from '../data/views/view-entries.ts';
 import type { ViewStore } from '../data/views/view-store.ts';
 import type { WriteOverlay, Source, Write } from '../data/transactions/write-overlay.ts';
 import type { ReadSet } from '../data/transactions/read-set.ts';
-import type { OpenScope } from '../data/transactions/transaction-scope.ts';
+import type { OpenScope, ScopeOptions } from '../data/transactions/transaction-scope.ts';
 import type { PendingWrites } from '../../tab/data/writes/pending-writes.ts';
 import type { ActionsDiagnosis } from '../status/diagnosis.ts';
 import type { PageLimits } from '../../tab/supervisor/page-limits.ts';
@@ -110,7 +110,7 @@ export interface CommonSeam {
   /** Returns a source that reads from the uncommitted `writes` first, and from `below` for all other keys. */
   layer(below: Source, writes?: Map<string, Write>): WriteOverlay;
   /** Creates a `tx` object like the one that `runTransaction` provides, using the app's codec and schemas. */
-  openScope(source: Source, options?: { readonly callsFinish: boolean }): OpenScope<unknown>;
+  openScope(source: Source, options?: ScopeOptions): OpenScope<unknown>;
   /** Serializes a value. Throws if the value would not survive a round trip through JSON. */
   toJson(value: unknown): string;
   /** Returns why a string cannot be stored, or null if it can. `maxBytes` defaults to the size limit for values. */

@@ -11,6 +11,8 @@ export interface Clock {
   after(delayMs: number, callback: () => void): () => void;
   /** Calls `callback` once the running code has finished. */
   soon(callback: () => void): void;
+  /** Like `after(0, callback)`, but is not throttled in a hidden tab. If absent, use `after`. */
+  inNextTask?(callback: () => void): void;
   /** Registers counters that must return to zero once the page or worker is idle. Only the simulator implements it. */
   watchCounters?(read: ReadCounters): void;
 }

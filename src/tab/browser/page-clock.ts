@@ -21,6 +21,7 @@ export const pageClock: DeviceClock = {
   now: () => taskTime() + pausedMs,
   exactNow: withoutStepsBack(() => performance.now()),
   isFaked: () => !String(Date.now).includes('[native code]'),
+  inNextTask,
   after(delayMs, callback) {
     const { scheduler } = globalThis as { scheduler?: TaskScheduler };
     const needsRealTimer = scheduler?.postTask !== undefined && performance.now !== Performance.prototype.now;
@@ -58,4 +59,22 @@ function withoutStepsBack(read: () => number): () => number {
     last = time;
     return time + steppedMs;
   };
+}
+
+const waiting = new Set<() => void>();
+let channel: MessageChannel | undefined;
+
+/** Calls back once, after the tasks that are queued now. */
+export function inNextTask(callback: () => void): void {
+  if (waiting.size === 0) {
+    const { port1, port2 } = (channel ??= new MessageChannel());
+    port1.onmessage = () => {
+      port1.onmessage = null;
+      const due = [...waiting];
+      waiting.clear();
+      for (const each of due) each();
+    };
+    port2.postMessage(null);
+  }
+  waiting.add(callback);
 }

@@ -1,24 +1,6 @@
 import type { Web } from '../net/web.ts';
 import { hasWebRtc } from '../net/needs.ts';
-import { pageClock } from './page-clock.ts';
-
-const waiting = new Set<() => void>();
-let channel: MessageChannel | undefined;
-
-/** Calls back once, after the tasks that are queued now. */
-function inNextTask(callback: () => void): void {
-  if (waiting.size === 0) {
-    const { port1, port2 } = (channel ??= new MessageChannel());
-    port1.onmessage = () => {
-      port1.onmessage = null;
-      const due = [...waiting];
-      waiting.clear();
-      for (const each of due) each();
-    };
-    port2.postMessage(null);
-  }
-  waiting.add(callback);
-}
+import { inNextTask, pageClock } from './page-clock.ts';
 
 export const browserWeb: Web = {
   clock: pageClock,

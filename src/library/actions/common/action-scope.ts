@@ -23,7 +23,9 @@ export interface OpenActionScope {
   /** The action and arguments of each timer that this run has set, by timer id. */
   readonly timers: ReadonlyMap<string, Invocation>;
   /** Finalizes `writes` after the action has returned. Rejects if the action is still writing (a missing `await`). */
-  readonly finish: (result: unknown) => Promise<void>;
+  readonly finish: (result: unknown) => Promise<unknown>;
+  /** Whether the action has returned, and `finish` is waiting only for the next task. */
+  readonly isYielding: () => boolean;
   /** Closes the scope, after which the methods of `tx` throw. */
   readonly end: () => void;
 }
@@ -35,7 +37,11 @@ export function openActionScope(
   watcher?: NumberWatcher,
 ): OpenActionScope {
   const { seam } = context;
-  const scope = seam.openScope(withoutReservedKeys(source), { callsFinish: true });
+  const scope = seam.openScope(withoutReservedKeys(source), {
+    callsFinish: true,
+    isPrediction: facts.isPrediction,
+    wrapReads: (reads, writes) => (watcher === undefined ? reads : watchedReads(reads, writes, watcher)),
+  });
   const timers = new Map<string, Invocation>();
 
   function put(key: string, value: unknown, options?: unknown): void {
@@ -70,9 +76,15 @@ export function openActionScope(
   }
 
   const remove = (key: string): void => scope.tx.delete(unreserved(key));
-  const reads = watcher === undefined ? scope.tx : watchedReads(scope.tx, scope.writes, watcher);
-  const tx = { ...reads, ...facts, put, delete: remove, schedule, cancel };
-  return { tx, writes: scope.writes, timers, finish: scope.finish, end: scope.end };
+  const tx = { ...scope.tx, ...facts, put, delete: remove, schedule, cancel };
+  return {
+    tx,
+    writes: scope.writes,
+    timers,
+    finish: scope.finish,
+    isYielding: scope.isYielding,
+    end: scope.end,
+  };
 }
 
 /**

@@ -48,7 +48,7 @@ export function invoke(
     }
 
     function onLimit(): void {
-      if (isExcused?.() === true) {
+      if (scope.isYielding() || isExcused?.() === true) {
         cancelLimit = clock.after(limitMs, onLimit);
         return;
       }

@@ -1,49 +1,72 @@
-/**
- * How many microtasks to wait after a read that the callback did not await, so that code chained to the read can make
- * its next `tx` call. Each nested async function needs up to three. A timer is unsuitable: it would be throttled in a
- * hidden tab, and too slow for a prediction.
- */
-const MICROTASKS_AFTER_LATE_READ = 1000;
-/**
- * How many microtasks to wait if all reads finished before the callback returned, but some ran concurrently. This wait
- * is shorter, because it also delays correct callbacks that use `Promise.all`.
- */
-const MICROTASKS_AFTER_OVERLAP = 128;
-/** How many microtasks to wait if the reads ran one after another, as they do in most correct callbacks. */
-const MICROTASKS_AFTER_RETURN = 16;
+import type { Clock } from '../../../shared/base/clock.ts';
+import { ReadPromise, type ReadUsage } from './read-promise.ts';
 
-/** Tracks a transaction callback's reads, so that the transaction can wait for any that the callback did not await. */
+interface Read extends ReadUsage {
+  readonly result: Promise<unknown>;
+}
+
+/**
+ * Tracks a transaction callback's reads, to detect a missing `await`. If the callback returns or uses `tx` while a read
+ * is pending, the commit waits until a task has passed with no read pending. By then, all code that waits only for
+ * reads has ended, however deeply it is nested (docs/decisions/views.md).
+ */
 export class PendingReads {
   /** The number of reads so far. */
   count = 0;
-  readonly #pending = new Set<Promise<unknown>>();
-  #microtasks = MICROTASKS_AFTER_RETURN;
-  /** The reads that were pending when the callback returned, or started later. Null until the callback returns. */
-  #late: Promise<unknown>[] | null = null;
+  /** True while `drain` waits for the next task. */
+  isYielding = false;
+  readonly #pending = new Set<Read>();
+  #hasOverlap = false;
+  /** The reads that were pending when the callback returned, or started later. Null until `drain` is called. */
+  #late: Read[] | null = null;
 
-  /** Tracks a read, and returns the same promise. */
-  add<T>(reading: Promise<T>): Promise<T> {
+  constructor(private readonly clock: Clock) {}
+
+  /** Whether a read is pending, or was pending during another call to `tx`. */
+  get isConcurrent(): boolean {
+    return this.#hasOverlap || this.#pending.size > 0;
+  }
+
+  /** Whether any code is waiting for a pending read. */
+  get hasWaiter(): boolean {
+    return [...this.#pending].some(({ isUsed }) => isUsed);
+  }
+
+  /** Must be called at the start of each call to `tx`. */
+  noteCall(): void {
+    this.#hasOverlap = this.isConcurrent;
+  }
+
+  /** Tracks a read, and returns the promise for the callback. */
+  add<T>(result: Promise<T>): Promise<T> {
+    const read = { result, isUsed: false };
     this.count += 1;
-    if (this.#pending.size > 0) this.#microtasks = MICROTASKS_AFTER_OVERLAP;
-    this.#pending.add(reading);
-    const remove = (): boolean => this.#pending.delete(reading);
-    reading.then(remove, remove);
-    this.#late?.push(reading);
-    return reading;
+    this.#pending.add(read);
+    this.#late?.push(read);
+    return ReadPromise.track(result, read, () => this.#pending.delete(read));
   }
 
   /**
-   * Waits for all pending reads, and for any further reads that their continuations start. Rejects if a read fails,
-   * because the writes that would have followed it are then missing.
+   * Waits until a task has passed with no read pending. Rejects if a read fails that some code was waiting for, because
+   * the writes that would have followed it are then missing.
    */
   async drain(): Promise<void> {
-    this.#late = [...this.#pending];
-    for (let drained = 0; drained < this.count;) {
-      drained = this.count;
-      const isLate = this.#late.length > 0;
-      if (isLate) await Promise.all(this.#late.splice(0));
-      const microtasks = isLate ? MICROTASKS_AFTER_LATE_READ : this.#microtasks;
-      for (let left = microtasks; left > 0; left -= 1) await Promise.resolve();
-    }
+    const late = [...this.#pending];
+    this.#late = late;
+    do {
+      await Promise.allSettled([...this.#pending].map(({ result }) => result));
+      await this.#nextTask();
+    } while (this.#pending.size > 0);
+    for (const { result, isUsed } of late) if (isUsed) await result;
+  }
+
+  async #nextTask(): Promise<void> {
+    const { clock } = this;
+    this.isYielding = true;
+    await new Promise<void>((resolve) => {
+      if (clock.inNextTask === undefined) clock.after(0, resolve);
+      else clock.inNextTask(resolve);
+    });
+    this.isYielding = false;
   }
 }

@@ -23,32 +23,45 @@ export interface OpenScope<V> {
   /** Buffers an already encoded write. Throws if the scope has ended. */
   readonly write: (write: Write) => void;
   /**
-   * Completes `writes` once the callback has returned `result`, and ends the scope. Rejects if the callback writes
-   * after returning.
+   * Completes `writes` once the callback has returned `result`, and ends the scope. Resolves with the result for
+   * the app, or rejects if the callback writes after returning.
    */
-  readonly finish: (result: unknown) => Promise<void>;
+  readonly finish: <T>(result: T) => Promise<T>;
+  /** Whether `finish` is waiting only for the next task. A time limit should not blame the callback for that wait. */
+  readonly isYielding: () => boolean;
   /** Ends the scope, so that further calls to `tx` throw. */
   readonly end: () => void;
 }
 
-/**
- * Creates the `tx` object for one run of a callback. If the caller sets `callsFinish`, properties that a schema
- * stripped are restored in `finish`. Otherwise each `put` restores them immediately, because the actions add-on of
- * 0.7.0 never calls `finish`.
- */
+type Reads = Pick<TransactionScope<unknown>, 'get' | 'entries'>;
+
+export interface ScopeOptions {
+  /**
+   * If true, properties that a schema stripped are restored in `finish`. Otherwise each `put` restores them
+   * immediately, because the actions add-on of 0.7.0 never calls `finish`.
+   */
+  readonly callsFinish?: boolean;
+  /** A prediction is never stored and must not delay the views, so `finish` waits only if code still awaits a read. */
+  readonly isPrediction?: boolean;
+  /** Wraps the read methods. A wrapper around `tx` itself would make every read appear to be used. */
+  readonly wrapReads?: (reads: Reads, writes: ReadonlyMap<string, Write>) => Reads;
+}
+
+/** Creates the `tx` object for one run of a callback. */
 export function openScope<V>(
   data: ReadableData<V>,
   source: Source,
-  { callsFinish = false } = {},
+  { callsFinish = false, isPrediction = false, wrapReads }: ScopeOptions = {},
 ): OpenScope<V> {
   const { keyBytes } = data.deps.config.limits;
   const layer = new WriteOverlay(source);
   const edit = new Edit(data, layer.writes);
-  const reads = new PendingReads();
+  const reads = new PendingReads(data.deps.platform.clock);
   let isOver = false;
   let writeCount = 0;
   const check = (problem: string | null): void => {
-    if (isOver) throw invalid(`This transaction has ended. ${MISSING_AWAIT}`);
+    reads.noteCall();
+    if (isOver) throw invalid(`This transaction has ended, so this call is not part of it. ${MISSING_AWAIT}`);
     if (problem !== null) throw invalid(problem);
   };
   const beginWrite = (problem: string | null): void => {
@@ -64,15 +77,17 @@ export function openScope<V>(
     const item = await layer.item(key);
     return item === undefined ? null : entryOf(item);
   };
-  const entries = async (range: Range): Promise<Entry<V>[]> => {
+  const entries = async (range: Range = {}): Promise<Entry<V>[]> => {
     check(checkReadCount());
     const keys = keyRangeOf(range);
     edit.restore((written) => isWithin(keys, written));
     return (await layer.range(keys)).map(entryOf);
   };
+  const plain = { get, entries };
+  const wrapped = (wrapReads?.(plain, layer.writes) ?? plain) as typeof plain;
   const tx = {
-    get: (key: string) => reads.add(get(key)),
-    entries: (range: Range = {}) => reads.add(entries(range)),
+    get: (key: string) => reads.add(wrapped.get(key)),
+    entries: (range?: Range) => reads.add(wrapped.entries(range)),
     put(key: string, value: unknown, options: { readonly ephemeral?: boolean } = {}): void {
       beginWrite(checkNames(options, ['ephemeral']) ?? checkKey(key, keyBytes));
       edit.put(key, value, options);
@@ -87,15 +102,22 @@ export function openScope<V>(
     beginWrite(null);
     layer.writes.set(each.key, each);
   };
-  const finish = async (result: unknown): Promise<void> => {
+  const finish = async <T>(result: T): Promise<T> => {
     const countAtReturn = writeCount;
-    await reads.drain();
+    if (isPrediction ? reads.hasWaiter : reads.isConcurrent) await reads.drain();
     isOver = true;
     if (writeCount > countAtReturn)
       throw invalid(
         `A transaction or action wrote after it had returned, so nothing was changed. ${MISSING_AWAIT}`,
       );
-    edit.finish(result);
+    return edit.finish(result);
   };
-  return { tx, writes: layer.writes, write, finish, end: () => void (isOver = true) };
+  return {
+    tx,
+    writes: layer.writes,
+    write,
+    finish,
+    isYielding: () => reads.isYielding,
+    end: () => void (isOver = true),
+  };
 }

@@ -123,8 +123,7 @@ class Attempt<V> {
     const { tx, writes, finish, end } = openScope(data, reads, { callsFinish: true });
     const call = async (): Promise<{ value: Awaited<T> }> => {
       const value = await callback(tx);
-      await finish(value);
-      return { value };
+      return { value: await finish(value) };
     };
     const ended = await limit.race(call().catch((error: unknown) => ({ error }))).finally(end);
     if (this.isOfOtherHistory) return null;

@@ -51,9 +51,9 @@ export class UpdateCall<V> {
     const onValue = (value: V | null): UpdateRun<V> => {
       if (value === null) edit.delete(key);
       else edit.put(key, value);
-      edit.finish(value);
+      const unmarked = edit.finish(value);
       const [write] = [...writes.values()] as [Write];
-      return { before, after: write.val, value };
+      return { before, after: write.val, value: unmarked };
     };
     try {
       const result = change(before === null ? undefined : edit.read(key, before)) as V | null;

@@ -31,6 +31,8 @@ export class Edit<V> {
   readonly #reads: StoredValue[] = [];
   readonly #lastReads = new Map<string, StoredValue>();
   readonly #readById = new Map<string | undefined, StoredObject[]>();
+  /** The objects read that have an id but no mark. A spread copy of one looks like a new object. */
+  readonly #unmarked: StoredObject[] = [];
   /**
    * Each key's last write, kept so that `#count` can be reversed if the key is written again. An entry is removed when
    * the callback reads the written value back.
@@ -106,11 +108,13 @@ export class Edit<V> {
     }
   }
 
-  /** Finalizes the writes after the callback has returned `result`, and warns if they would lose stored data. */
-  finish(result: unknown): void {
-    if (this.#marks.isEmpty && !this.#hasLossyRead) return;
+  /**
+   * Finalizes the writes after the callback has returned `result`, and warns if they would lose stored data. Returns
+   * `result` without tracking symbols.
+   */
+  finish<T>(result: T): T {
+    if (this.#marks.isEmpty && !this.#hasLossyRead) return result;
     this.restore();
-    this.#marks.clear(result);
     const newObjects = [...this.#newObjects];
     const mayBeRebuilt = (stored: StoredObject): boolean =>
       isMissing(stored) && newObjects.some((object) => mayStandFor(object, stored));
@@ -123,6 +127,7 @@ export class Edit<V> {
       )
         this.#warn(key, 'lossy');
     }
+    return this.#marks.clear(result);
   }
 
   #addRead(key: string, text: string, parsed: V): StoredValue {
@@ -132,6 +137,7 @@ export class Edit<V> {
     this.#hasLossyRead ||= stored.isLossy;
     for (const [{ id, isArray }, object] of stored.objects) {
       if (isArray) continue;
+      if (id !== undefined && object.mark === null) this.#unmarked.push(object);
       const sameId = this.#readById.get(id) ?? [];
       sameId.push(object);
       this.#readById.set(id, sameId);
@@ -170,10 +176,10 @@ export class Edit<V> {
 
   #additionsTo(object: WrittenObject): Addition[] {
     const { key, part, removed, origins, replaced, isRewrite } = object;
-    const additionsFrom = ({ unknown }: StoredObject): Addition[] =>
+    const additionsFrom = ({ unknown, part: source }: StoredObject): Addition[] =>
       unknown
         .filter(([name]) => !removed.includes(name) && !Object.hasOwn(part.value, name))
-        .map(([name, value]) => ({ target: part.value, name, value }));
+        .map(([name, value]) => ({ source, target: part, name, value }));
     if (!isRewrite || replaced === undefined) {
       return origins.flatMap((origin) => {
         const carried = additionsFrom(origin);
@@ -184,7 +190,12 @@ export class Edit<V> {
     }
     const additions = additionsFrom(replaced);
     if (additions.length === 0) return [];
-    const { inherits, warning } = judgeRewrite(object, replaced, this.#readById.get(part.id) ?? []);
+    const { inherits, warning } = judgeRewrite(
+      object,
+      replaced,
+      this.#readById.get(part.id) ?? [],
+      this.#unmarked,
+    );
     if (warning !== null) this.#warn(key, warning);
     return inherits ? additions : [];
   }

@@ -30,12 +30,13 @@ interface Verdict {
 
 /**
  * Decides whether `object` inherits the unknown properties of `former`. `sameId` lists the objects that were read with
- * the same id or, if `object` has no id, those without one.
+ * the same id or, if `object` has no id, those without one. `unmarked` lists those with any id and no mark.
  */
 export function judgeRewrite(
   object: WrittenObject,
   former: StoredObject,
   sameId: readonly StoredObject[],
+  unmarked: readonly StoredObject[],
 ): Verdict {
   const { id, value, parent } = object.part;
   // A rival is another stored object of which the new one could be a copy.
@@ -55,8 +56,19 @@ export function judgeRewrite(
     isMissing(other) ||
     (parent?.isArray === true && other.part.parent === former.part.parent) ||
     (isChanged && isEqual(value, other.part.value));
-  const isDoubtful = hasMoved || sameId.some((other) => isRival(other) && isLikely(other));
+  // An object without a mark may have been spread and given this id. It is then missing, unless its own id was reused.
+  const mayBeRenumbered = (other: StoredObject): boolean =>
+    isMissing(other) ||
+    (isChanged && other.part.parent === former.part.parent && isEqualExceptId(object.part, other.part));
+  const isDoubtful =
+    hasMoved ||
+    sameId.some((other) => isRival(other) && isLikely(other)) ||
+    unmarked.some((other) => isReleased(other) && mayBeRenumbered(other) && isRival(other));
   return { inherits: true, warning: isDoubtful ? 'assumed' : null };
+}
+
+function isEqualExceptId(one: Part, other: Part): boolean {
+  return Object.keys(one.value).every((name) => name === 'id' || isEqual(one.value[name], other.value[name]));
 }
 
 /** Whether the object's key was overwritten or deleted, and no write is known to contain the object. */

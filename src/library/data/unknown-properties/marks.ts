@@ -78,21 +78,53 @@ export class Marks {
 
   /**
    * Removes the marks from all objects that the callback read, wrote or returned, so that they do not affect the app's
-   * deep equality checks.
+   * deep equality checks. Returns `result`, with copies in place of frozen objects that had marks.
    */
-  clear(result: unknown): void {
-    if (this.isEmpty) return;
-    const reachable = new Set([result].filter(isContainer));
-    for (const object of reachable)
-      for (const { value } of Object.values(Object.getOwnPropertyDescriptors(object)))
-        if (isContainer(value)) reachable.add(value);
-    for (const object of [...this.#marked, ...reachable])
+  clear<T>(result: T): T {
+    if (this.isEmpty) return result;
+    const top = { result };
+    const references = referencesIn(top);
+    for (const object of [...this.#marked, ...references.keys()])
       for (const mark of this.#marksOf(object)) Reflect.deleteProperty(object, mark);
+
+    const copies = new Map<Container, Container>();
+    const copyOf = (object: Container): Container => {
+      const copy = copies.get(object) ?? shallowCopy(object);
+      copies.set(object, copy);
+      return copy;
+    };
+    for (const object of references.keys())
+      for (const mark of this.#marksOf(object)) Reflect.deleteProperty(copyOf(object), mark);
+    // A frozen parent cannot take the copy, so it is copied too, and this loop visits it later.
+    for (const [object, copy] of copies)
+      for (const { parent, name } of references.get(object) ?? [])
+        if (!Reflect.set(copies.get(parent) ?? parent, name, copy)) Reflect.set(copyOf(parent), name, copy);
+    for (const [object, copy] of copies) if (Object.isFrozen(object)) Object.freeze(copy);
+    return top.result;
   }
 
   #marksOf(object: object): symbol[] {
     return Object.getOwnPropertySymbols(object).filter((symbol) => this.#bySymbol.has(symbol));
   }
+}
+
+interface Reference {
+  readonly parent: Container;
+  readonly name: string;
+}
+
+/** Maps each object within `root` to the properties that hold it. Getters are not called. */
+function referencesIn(root: Container): Map<Container, Reference[]> {
+  const references = new Map<Container, Reference[]>([[root, []]]);
+  for (const parent of references.keys()) {
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(parent))) {
+      if (!isContainer(value)) continue;
+      const found = references.get(value) ?? [];
+      found.push({ parent, name });
+      references.set(value, found);
+    }
+  }
+  return references;
 }
 
 /** Copies an array or a plain object. A class instance is returned as is, because a copy would lose private fields. */

@@ -1,15 +1,17 @@
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
-import { contains, groupBy, type Container } from './parts.ts';
+import { contains, groupBy, type Part } from './parts.ts';
 
 /**
- * If restoring all unknown properties together fails, they are tried one name at a time, up to this many names. Each
- * attempt parses the whole value.
+ * If restoring all unknown properties together fails, they are tried in smaller groups, up to this many. Each attempt
+ * parses the whole value.
  */
-const MAX_TRIED_NAMES = 32;
+const MAX_ATTEMPTS = 64;
 
 /** An unknown property, and the written object that should keep it. */
 export interface Addition {
-  readonly target: Container;
+  /** The stored object that had the property. */
+  readonly source: Part;
+  readonly target: Part;
   readonly name: string;
   readonly value: unknown;
 }
@@ -42,22 +44,52 @@ export function encodeWith<V>(
   function tryToAdd(tried: readonly Addition[]): boolean {
     // Use `defineProperty`, because assigning to a property named `__proto__` would set the prototype instead.
     const isAdded = tried.every(({ target, name, value }) =>
-      Reflect.defineProperty(target, name, { value, enumerable: true, configurable: true }),
+      Reflect.defineProperty(target.value, name, { value, enumerable: true, configurable: true }),
     );
     if (isAdded && isIntact()) return true;
     remove(tried);
     return false;
   }
   const isComplete = tryToAdd(additions);
-  if (!isComplete) {
-    const byName = [...groupBy(additions, ({ name }) => name).values()];
-    for (const tried of byName.slice(0, MAX_TRIED_NAMES)) tryToAdd(tried);
+  const groups = isComplete ? [] : split(additions);
+  for (const [attempt, group] of groups.entries()) {
+    if (attempt === MAX_ATTEMPTS) break;
+    if (!tryToAdd(group)) groups.push(...split(group).slice(0, MAX_ATTEMPTS));
   }
   const text = codec.encode(root);
   remove(additions);
   return { text, isComplete };
 }
 
+/**
+ * Divides a group that the schema rejected, so that one rejected property does not cost the others. A transform rejects
+ * a name, whereas a strict object rejects what was moved or copied into it.
+ */
+function split(group: readonly Addition[]): Addition[][] {
+  const criteria: ((addition: Addition) => unknown)[] = [
+    isInPlace,
+    ({ name }) => name,
+    ({ target }) => target,
+  ];
+  for (const criterion of criteria) {
+    const groups = groupBy(group, criterion);
+    if (groups.size > 1) return [...groups.values()];
+  }
+  return [];
+}
+
+/** Whether the property is written at the path from which it was read, ignoring array indexes. */
+function isInPlace({ source, target }: Addition): boolean {
+  let from = source;
+  let to = target;
+  while (from.parent !== undefined && to.parent !== undefined) {
+    if (from.name !== to.name && !(from.parent.isArray && to.parent.isArray)) return false;
+    from = from.parent;
+    to = to.parent;
+  }
+  return from.parent === to.parent;
+}
+
 function remove(additions: readonly Addition[]): void {
-  for (const { target, name } of additions) Reflect.deleteProperty(target, name);
+  for (const { target, name } of additions) Reflect.deleteProperty(target.value, name);
 }

@@ -4,89 +4,135 @@ import { withActions, type ActionScope } from '../../../../../src/library/action
 import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
 
 type Tx = Pick<ActionScope<string>, 'get' | 'entries' | 'put' | 'delete'>;
+/** Starts work without awaiting it. */
+type Forget = (work: Promise<unknown>) => void;
+type Body = (tx: Tx, forget: Forget) => unknown;
 
-const read = async (tx: Tx, key: string) => (await tx.get(key))?.value;
+const MISSING_AWAIT = 'Is an `await` missing?';
 
-/** Reads through `depth` async functions, each of which delays the result by a few microtasks. */
-async function readNested(tx: Tx, key: string, depth: number): Promise<unknown> {
-  return depth === 0 ? tx.get(key) : readNested(tx, key, depth - 1).then((entry) => Promise.resolve(entry));
+/** Reads the keys in turn, and then writes. Each result is delayed, as if by deeply nested async functions. */
+async function sell(tx: Tx, ...keys: string[]): Promise<void> {
+  for (const key of keys) {
+    await tx.get(key);
+    for (let depth = 0; depth < 2000; depth += 1) await Promise.resolve();
+  }
+  tx.put('stock', 'sold');
 }
 
-const actions = {
-  latePut(tx: Tx) {
+/** Opens a follower that cannot decode the key `bad`. `run` writes `paid` there, and then calls `body`. */
+async function setUp(kind: string, body: Body) {
+  const network = createTestNetwork({ seed: 1 });
+  onTestFinished(() => network.close());
+  const options = { app: 'test', signaling: '/signaling' };
+  const first = await network.openTab().openCluster(options);
+  await first.put('bad', 'too long');
+  const { invitation } = first;
+  const schemas = { '': z.string().max(4) };
+  const logger = () => undefined;
+  const room = (await network
+    .openTab()
+    .openCluster({ ...options, invitation, schemas, logger })) as unknown as typeof first;
+  const strayErrors: string[] = [];
+  function buy(tx: Tx): unknown {
     tx.put('paid', 'yes');
-    void read(tx, 'stock').then(() => tx.put('stock', 'sold'));
-  },
-  lateDeleteAfterTwoReads(tx: Tx) {
-    tx.put('paid', 'yes');
-    void read(tx, 'price')
-      .then(() => tx.entries())
-      .then(() => tx.delete('stock'));
-  },
-  async latePutAfterEndedRead(tx: Tx) {
-    tx.put('paid', 'yes');
-    void Promise.all([read(tx, 'paid')]).then(() => tx.put('stock', 'sold'));
-    await tx.get('paid');
-  },
-  async latePutAfterNestedRead(tx: Tx) {
-    tx.put('paid', 'yes');
-    void readNested(tx, 'stock', 10).then(() => tx.put('stock', 'sold'));
-    await tx.get('price');
-  },
-  unusedRead(tx: Tx) {
-    void read(tx, 'stock');
-    tx.put('paid', 'yes');
-  },
-};
-type Name = keyof typeof actions;
+    return body(tx, (work) => void work.catch((error: unknown) => strayErrors.push(String(error))));
+  }
+  const app = withActions(room, { version: 1, actions: { buy } });
+  const view = app.live({ prefix: '' });
+  await room.put('stock', 'free');
+  await network.until(() => view.getSnapshot().loaded);
+  const predicted = new Set<string>();
+  view.subscribe(({ entries, pending }) => {
+    if (pending) predicted.add(entries.map(({ value }) => value).join());
+  });
+  const run = () => (kind === 'transaction' ? room.runTransaction(buy) : app.run('buy'));
+  const stored = async () => (await room.entries({ from: 'paid' })).map(({ value }) => value).join();
+  return { network, view, run, stored, predicted, strayErrors };
+}
 
-describe.each(['transaction', 'predicted action'])('a %s that returns before its reads are used', (kind) => {
-  it('fails as a whole if a write follows, and commits otherwise', async () => {
-    const network = createTestNetwork({ seed: 1 });
-    onTestFinished(() => network.close());
-    const { invitation } = await network.openTab().openCluster({ app: 'test', signaling: '/signaling' });
-    const room = await network.openTab().openCluster({ app: 'test', signaling: '/signaling', invitation });
-    const app = withActions(room, { version: 1, actions });
-    const view = app.live({ prefix: '' });
-    await room.put('stock', 'free');
-    await network.until(() => view.getSnapshot().loaded);
-    const shown = new Set<string>();
-    view.subscribe(({ entries }) => void shown.add(entries.map(({ value }) => value).join()));
-    const run = (name: Name) =>
-      kind === 'transaction' ? room.runTransaction<unknown>((tx) => actions[name](tx)) : app.run(name);
-    for (const name of [
-      'latePut',
-      'lateDeleteAfterTwoReads',
-      'latePutAfterEndedRead',
-      'latePutAfterNestedRead',
-    ] as const) {
-      const running = run(name);
-      await expect(running, name).rejects.toThrow('Is an `await` missing?');
-      await expect(running).rejects.toMatchObject({ code: 'invalid', outcome: 'failed' });
-    }
-    expect([await room.get('paid'), [...shown]]).toEqual([null, ['free']]);
-    await run('unusedRead');
-    expect((await room.entries()).map(({ value }) => value)).toEqual(['yes', 'free']);
+describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
+  it.each<[string, Body, string]>([
+    ['a put', (tx, forget) => forget(sell(tx, 'stock')), MISSING_AWAIT],
+    ['a put, through its own write', (tx, forget) => forget(sell(tx, 'paid')), MISSING_AWAIT],
+    ['more reads and a put', (tx, forget) => forget(sell(tx, 'a', 'b', 'c', 'd')), MISSING_AWAIT],
+    [
+      'a delete',
+      (tx, forget) => forget(tx.entries({ prefix: 's' }).then(() => tx.delete('stock'))),
+      MISSING_AWAIT,
+    ],
+    ['an error instead of a put', (tx, forget) => forget(sell(tx, 'bad')), '"bad"'],
+    ['another read that fails', (tx, forget) => forget(sell(tx, 'a', 'bad')), '"bad"'],
+    [
+      'an error that passes a catch',
+      (tx, forget) =>
+        forget(
+          tx
+            .get('bad')
+            .catch()
+            .then(() => sell(tx)),
+        ),
+      '"bad"',
+    ],
+  ])('fails as a whole if a pending read leads to %s', async (_, body, message) => {
+    const { run, stored, predicted } = await setUp(kind, body);
+    const running = run();
+    await expect(running).rejects.toThrow(message);
+    const code = message === MISSING_AWAIT ? 'invalid' : 'undecodable';
+    await expect(running).rejects.toMatchObject({ code, outcome: 'failed' });
+    expect([await stored(), [...predicted]]).toEqual(['free', []]);
   });
 
-  it('fails as a whole if such a read fails', async () => {
-    const network = createTestNetwork({ seed: 1 });
-    onTestFinished(() => network.close());
-    const options = { app: 'test', signaling: '/signaling' };
-    const first = await network.openTab().openCluster(options);
-    await first.put('stock', 'reserved');
-    const { invitation } = first;
-    const schemas = { '': z.string().max(4) };
-    const room = (await network
-      .openTab()
-      .openCluster({ ...options, invitation, schemas })) as unknown as typeof first;
-    await room.get('paid');
-    function buy(tx: Tx): void {
-      tx.put('paid', 'yes');
-      void Promise.allSettled([read(tx, 'stock').then(() => tx.put('stock', 'sold'))]);
-    }
-    const app = withActions(room, { version: 1, actions: { buy } });
-    await expect(kind === 'transaction' ? room.runTransaction(buy) : app.run('buy')).rejects.toThrow('stock');
-    expect(await room.get('paid')).toBeNull();
+  it.each(['paid', 'stock'])(
+    'fails as a whole if a read of %s ends alongside an awaited one, and a put follows',
+    async (key) => {
+      const { run, stored, view } = await setUp(kind, async (tx, forget) => {
+        forget(sell(tx, key));
+        await tx.get(key);
+      });
+      await expect(run()).rejects.toThrow(MISSING_AWAIT);
+      expect([await stored(), view.getSnapshot().entries]).toMatchObject(['free', [{ value: 'free' }]]);
+    },
+  );
+
+  it.each<[string, Body]>([
+    ['an unused read', (tx) => void tx.get('stock')],
+    ['an unused read that fails', (tx) => void tx.get('bad')],
+    ['an unused range that fails into a catch', (tx) => void tx.entries().catch(() => null)],
+    ['a read whose continuation does not write', (tx, forget) => forget(tx.get('a').then(() => tx.get('b')))],
+    ['a race of reads', (tx) => Promise.race([tx.get('a'), tx.get('b').then(() => tx.get('c'))])],
+    [
+      'a failed read that it has handled',
+      async (tx) => void (await Promise.allSettled([tx.get('bad'), tx.get('a')])),
+    ],
+  ])('commits despite %s', async (_, body) => {
+    const { run, stored, predicted, strayErrors } = await setUp(kind, body);
+    await run();
+    expect([await stored(), strayErrors]).toEqual(['yes,free', []]);
+    expect([...predicted]).toEqual(kind === 'transaction' ? [] : ['yes,free']);
   });
+
+  it('throws at a write that waited for a timer, and names the cause', async () => {
+    const { network, run, stored, strayErrors } = await setUp(kind, (tx, forget): void =>
+      forget(
+        tx
+          .get('stock')
+          .then(() => network.sleep(100))
+          .then(() => sell(tx)),
+      ),
+    );
+    await run();
+    await network.sleep(200);
+    expect([await stored(), ...new Set(strayErrors)]).toEqual([
+      'yes,free',
+      expect.stringContaining(MISSING_AWAIT),
+    ]);
+  });
+});
+
+it('an action that awaits concurrent reads is predicted within the task of its call', async () => {
+  const { run, predicted } = await setUp('action', (tx) => Promise.all([tx.get('a'), tx.get('b')]));
+  const running = run();
+  for (let left = 1000; left > 0 && predicted.size === 0; left -= 1) await Promise.resolve();
+  expect([...predicted]).toEqual(['yes,free']);
+  await running;
 });

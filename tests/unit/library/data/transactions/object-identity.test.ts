@@ -13,12 +13,20 @@ interface Item {
   n: number;
   list: Item[];
   slot: Item | null;
+  /** Its schema rejects unknown properties. */
+  strict?: object | undefined;
   /** The schemas do not know it. */
   secret?: number | undefined;
 }
 
 const zodItem: z.ZodType<Item> = z.lazy(() =>
-  z.object({ id: z.number().optional(), n: z.number(), list: z.array(zodItem), slot: zodItem.nullable() }),
+  z.object({
+    id: z.number().optional(),
+    n: z.number(),
+    list: z.array(zodItem),
+    slot: zodItem.nullable(),
+    strict: z.strictObject({ n: z.number() }).optional(),
+  }),
 );
 const valibotItem: v.GenericSchema<Item> = v.lazy(() =>
   v.object({
@@ -26,10 +34,22 @@ const valibotItem: v.GenericSchema<Item> = v.lazy(() =>
     n: v.number(),
     list: v.array(valibotItem),
     slot: v.nullable(valibotItem),
+    strict: v.optional(v.strictObject({ n: v.number() })),
   }),
 );
 
-type Step = 'mutate' | 'spread' | 'reorder' | 'swap' | 'move' | 'copy' | 'remove' | 'rebuild' | 'replace';
+type Step =
+  | 'mutate'
+  | 'spread'
+  | 'reorder'
+  | 'swap'
+  | 'move'
+  | 'copy'
+  | 'remove'
+  | 'rebuild'
+  | 'replace'
+  | 'renumber'
+  | 'copy-to-strict';
 
 /** A key, an array element or a property that holds an item. */
 interface Place {
@@ -49,6 +69,19 @@ function placesIn(items: Item[]): Place[] {
 
 function isWithin(inner: Item, outer: Item): boolean {
   return placesIn([outer]).some(({ item }) => item === inner);
+}
+
+/** Spreads the item, and removes all known properties except `n`. */
+function narrowed(item: Item): object {
+  const copy = { ...item };
+  for (const name of Object.keys(copy)) if (name !== 'n') Reflect.deleteProperty(copy, name);
+  return copy;
+}
+
+function objectsIn(value: unknown): object[] {
+  return typeof value === 'object' && value !== null
+    ? [value, ...Object.values(value).flatMap(objectsIn)]
+    : [];
 }
 
 /** Edits values at random, and tracks the secret of each object. Contents repeat, and so do ids between parents. */
@@ -87,6 +120,9 @@ class Model {
     else if (step === 'rebuild') set(this.#versionOf(item, { id, n: n + 1, list: [...list], slot }));
     else if (step === 'replace')
       set({ id: id === undefined ? id : (this.#serial += 1), n, list: [], slot: null });
+    else if (step === 'renumber')
+      item.list = list.slice(1).map((old, at) => this.#versionOf(old, { ...old, id: list[at]?.id }));
+    else if (step === 'copy-to-strict') other.item.strict = narrowed(item);
     else if (!isApart) return;
     else if (step === 'move') other.item.list.unshift(...list.splice(0, 1).map(maybeSpread));
     else if (step === 'copy') other.item.list.push(this.#versionOf(item, { ...item, list: [], slot: null }));
@@ -108,6 +144,7 @@ class Model {
       n: item.n,
       list,
       slot: item.slot && this.#expected(item.slot),
+      strict: item.strict && structuredClone(item.strict),
       secret: this.#secrets.get(item),
     };
   }
@@ -131,17 +168,22 @@ class Model {
   }
 }
 
+/** Whether a warning is a failure, is allowed, or also excuses a misplaced property. */
+type Warning = 'fails' | 'is-allowed' | 'excuses';
+
 const MOVES: Step[] = ['mutate', 'spread', 'reorder', 'swap', 'move'];
 
 describe.each<[string, Schema<Item>, number]>([
   ['zod', zodItem, 0],
   ['valibot', valibotItem, SEEDS],
 ])('with %s, each unknown property stays with its object', (_, schema, firstSeed) => {
-  it.each<[string, Step[], number, boolean]>([
-    ['through mutations, spreads and moves', MOVES, 60, false],
-    ['through copies and removals', [...MOVES, 'copy', 'remove'], 100, false],
-    ['or there is a warning', [...MOVES, 'copy', 'remove', 'rebuild', 'replace'], 60, true],
-  ])('%s', async (__, steps, secretPercent, mayWarn) => {
+  it.each<[string, Step[], number, Warning]>([
+    ['through mutations, spreads and moves', MOVES, 60, 'fails'],
+    ['through copies and removals', [...MOVES, 'copy', 'remove'], 100, 'fails'],
+    ['if a strict object rejects its copy', [...MOVES, 'copy-to-strict'], 100, 'is-allowed'],
+    ['or there is a warning if ids are reassigned', ['reorder', 'renumber'], 50, 'excuses'],
+    ['or there is a warning', [...MOVES, 'copy', 'remove', 'rebuild', 'replace'], 60, 'excuses'],
+  ])('%s', async (__, steps, secretPercent, warning) => {
     const network = createTestNetwork({ seed: 1 });
     onTestFinished(() => network.close());
     const seeds = Array.from({ length: SEEDS }, (___, at) => firstSeed + at);
@@ -164,13 +206,17 @@ describe.each<[string, Schema<Item>, number]>([
       await newer.transact({ then: model.stored.map((value, at) => ({ put: `${prefix}${at}`, value })) });
       await older.get(prefix);
       warnings.length = 0;
-      const expected = await older.runTransaction(async (tx) => {
+      const { expected, returned } = await older.runTransaction(async (tx) => {
         const roots = (await tx.entries({ prefix })).map(({ value }) => value);
         const result = model.edit(roots, steps);
         roots.forEach((root, at) => tx.put(`${prefix}${at}`, root));
-        return result;
+        for (const [at, object] of objectsIn(roots).entries()) if ((seed + at) % 3 > 0) Object.freeze(object);
+        return { expected: result, returned: { roots, clone: structuredClone(roots) } };
       });
-      if (mayWarn && warnings.length > 0) continue;
+      expect(returned.roots, `seed ${seed}`).toEqual(returned.clone);
+      expect(objectsIn(returned).flatMap((object) => Object.getOwnPropertySymbols(object))).toEqual([]);
+      if (warning === 'is-allowed') warnings.length = 0;
+      if (warning === 'excuses' && warnings.length > 0) continue;
       silentSeeds += 1;
       const stored = (await newer.entries({ prefix })).map(({ value }) => value);
       expect([stored, warnings], `seed ${seed}`).toEqual([expected, []]);

@@ -291,3 +291,49 @@ it('a write warns if a new object takes the id of a renumbered one', async () =>
   await update((old) => [{ id: 1, name: 'Bob' }, ...old.map((each) => ({ ...each, id: each.id + 1 }))]);
   expect(warnings).toEqual([expect.stringContaining('inherited')]);
 });
+
+describe('in a list where only the first element has unknown properties', () => {
+  const person = z.object({ id: z.number(), name: z.string() });
+  type People = z.infer<typeof person>[];
+  const renumber = (people: People) => people.map((each, id) => ({ ...each, id }));
+
+  it.each<[string, (people: People) => People, number]>([
+    ['warns if the second takes its id', (old) => renumber(old.slice(1)), 1],
+    [
+      'warns if a new one also takes the second’s id',
+      (old) => renumber([...old.slice(1), { id: 9, name: 'Cy' }]),
+      1,
+    ],
+    ['is silent if it rebuilds both', (old) => old.map(({ id, name }) => ({ id, name: `${name}!` })), 0],
+    ['is silent if the first takes the second’s name', (old) => old.with(0, { id: 0, name: 'Bob' }), 0],
+  ])('a write %s', async (_, change, warningCount) => {
+    const { update, warnings } = await setUp(z.array(person), [
+      { id: 0, name: 'Ada', meal: 'vegan' },
+      { id: 1, name: 'Bob' },
+    ]);
+    await update(change);
+    expect(warnings).toHaveLength(warningCount);
+  });
+});
+
+it('any number of objects keep their properties if a strict object rejects them in copies', async () => {
+  const shape = { n: z.number() };
+  const schema = z.object({ copies: z.array(z.strictObject(shape)), items: z.array(z.object(shape)) });
+  const items = Array.from({ length: 100 }, (_, n) => ({ n, tag: n }));
+  const { update, raw, warnings } = await setUp(schema, { copies: [], items });
+  await update((old) => ({ copies: old.items, items: old.items.toReversed() }));
+  expect([await raw(), warnings]).toEqual([
+    { copies: items.map(({ n }) => ({ n })), items: items.toReversed() },
+    [expect.stringContaining('dropped')],
+  ]);
+});
+
+it('the frozen result of an update stays frozen, and has no symbol', async () => {
+  const { update, raw } = await setUp(z.object({ n: z.number() }), { n: 0, tag: 1 });
+  const { value } = await update((old) => Object.freeze({ ...old, n: 1 }));
+  expect([Reflect.ownKeys(value ?? {}), Object.isFrozen(value), await raw()]).toEqual([
+    ['n'],
+    true,
+    { n: 1, tag: 1 },
+  ]);
+});
