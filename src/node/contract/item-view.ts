@@ -11,6 +11,8 @@ export interface ItemView {
   readonly version: number;
   /** The session that owns an ephemeral key. Ranges and watches do not report it. */
   readonly owner?: number;
+  /** Whether `owner` is the session of the node that served the read. */
+  readonly isOwn?: boolean;
 }
 
 /**

@@ -128,20 +128,17 @@ export function writeResponse(writer: Writer, id: number, result: OperationRespo
 
 function writeOwners(writer: Writer, items: readonly ItemView[]): void {
   if (items.every(({ owner }) => owner === undefined)) return;
-  const value = JSON.stringify(items.map(({ owner = 0 }) => owner));
+  const value = JSON.stringify(items.map(({ owner, isOwn }) => ({ owner, isOwn })));
   writeResponse(writer, OWNERS_ID, { outcome: 'ok', value });
 }
 
 /** Reads the two responses that follow `OWNERS_ID`, a list of owners and a list of items, and merges them. */
 export function readOwnedItems(reader: Reader): { id: number; response: OperationResponse } {
   const { value } = readResponse(reader) as { value: string };
-  const owners = JSON.parse(value) as number[];
+  const owners = JSON.parse(value) as Pick<ItemView, 'owner' | 'isOwn'>[];
   const id = reader.integer();
   const response = readResponse(reader) as Extract<OperationResponse, { items: unknown }>;
-  const items = response.items.map((item, at) => {
-    const owner = owners[at] ?? 0;
-    return owner === 0 ? item : { ...item, owner };
-  });
+  const items = response.items.map((item, at) => ({ ...item, ...owners[at] }));
   return { id, response: { ...response, items } };
 }
 

@@ -153,7 +153,7 @@ export class NodeOperations implements OperationHandlers {
   }
 
   #items(of: readonly string[] | KeyRange): ItemsResult {
-    const { values, raft } = this.deps;
+    const { values, raft, lease } = this.deps;
     const items: ItemView[] = [];
     if ('limit' in of) {
       for (const [key, item] of values.range(of)) items.push(itemView(key, item, values.hasRevisions));
@@ -162,7 +162,7 @@ export class NodeOperations implements OperationHandlers {
         const item = values.item(key);
         if (item === null) continue;
         const view = itemView(key, item, values.hasRevisions);
-        items.push(item.owner === 0 ? view : { ...view, owner: item.owner });
+        items.push(item.owner === 0 ? view : { ...view, owner: item.owner, isOwn: item.owner === lease.id });
       }
     }
     return { outcome: 'ok', commitIndex: raft.commitIndex, lastIndex: raft.log.lastIndex, items };

@@ -23,6 +23,9 @@ const RETURN_MS = 3000;
 /** Resolves with the revision of a write, or with null if the write failed or its outcome is unknown. */
 type LastWrite = Promise<number | null>;
 
+/** For each member, the last write of each presence key by any of its sessions. */
+const MEMBER_WRITES = new WeakMap<object, Map<string, LastWrite>>();
+
 /** Stores one guest's presence entries. They are the member's ephemeral keys, so they expire if it crashes. */
 export class PresenceHandler<V> {
   /** The last write of each presence key. These keys are deleted when the session ends. */
@@ -31,6 +34,13 @@ export class PresenceHandler<V> {
   readonly #rates = new Map<string, Budget>();
 
   constructor(private readonly session: SessionContext<V>) {}
+
+  get #memberWrites(): Map<string, LastWrite> {
+    const { member } = this.session;
+    const writes = MEMBER_WRITES.get(member) ?? new Map<string, LastWrite>();
+    MEMBER_WRITES.set(member, writes);
+    return writes;
+  }
 
   handle({ id, name, text }: PresenceRequest): void {
     const { session } = this;
@@ -67,6 +77,7 @@ export class PresenceHandler<V> {
       () => null,
     );
     this.#lastWrites.set(key, lastWrite);
+    this.#memberWrites.set(key, lastWrite);
     await session.send(await responseTo(id, commit));
   }
 
@@ -96,21 +107,27 @@ export class PresenceHandler<V> {
   }
 
   /**
-   * Deletes an entry, unless the guest has since rewritten it through another member. If the last write's revision is
+   * Deletes an entry, unless the guest has since rewritten it in another session. If the last write's revision is
    * unknown, the entry is deleted unconditionally, and a connected guest writes it again.
    */
   async #remove(key: string, lastWrite: LastWrite): Promise<void> {
     const { data } = this.session.member;
-    const revision = await lastWrite;
-    const conditions: Instruction[] = revision === null ? [] : [{ op: 'ASSERT_REVISION', key, revision }];
+    const isLatest = (): boolean => this.#memberWrites.get(key) === lastWrite;
+    let revision = await lastWrite;
     while (data.failure === null) {
+      const conditions: Instruction[] = revision === null ? [] : [{ op: 'ASSERT_REVISION', key, revision }];
       try {
-        await this.#commit(key, [...conditions, { op: 'SET', key, val: null }]);
-        return;
+        const { applied } = await this.#commit(key, [...conditions, { op: 'SET', key, val: null }]);
+        if (applied) break;
+        // An `update` changes the revision but keeps the owner, whereas a write through another member changes both.
+        const [item] = await data.items([key], { withOwners: true }, 'apart');
+        if (item?.isOwn !== true || !isLatest()) break;
+        revision = item.revision;
       } catch {
         await sleep(data.deps.platform.clock, RETRY_MS);
       }
     }
+    if (isLatest()) this.#memberWrites.delete(key);
   }
 }
 

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { SharedData } from '../../../../../src/tab/data/writes/shared-data.ts';
 import { GuestPresence } from '../../../../../src/library/guests/client/guest-presence.ts';
 import { openWith } from '../../../../support/sim-actions.ts';
-import { FORBIDDEN, visit } from '../../../../support/sim-guests.ts';
+import { FORBIDDEN, rawGuest, visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 
 async function room(tabs: SimTabs) {
@@ -120,5 +120,40 @@ it(
     expect([attempts, await stored()]).toEqual([3, [1]]);
     await tabs.sleep(1000);
     expect(await stored()).toEqual([]);
+  }),
+);
+
+it(
+  'an entry that members have updated ends with its guest, unless one of them has taken it over',
+  inTabs(async (tabs) => {
+    const [a, b, c] = await tabs.openThree();
+    const link = await a.cluster.invite({ presence: ['updated', 'taken'] });
+    const { guest } = await visit(tabs, link, tabs.openTab(c.tab.browser));
+    const updated = guest.presence('updated');
+    const taken = guest.presence('taken');
+    await Promise.all([updated.set(1), taken.set(1)]);
+    for (const { cluster } of [a, b, c]) await cluster.update(updated.key, () => '2');
+    await b.cluster.put(taken.key, '2', { ephemeral: true });
+    await guest.close();
+    await tabs.sleep(1000);
+    expect((await a.cluster.entries()).map(({ key }) => key)).toEqual([taken.key]);
+  }),
+);
+
+it(
+  'a member keeps an entry that the guest has rewritten in a newer session',
+  inTabs(async (tabs) => {
+    const { link, stored } = await room(tabs);
+    const ids = { secret: tabs.time.createId(), tab: tabs.time.createId() };
+    for (const value of [1, 2]) {
+      // Delay the first session's removal until the second session has written.
+      const commit = vi.spyOn(SharedData.prototype, 'commit');
+      if (value === 2) commit.mockRejectedValueOnce(new Error('lost'));
+      const { stream } = await rawGuest(tabs, link, ids);
+      stream.send({ type: 'presence', id: 1, name: 'people', text: String(value) });
+      await tabs.sleep(1500);
+      commit.mockRestore();
+      expect(await stored()).toEqual([value]);
+    }
   }),
 );
