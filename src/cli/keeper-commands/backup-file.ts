@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { GUEST_KEYS_KEY } from '../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, keyPairIn } from '../../core/kv/reserved.ts';
 import { decodeText } from '../../shared/text/decode.ts';
 import { roomOfBackup, type RoomBackups } from '../keeper/backups.ts';
 import { LINE_END } from '../keeper/links.ts';
@@ -83,6 +83,19 @@ function matcherOf({ records }: BackupFile): (stored: RoomBackups) => Promise<bo
     if (await stored.includes(asExported)) return true;
     const newest = await stored.newest();
     if (guestKeys === undefined || newest === null) return false;
-    return (await readFile(newest)).includes(lineOf(guestKeys));
+    return keyPairOf(await readFile(newest)) === keyPairIn(String(guestKeys['value']));
   };
+}
+
+/** Finds the guests' key pair in an exported backup without parsing the other lines. Returns null if it has none. */
+function keyPairOf(backup: Buffer): string | null {
+  const start = backup.indexOf(`{"key":${JSON.stringify(GUEST_KEYS_KEY)},`);
+  const end = backup.indexOf('\n', start);
+  if (start === -1 || end === -1) return null;
+  try {
+    return keyPairIn((JSON.parse(backup.toString('utf8', start, end)) as { value: string }).value);
+  } catch {
+    // One room's corrupt backup must not prevent restoring another room.
+    return null;
+  }
 }

@@ -11,6 +11,15 @@ export const TRANSIENT = `${RESERVED}transient/`;
 export const GUESTS = `${TRANSIENT}guests/`;
 /** The cluster's `GuestKeys`. The first invitation creates them. */
 export const GUEST_KEYS_KEY = `${GUESTS}door`;
+
+/**
+ * Returns the value of `GUEST_KEYS_KEY` without its `stamp`, which each update of an invitation changes. Releases up to
+ * 0.7.0 do not notice updates, but they disconnect their guests when this value changes, and so apply the new terms.
+ */
+export function keyPairIn(value: string): string {
+  return value.replace(/,"stamp":\d+/, '');
+}
+
 export const INVITATIONS_PREFIX = `${GUESTS}invitations/`;
 /** The key `NAMES_PREFIX + name` holds the id of the latest invitation with that name, even if it has been deleted. */
 export const NAMES_PREFIX = `${GUESTS}names/`;

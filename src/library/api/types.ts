@@ -56,9 +56,11 @@ export interface Rights {
 export interface InviteOptions extends Partial<Rights>, CallOptions {
   /**
    * A name for the invitation, which guests can see. Inviting again with the same name and options returns the same
-   * link, until it is revoked or expires. Reusing the name with different options throws `invalid`.
+   * link, until it is revoked or expires. Reusing the name with different options throws `invalid` without `update`.
    */
   readonly name?: string | undefined;
+  /** If true, these options replace all options of the invitation with this `name`. Its link stays the same. */
+  readonly update?: boolean | undefined;
   /** An app-defined label, visible to actions and to the guest. */
   readonly label?: string | undefined;
   /** The expiry time, on the clock of the cluster's `now()`. By default, the invitation lasts until it is revoked. */

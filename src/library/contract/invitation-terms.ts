@@ -11,7 +11,7 @@ export const MAX_NAME_BYTES = 128;
 const MAX_LABEL_BYTES = 1000;
 const MAX_OWN_NAME_BYTES = 256;
 /** Each right is a list of at most this many names or prefixes, each of at most `MAX_BYTES` bytes. */
-const MAX_NAMES = 100;
+export const MAX_NAMES = 100;
 const MAX_BYTES = {
   read: 1024,
   readOwn: 1024,
@@ -20,7 +20,7 @@ const MAX_BYTES = {
   presence: MAX_NAME_BYTES,
 };
 
-type Right = keyof typeof MAX_BYTES;
+export type Right = keyof typeof MAX_BYTES;
 
 /** Returns an error message, or null if the name, the label and all rights are present and valid. */
 export function checkTerms(terms: Partial<Record<Right | 'name' | 'label', unknown>>): string | null {

@@ -5,6 +5,7 @@ import type { Ancestor } from './ancestors.ts';
 import type { MemberView, NodeApi, NodeStatus, SeenWrite } from '../../node/contract/contract.ts';
 import type { DiscardResult, DiscardTerms, RollbackTarget } from './discard-terms.ts';
 import type { Fingerprint } from './fingerprint.ts';
+import type { DatedTerms } from './invitation-updates.ts';
 
 // The types that rooms add to the interface between a page and its worker.
 
@@ -231,4 +232,6 @@ export interface RoomApi extends NodeApi<RoomStatus, RoomConfig>, CopyCalls {
 export interface RestoreOptions {
   /** The keys of the revoked invitations and guest removals that the restore must not undo. */
   readonly revocations?: readonly string[];
+  /** The invitation updates whose restrictions the restore must not undo. */
+  readonly updates?: readonly DatedTerms[];
 }

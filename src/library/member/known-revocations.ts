@@ -37,15 +37,21 @@ export class KnownRevocations {
 }
 
 /** The known revocations of several rooms, in the order of the rooms. */
-export async function revocationsOf(
+export function revocationsOf(
+  storage: RoomPlatform['browserStorage'],
+  clusterIds: readonly string[],
+): string[] {
+  return clusterIds.flatMap((clusterId) => new KnownRevocations(storage, clusterId).keys);
+}
+
+/** The ids under which these rooms' records are stored. */
+export async function clusterIdsOf(
   platform: RoomPlatform,
   app: string | null,
   rooms: readonly { readonly secret: string }[],
 ): Promise<string[]> {
-  const keys: string[] = [];
-  for (const secret of new Set(rooms.map((room) => room.secret))) {
-    const { clusterId } = await platform.deriveKeys(secret, app);
-    keys.push(...new KnownRevocations(platform.browserStorage, clusterId).keys);
-  }
-  return keys;
+  const ids: string[] = [];
+  for (const secret of new Set(rooms.map((room) => room.secret)))
+    ids.push((await platform.deriveKeys(secret, app)).clusterId);
+  return ids;
 }

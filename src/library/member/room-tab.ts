@@ -4,7 +4,8 @@ import type { Catalog, CatalogEntry } from '../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 import type { AppHandle } from './app-handle.ts';
 import { MemberTab, type TabSetup } from '../../tab/member-tab.ts';
-import { KnownRevocations, revocationsOf } from './known-revocations.ts';
+import { clusterIdsOf, KnownRevocations, revocationsOf } from './known-revocations.ts';
+import { KnownUpdates, updatesOf } from './known-updates.ts';
 import { PendingRooms } from './pending-rooms.ts';
 import { Redirects } from './redirects.ts';
 
@@ -39,13 +40,16 @@ async function openRestored<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) 
   const { platform, app } = setup;
   const rooms = await platform.openCatalog(app).list();
   const oldestFirst = rooms.toSorted((one, other) => one.openedAt - other.openedAt);
-  const revocations = await revocationsOf(platform, app, oldestFirst);
-  const restoreOptions: RestoreOptions = { revocations };
+  const clusterIds = await clusterIdsOf(platform, app, oldestFirst);
+  const revocations = revocationsOf(platform.browserStorage, clusterIds);
+  const updates = updatesOf(platform.browserStorage, clusterIds);
+  const restoreOptions: RestoreOptions = { revocations, updates };
   return MemberTab.open({ ...setup, restoreOptions }, async (tab: RoomTab<V>) => {
     const started = await start(tab);
     // Copy the revocations to the new room's record, so that they still apply if the user deletes the original room and
     // then restores another of its backups.
     new KnownRevocations(platform.browserStorage, tab.supervisor.keys.clusterId).add(revocations);
+    new KnownUpdates(platform.browserStorage, tab.supervisor.keys.clusterId).add(updates);
     return started;
   });
 }

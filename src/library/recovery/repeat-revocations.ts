@@ -1,40 +1,63 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../core/kv/range.ts';
-import { INVITATIONS_PREFIX } from '../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, INVITATIONS_PREFIX } from '../../core/kv/reserved.ts';
 import { byKey, type ItemView } from '../../node/contract/item-view.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { commonIndex } from '../contract/fingerprint.ts';
-import { invitationKeyOf, invitationOfKey, isInvitation } from '../guests/protocol/grants.ts';
+import { isNewer, narrowedBy, type DatedTerms } from '../contract/invitation-updates.ts';
+import { invitationIn, invitationKeyOf, invitationOfKey, isInvitation } from '../guests/protocol/grants.ts';
+import { existenceOf, updateOf } from '../guests/protocol/invitation-writes.ts';
 import type { AppHandle } from '../member/app-handle.ts';
-import { KnownRevocations, revocationsOf } from '../member/known-revocations.ts';
+import { clusterIdsOf, revocationsOf } from '../member/known-revocations.ts';
+import { updatesOf } from '../member/known-updates.ts';
 import type { RoomTab } from '../member/room-tab.ts';
 import { Rollbacks } from '../rollbacks/rollbacks.ts';
 
 /**
  * Reapplies the invitation revocations and guest removals that this browser has seen or saved in rollbacks, in case
- * recovery has lost them. Revocation is permanent, so any tab can safely do this any number of times.
+ * recovery has lost them. Revocation is permanent, so any tab can safely do this any number of times. The rights
+ * that lost updates had removed are removed again, too.
  */
 export async function repeatRevocations<V>(tab: RoomTab<V>, run: AppHandle): Promise<void> {
   if (run.status?.hasGuestKeys !== true) return;
-  await repeatSeen(tab, run);
-  await repeatSaved(tab, run);
+  const { platform, app } = tab.setup;
+  const { lineage } = run;
+  const { clusterId } = run.replica.target;
+  const earlier = await clusterIdsOf(platform, app, [...lineage.ancestors(), ...lineage.allPredecessors]);
+  await repeatSeen(tab, clusterId, earlier);
+  // Each step must run even if the other fails, for example because the rollbacks are unreadable.
+  const updates = updatesOf(platform.browserStorage, [clusterId, ...earlier]);
+  await repeatUpdates(tab, updates).finally(() => repeatSaved(tab, run));
 }
 
-async function repeatSeen<V>(tab: RoomTab<V>, { lineage, replica }: AppHandle): Promise<void> {
-  const { platform, app } = tab.setup;
-  const { browserStorage } = platform;
-  const { clusterId } = replica.target;
+async function repeatSeen<V>(tab: RoomTab<V>, clusterId: string, earlier: readonly string[]): Promise<void> {
+  const { browserStorage } = tab.setup.platform;
   // Include this room's own revocations only if it has forked, because it cannot lose them otherwise. Most rooms then
   // have nothing to check, and skip the read below.
   const hasForked = browserStorage.getItem(STORAGE_KEYS.forkRecord.key(clusterId)) !== null;
-  const seen = new Set([
-    ...(hasForked ? new KnownRevocations(browserStorage, clusterId).keys : []),
-    ...(await revocationsOf(platform, app, [...lineage.ancestors(), ...lineage.allPredecessors])),
-  ]);
+  const seen = new Set(revocationsOf(browserStorage, hasForked ? [clusterId, ...earlier] : earlier));
   if (seen.size === 0) return;
   const items = await readGrants(tab);
   const revived = items.filter((item) => isInvitation(item) && seen.has(item.key));
   await commitEach(tab, [...revived.map(revocationOf), ...removals(items, [...seen])]);
+}
+
+/** Reads the invitations again after writing, because a concurrent update makes a write fail. */
+async function repeatUpdates<V>(tab: RoomTab<V>, updates: readonly DatedTerms[]): Promise<void> {
+  if (updates.length === 0) return;
+  const { data } = tab;
+  const keys = [GUEST_KEYS_KEY, ...updates.map(({ terms }) => invitationKeyOf(terms.id))];
+  for (;;) {
+    const items = byKey(await data.withOwnTimeout((timeout) => data.items(keys, { timeout }, 'apart')));
+    const guestKeys = items.get(GUEST_KEYS_KEY);
+    const transactions = updates.flatMap((update) => {
+      const item = items.get(invitationKeyOf(update.terms.id));
+      if (item === undefined || guestKeys === undefined || !isNewer(update, invitationIn(item))) return [];
+      return [updateOf(item, narrowedBy(invitationIn(item), update), guestKeys)];
+    });
+    if (transactions.length === 0) return;
+    await commitEach(tab, transactions);
+  }
 }
 
 async function repeatSaved<V>(tab: RoomTab<V>, run: AppHandle): Promise<void> {
@@ -84,7 +107,6 @@ function removals(items: readonly ItemView[], saved: readonly string[]): Instruc
   return saved.flatMap((key): Instruction[][] => {
     const invitation = current.get(invitationKeyOf(invitationOfKey(key) ?? ''));
     if (invitation === undefined || current.has(key)) return [];
-    const exists: Instruction = { op: 'ASSERT_VERSION', key: invitation.key, version: invitation.version };
-    return [[exists, { op: 'SET', key, val: '1' }]];
+    return [[existenceOf(invitation.key), { op: 'SET', key, val: '1' }]];
   });
 }

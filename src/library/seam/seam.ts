@@ -201,8 +201,8 @@ export interface CallerInvitation {
   readonly label: string | null;
 }
 
-/** Returns a guest's invitation, or null if it is not valid at the given cluster time. */
-export type InvitationAt = (now: number) => CallerInvitation | null;
+/** Returns a guest's invitation, or null if it is not valid at the given cluster time or does not allow `action`. */
+export type InvitationAt = (now: number, action?: string) => CallerInvitation | null;
 
 export interface GuestSeam extends CommonSeam {
   readonly kind: 'guest';

@@ -156,6 +156,8 @@ export const STORAGE_KEYS = {
    * rollback, makes those invitations valid again.
    */
   revocations: define('localStorage', 'room', ofRoom('revocations')),
+  /** The latest invitation updates that the browser has seen. If lost, recovery can bring back the rights they removed. */
+  invitationUpdates: define('localStorage', 'room', ofRoom('invitation-updates')),
   /**
    * The secret of the last room that could not be joined for `reason`. If lost, the status advises joining it again.
    */

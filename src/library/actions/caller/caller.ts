@@ -243,6 +243,21 @@ export class ActionCaller {
     }
   }
 
+  /** Returns an error if an update of this guest's invitation has removed the call's action. */
+  #lostRight({ invocation: { action } }: PendingCall): ClusterError | null {
+    const { seam } = this.context;
+    return seam.kind === 'guest' ? seam.refusal({ action }) : null;
+  }
+
+  /** Rejects the oldest calls if they are no longer allowed. Later ones wait for their turn, because calls settle in order. */
+  #failForbidden(): void {
+    for (const call of this.pending.values()) {
+      const error = this.#lostRight(call);
+      if (error === null) return;
+      this.fail(error.code, error.message, call.number);
+    }
+  }
+
   /** Rejects the call and all earlier ones, because calls must settle in order. */
   #onTimeout(call: PendingCall): void {
     const { hasQuorum, message } = this.context.cluster.status;
@@ -309,6 +324,7 @@ export class ActionCaller {
   #send({ wantsResponse }: { readonly wantsResponse: boolean }): void {
     const { cluster, options, seam } = this.context;
     if (this.#executorPage === null || seam.page() === null) return;
+    this.#failForbidden();
     const { calls, hasMore } = this.#takeUnsent();
     const [oldest] = this.pending.values();
     const request: CallRequest = {
@@ -334,6 +350,7 @@ export class ActionCaller {
       if (chars >= this.context.seam.limits.sentCallChars) break;
       chars += call.invocation.args.length;
       if (call.number <= this.#sentUpTo) continue;
+      if (this.#lostRight(call) !== null) break;
       if (requestChars >= REQUEST_CHARS) return { calls: unsent, hasMore: true };
       requestChars += call.invocation.args.length;
       if (call.since === null) {

@@ -178,11 +178,11 @@ export class ActionBatch {
   }
 
   async #serve(next: ScheduledCall, delaysTimer: boolean): Promise<void> {
-    const { queue, call, arrivedAt } = next;
+    const { queue, call } = next;
     const caller = this.#callers.get(queue);
     // Read the caller's receipt first, and then let the schedule choose again: the call may already have run.
     if (caller === undefined) return this.#readCaller(queue);
-    const facts = this.#factsIfInvited(queue, caller, arrivedAt);
+    const facts = this.#factsIfInvited(next, caller);
     if (facts === null) {
       this.#skipped.add(queue);
       return;
@@ -263,18 +263,14 @@ export class ActionBatch {
     return Promise.all(queues.flatMap(readsOf));
   }
 
-  /** Returns the `tx` metadata for a call, or null if the caller is a guest whose grant is no longer valid. */
-  #factsIfInvited(
-    { header }: CallerQueue,
-    { invitationAt }: BatchCaller,
-    arrivedAt: number,
-  ): RunFacts | null {
+  /** Returns the `tx` metadata for a call, or null if the caller is a guest who may no longer make it. */
+  #factsIfInvited({ queue, call, arrivedAt }: ScheduledCall, { invitationAt }: BatchCaller): RunFacts | null {
     const now = timeOf(this.context);
-    const invitation = invitationAt?.(now) ?? null;
+    const invitation = invitationAt?.(now, call.invocation.action) ?? null;
     if (invitationAt !== null && invitation === null) return null;
     // Cap `arrivedAt` at `now`, because the cluster time may have been corrected since the call arrived.
     const times = { now, arrivedAt: Math.min(arrivedAt, now) };
-    return { caller: header.caller, invitation, ...times, timer: null, isPrediction: false };
+    return { caller: queue.header.caller, invitation, ...times, timer: null, isPrediction: false };
   }
 
   /** Runs a due timer and deletes it. The timer is deleted even if its action fails, so that it does not fire again. */

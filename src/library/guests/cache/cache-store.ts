@@ -3,7 +3,8 @@ import { crc32 } from '../../../core/raft/checksum.ts';
 import type { InvitationTerms } from '../../api/types.ts';
 import type { CachedView } from '../../data/views/view-cache.ts';
 import type { HintStorage } from '../../../tab/supervisor/platform.ts';
-import type { Grant } from '../protocol/grants.ts';
+import { tabOf, type Grant } from '../protocol/grants.ts';
+import { Permit } from '../protocol/rights.ts';
 
 const INDEX_KEY = STORAGE_KEYS.guestCacheIndex.key();
 const FORMAT = 1;
@@ -53,8 +54,11 @@ export class CacheStore {
     });
   }
 
+  /** Stores the record, without the views that contain keys that its terms no longer cover. */
   write(record: CacheRecord): void {
-    if (this.#tryToWrite(withinLimit(record))) return;
+    const permit = new Permit(record.terms, tabOf(this.deps.grant, ''));
+    const views = record.views.filter(({ items }) => items.every(({ key }) => permit.allows({ key })));
+    if (this.#tryToWrite(withinLimit({ ...record, views }))) return;
     // Drop the cached views, which would otherwise stay outdated for as long as the storage is full.
     if (!this.#tryToWrite({ ...record, views: [] })) this.erase();
     if (!this.#hasWarned)

@@ -42,6 +42,8 @@ export class GuestCache implements ViewCache {
   onWelcome(terms: InvitationTerms, time: number): void {
     const expiresOn = terms.expiresAt === null ? null : this.clock.deviceNow() + terms.expiresAt - time;
     this.store.write({ terms, expiresOn, views: this.store.read()?.views ?? [] });
+    // The unwritten views may predate these terms, so let the store check them before `load` can return one.
+    this.flush();
   }
 
   /** Writes the pending views now, and preserves the other views in the record. */

@@ -62,7 +62,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   /** Defined only if the browser supports `Symbol.asyncDispose`. */
   declare [Symbol.asyncDispose]: () => Promise<void>;
   #status: GuestStatus;
-  /** The invitation's terms, or null until the first `welcome` message. They never change afterwards. */
+  /** The invitation's terms as of the last `welcome` message, or null until the first. */
   #terms: T.InvitationTerms | null = null;
   #ending: GuestEnding | null = null;
   /** The problems reported by the most recent serving member. */
@@ -284,8 +284,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const isOtherOrigin = history !== last.history && origin !== last.origin;
     this.#lastWelcome = welcome;
     this.#problems = problems;
-    this.#terms ??= completeTerms(terms);
-    this.#cache?.onWelcome(this.#terms, time);
+    this.#adoptTerms(completeTerms(terms), time);
     // `time` is behind by the message's latency. The response to `ask` corrects that.
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
     this.#sharedClock.ask();
@@ -295,6 +294,15 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     for (const listener of this.#welcomeListeners) listener(isOtherOrigin);
     this.#onChange();
     return Promise.allSettled(writes);
+  }
+
+  #adoptTerms(terms: T.InvitationTerms, time: number): void {
+    const { cacheStore } = this.#setup;
+    const differs = (known: unknown): boolean => JSON.stringify(known) !== JSON.stringify(terms);
+    if (differs(this.#terms)) this.#terms = terms;
+    if (this.#cache !== null) this.#cache.onWelcome(terms, time);
+    // An earlier page with the `cache` option may have stored entries that the guest may no longer read.
+    else if (differs(cacheStore.read()?.terms ?? terms)) cacheStore.erase();
   }
 
   /** Shuts the guest down. This can run twice, because a revoked guest may be closed later. */

@@ -1,13 +1,14 @@
 /**
- * Defines how invitations are stored in the replicated state. An invitation's key is written once, and deleted on
- * revocation. Removing one guest adds a key nested under the invitation's key. Neither change can be undone, so a grant
- * that has ended never becomes valid again.
+ * Defines how invitations are stored in the replicated state. An invitation's key is rewritten by updates, and deleted
+ * on revocation. Removing one guest adds a key nested under the invitation's key. A revocation or removal cannot be
+ * undone, so a grant that has ended never becomes valid again.
  */
 
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { INVITATIONS_PREFIX } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { InvitationTerms } from '../../api/types.ts';
+import type { DatedTerms } from '../../contract/invitation-updates.ts';
 import { invitationOfOpening } from '../../seam/action-protocol.ts';
 
 /** Identifies one guest's use of one invitation. */
@@ -18,7 +19,13 @@ export interface Grant {
   readonly guest: string;
 }
 
-export interface StoredInvitation {
+/** A grant under the terms with which a session began. An update of the invitation ends it, and the guest reconnects. */
+export interface SessionGrant extends Grant {
+  /** The revision of the invitation's key. */
+  readonly revision: number;
+}
+
+export interface StoredInvitation extends DatedTerms {
   readonly terms: InvitationTerms;
   readonly token: string;
 }
@@ -64,8 +71,8 @@ export function invitationIn(item: ItemView): StoredInvitation {
 }
 
 function parse(value: string): StoredInvitation {
-  const { terms, token } = JSON.parse(value) as StoredInvitation;
-  return { terms: completeTerms(terms), token };
+  const stored = JSON.parse(value) as StoredInvitation;
+  return { ...stored, terms: completeTerms(stored.terms) };
 }
 
 /** Fills in `name` and `readOwn`, which are missing from invitations created by 0.3.0. */
@@ -91,10 +98,16 @@ export function termsOf(
   return hasExpired(terms, now) ? null : terms;
 }
 
-/** The conditions for a write on behalf of a guest. They fail after a revocation or removal, but ignore expiry. */
-export function conditionsOfGrant(grant: Grant): Instruction[] {
+/** Whether the grant is valid, and its invitation has not been updated. */
+export function isCurrent(grant: SessionGrant, items: ReadonlyMap<string, ItemView>, now: number): boolean {
+  const isUnchanged = items.get(invitationKeyOf(grant.invitation))?.revision === grant.revision;
+  return isUnchanged && termsOf(grant, items, now) !== null;
+}
+
+/** The conditions for a write on behalf of a guest. They fail after an update, revocation or removal, but ignore expiry. */
+export function conditionsOfGrant(grant: SessionGrant): Instruction[] {
   return [
-    { op: 'ASSERT_VERSION', key: invitationKeyOf(grant.invitation), version: 1 },
+    { op: 'ASSERT_REVISION', key: invitationKeyOf(grant.invitation), revision: grant.revision },
     { op: 'ASSERT_VERSION', key: removalKeyOf(grant), version: 0 },
   ];
 }

@@ -43,7 +43,7 @@ export class ChannelGate {
     return isPending ? own.revision : this.#changedRevision;
   }
 
-  /** Records this tab's own revocation, because `revoke` can resolve before the local replica has applied it. */
+  /** Records this tab's own revocation or update, because the call can resolve before the local replica has applied it. */
   onRevoked(revision: number): void {
     if (revision > Math.max(this.#mirrorRevision, this.grantsRevision()))
       this.#revocation = { clusterId: this.deps.clusterId(), revision };

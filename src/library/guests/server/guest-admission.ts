@@ -202,12 +202,14 @@ export class GuestAdmission<V> {
       deps.digest(secret),
       deps.digest(deps.clusterId()),
     ]);
-    const grant = { invitation, guest: guestIdOf(guestDigest) };
-    const terms = await member.data.withOwnTimeout((timeout) => readTerms(member, grant, timeout));
+    const claimed = { invitation, guest: guestIdOf(guestDigest) };
+    const found = await member.data.withOwnTimeout((timeout) => readTerms(member, claimed, timeout));
     // During a fork, do not report a missing invitation as revoked, because the other side may have created it.
-    if (terms === 'revoked' && deps.problems().includes('forked'))
+    if (found === 'revoked' && deps.problems().includes('forked'))
       return { kind: 'refused', reason: 'other-copy' };
-    if (typeof terms === 'string') return { kind: 'refused', reason: terms };
+    if (typeof found === 'string') return { kind: 'refused', reason: found };
+    const { terms, revision } = found;
+    const grant = { ...claimed, revision };
     if (deps.belongsToOtherSide(grant)) return { kind: 'refused', reason: 'other-copy' };
     const hasPath = !stream.isClosed && (await stream.wire.admit());
     if (!hasPath) return { kind: 'refused', reason: 'no-path' };

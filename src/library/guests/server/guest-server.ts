@@ -1,6 +1,6 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { GUEST_KEYS_KEY, GUESTS, ORIGIN_KEY } from '../../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, GUESTS, keyPairIn, ORIGIN_KEY } from '../../../core/kv/reserved.ts';
 import type { NodeNotice } from '../../../node/contract/contract.ts';
 import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
 import { ClusterError } from '../../../tab/api/cluster-error.ts';
@@ -8,6 +8,7 @@ import { Mirror } from '../../data/views/mirror.ts';
 import type { Source } from '../../data/transactions/write-overlay.ts';
 import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 import { KnownRevocations } from '../../member/known-revocations.ts';
+import { KnownUpdates } from '../../member/known-updates.ts';
 import type { RoomTab } from '../../member/room-tab.ts';
 import type { PageLimits } from '../../../tab/supervisor/page-limits.ts';
 import type { MemberInspection } from '../../seam/inspection.ts';
@@ -21,12 +22,16 @@ import type { SharedClock } from '../../topics/shared-clock.ts';
 import type { Topics } from '../../../tab/supervisor/topics.ts';
 import type { GuestKeys, GuestNetwork, GuestNetworkOptions, WireListener } from '../network/network.ts';
 import {
+  invitationIn,
   invitationKeyOf,
   invitationOfKey,
+  isCurrent,
   isInvitation,
   keysOfGrant,
+  tabOf,
   termsOf,
   type Grant,
+  type SessionGrant,
 } from '../protocol/grants.ts';
 import { TICK_MS, type MessageStream } from '../protocol/message-stream.ts';
 import {
@@ -35,6 +40,7 @@ import {
   type OriginQuestion,
   type RoomProblem,
 } from '../protocol/messages.ts';
+import { Permit } from '../protocol/rights.ts';
 import { CallRouter } from './call-router.ts';
 import { ChannelGate } from './channel-gate.ts';
 import { ExpiryIndex } from './expiry-index.ts';
@@ -134,7 +140,9 @@ export class GuestServer<V> implements ServingMember<V> {
         this.#setAlarm();
       },
     });
-    this.directory = new GuestDirectory(this.#clock, topics, () => this.#sessions.map(({ grant }) => grant));
+    this.directory = new GuestDirectory(this.#clock, topics, () =>
+      this.#sessions.map(({ grant: { invitation, guest } }) => ({ invitation, guest })),
+    );
     this.calls = new CallRouter(topics, this.#admission.sessions);
     const isLeader = (): boolean => tab.supervisor.run?.status?.role === 'leader';
     this.#leftovers = new LeftoverCollector(data, isLeader, this.limits.sweptKeys);
@@ -159,8 +167,12 @@ export class GuestServer<V> implements ServingMember<V> {
     return new KnownRevocations(this.tab.setup.platform.browserStorage, this.tab.supervisor.keys.clusterId);
   }
 
-  isGranted(grant: Grant): boolean {
-    return termsOf(grant, this.items, this.sharedClock.estimate()) !== null;
+  get updates(): KnownUpdates {
+    return new KnownUpdates(this.tab.setup.platform.browserStorage, this.tab.supervisor.keys.clusterId);
+  }
+
+  isGranted(grant: SessionGrant): boolean {
+    return isCurrent(grant, this.items, this.sharedClock.estimate());
   }
 
   audienceOf(channel: string): number {
@@ -171,9 +183,11 @@ export class GuestServer<V> implements ServingMember<V> {
   async readGrant(grant: Grant, source: Source): Promise<InvitationAt> {
     const found = await Promise.all(keysOfGrant(grant).map((key) => source.item(key)));
     const items = byKey(found.filter((item) => item !== undefined));
-    return (now) => {
+    return (now, action) => {
       const terms = termsOf(grant, items, now);
-      return terms === null ? null : { id: terms.id, label: terms.label };
+      if (terms === null) return null;
+      const isAllowed = action === undefined || new Permit(terms, tabOf(grant, '')).allows({ action });
+      return isAllowed ? { id: terms.id, label: terms.label } : null;
     };
   }
 
@@ -220,7 +234,7 @@ export class GuestServer<V> implements ServingMember<V> {
   }
 
   #belongsToOtherSide({ invitation }: Grant): boolean {
-    const revision = this.items.get(invitationKeyOf(invitation))?.revision ?? 0;
+    const revision = this.items.get(invitationKeyOf(invitation))?.createdRevision ?? 0;
     return this.tab.supervisor.run?.survivors?.forks.sendsGuestsOn(revision) === true;
   }
 
@@ -255,7 +269,8 @@ export class GuestServer<V> implements ServingMember<V> {
     }
     this.#mirror ??= this.#openMirror();
     this.#leftovers.review();
-    const keys = this.items.get(GUEST_KEYS_KEY)?.value;
+    const storedKeys = this.items.get(GUEST_KEYS_KEY);
+    const keys = storedKeys && keyPairIn(storedKeys.value);
     if (keys === undefined || run.hasDeparted) {
       this.#stopListening();
     } else if (this.#listening?.node !== node || this.#listening.keys !== keys) {
@@ -349,6 +364,8 @@ export class GuestServer<V> implements ServingMember<V> {
     this.revocations.add(revocationsIn(mirror));
     this.channelGate.onMirror(mirror.revision, hasChanged);
     if (hasChanged) {
+      const written = [...mirror.changed.keys()].flatMap((key) => mirror.items.get(key) ?? []);
+      this.updates.add(written.filter(isInvitation).map(invitationIn));
       this.expiries.update(mirror);
       this.#leftovers.onChange(mirror);
       this.#review();

@@ -102,7 +102,7 @@ class InvitationList<V> {
     const guests = (this.#guests.get(id) ?? []).filter((guest) => !stored.items.has(prefix + guest.id));
     const link = linkOf({ address: guestKeysIn(storedKeys).address, token });
     const invitation = { ...structuredClone(terms), link, guests, removed };
-    this.#sortKeys.set(invitation, sortKeyOf(item.revision, id));
+    this.#sortKeys.set(invitation, sortKeyOf(item.createdRevision, id));
     return invitation;
   }
 

@@ -4,7 +4,7 @@ import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
 import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
 import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
-import { badInvitation, invalid } from '../../../tab/api/cluster-error.ts';
+import { badInvitation, ClusterError, invalid } from '../../../tab/api/cluster-error.ts';
 import type { ReadOptions } from '../../../tab/api/types.ts';
 import { linkOf, parseGuestLink } from '../../api/guest-link.ts';
 import type { Invitation, InvitationsView, InviteOptions, RevokeOptions } from '../../api/types.ts';
@@ -13,17 +13,21 @@ import {
   hasExpired,
   invitationIn,
   invitationKeyOf,
+  isInvitation,
   removalKeyOf,
   type StoredInvitation,
 } from '../protocol/grants.ts';
+import { deletionOfExpired, existenceOf, updateOf } from '../protocol/invitation-writes.ts';
 import type { GuestServer } from './guest-server.ts';
 import { createInvitationsView, guestKeysIn, invitationsIn } from './invitation-list.ts';
-import { checkExpiry, checkSameTerms, parseTerms } from './invite-options.ts';
+import { checkExpiry, differingTerms, parseTerms, type WantedTerms } from './invite-options.ts';
 
 /** The maximum number of expired invitations that are deleted when a new one is created. */
 const MAX_EXPIRED = 50;
 const INVITATION_ID = /^[\w-]{22}$/;
 const GUEST_ID = /^guest-[\w-]{22}$/;
+const OLDER_MEMBER =
+  'An invitation cannot be updated while a member runs tabraft 0.7.0 or older. Reload that tab.';
 
 /**
  * Implements `invite`, `invitations`, `liveInvitations` and `revoke`. Their writes are not delayed by the claims of
@@ -33,22 +37,35 @@ export class Invitations<V> {
   constructor(private readonly server: GuestServer<V>) {}
 
   async invite(options: InviteOptions): Promise<string> {
-    const { data, network, tab, sharedClock } = this.server;
+    const { network, tab, sharedClock } = this.server;
     const terms = parseTerms(options, sharedClock.estimate());
     const timeLeft = this.#startTimeout(options);
     const token = tab.setup.platform.createSecret();
     const id = await network.digest(token);
     const stored: StoredInvitation = { terms: { id, ...terms }, token };
-    if (checkValue(JSON.stringify(stored), data.deps.config.limits.valueBytes) !== null)
-      throw invalid('invite: the rights are too long');
+    this.#checkSize(stored);
 
-    // Retries if a concurrent call has created the guest keys or taken the same name.
-    for (;;) {
+    // Retries if a concurrent call has created the guest keys, taken the same name or changed an invitation.
+    for (let isRetry = false; ; isRetry = true) {
       const items = await this.#read(terms.name, timeLeft);
       // Check the expiry again, because a browser that has just joined may not have known the cluster time before.
       checkExpiry(terms.expiresAt, sharedClock.estimate());
-      const link = await this.#findOrStore(stored, items, timeLeft);
-      if (link !== null) return link;
+      const guestKeys = items.get(GUEST_KEYS_KEY);
+      const namesake = [...items.values()].find(isInvitation);
+      if (guestKeys !== undefined && namesake !== undefined && !this.#hasExpired(namesake)) {
+        const found = invitationIn(namesake);
+        const link = linkOf({ address: guestKeysIn(guestKeys).address, token: found.token });
+        const differing = differingTerms(terms, found.terms);
+        if (differing.length === 0) return link;
+        if (options.update !== true) throw nameTaken(terms, differing);
+        if (await this.#update(namesake, terms, guestKeys, timeLeft())) return link;
+      } else {
+        // A retry skips the other expired invitations, because a stale entry of that index may be its cause.
+        const others = isRetry ? [] : this.server.expiries.expired(sharedClock.estimate(), MAX_EXPIRED);
+        const expired = byKey(namesake === undefined ? others : [...others, namesake]);
+        const link = await this.#store(stored, items, expired.values(), timeLeft);
+        if (link !== null) return link;
+      }
     }
   }
 
@@ -70,12 +87,15 @@ export class Invitations<V> {
     const timeLeft = this.#startTimeout(options);
     const invitation = INVITATION_ID.test(given) ? given : await this.#idOfLink(given, timeLeft());
     const key = invitationKeyOf(invitation);
-    const exists: Instruction = { op: 'ASSERT_VERSION', key, version: 1 };
     const change: Instruction =
       guest === null
         ? { op: 'DELETE_PREFIX', key }
         : { op: 'SET', key: removalKeyOf({ invitation, guest }), val: '1' };
-    const { applied, revision } = await this.server.data.commit([exists, change], timeLeft(), 'first');
+    const { applied, revision } = await this.server.data.commit(
+      [existenceOf(key), change],
+      timeLeft(),
+      'first',
+    );
     this.server.channelGate.onRevoked(revision);
     // Remember the revocation now, because the page may close before its mirror shows the change.
     if (applied) this.server.revocations.add([change.key]);
@@ -102,37 +122,68 @@ export class Invitations<V> {
     }
   }
 
+  /** Replaces the terms of an invitation. Returns false if a concurrent call has changed or deleted it. */
+  async #update(
+    item: ItemView,
+    wanted: WantedTerms,
+    guestKeys: ItemView,
+    timeout: Timeout,
+  ): Promise<boolean> {
+    const { data, sharedClock, channelGate } = this.server;
+    // Such a member could neither revoke the updated invitation nor store its guests' presence.
+    if (this.#hasOlderMember) throw new ClusterError('older-tabs', 'failed', OLDER_MEMBER);
+    const { terms, token, updatedAt = 0 } = invitationIn(item);
+    const updated: StoredInvitation = {
+      terms: { id: terms.id, ...wanted },
+      token,
+      updatedAt: Math.max(Math.round(sharedClock.estimate()), updatedAt + 1),
+    };
+    this.#checkSize(updated);
+    const { applied, revision } = await data.commit(updateOf(item, updated, guestKeys), timeout, 'first');
+    channelGate.onRevoked(revision);
+    if (applied) this.server.updates.add([updated]);
+    return applied;
+  }
+
+  get #hasOlderMember(): boolean {
+    const mesh = this.server.tab.supervisor.run?.mesh;
+    if (!mesh) return false;
+    // Every release with guests announces topics. A page whose greeting has not arrived announces nothing.
+    return mesh
+      .peers()
+      .some(
+        ({ page, state }) =>
+          state === 'connected' && mesh.reads(page, 'topic') && !mesh.reads(page, 'updates'),
+      );
+  }
+
+  #checkSize(invitation: StoredInvitation): void {
+    if (checkValue(JSON.stringify(invitation), this.server.data.deps.config.limits.valueBytes) !== null)
+      throw invalid('invite: the rights are too long');
+  }
+
   /**
-   * Returns the link of the valid invitation with the same name, or stores the new invitation and returns its link.
-   * Returns null if a concurrent call has changed the keys in `items`, in which case the caller must retry.
+   * Stores a new invitation and returns its link. Returns null if a concurrent call has changed `items` or `expired`,
+   * in which case the caller must retry.
    */
-  async #findOrStore(
+  async #store(
     invitation: StoredInvitation,
     items: ReadonlyMap<string, ItemView>,
+    expired: Iterable<ItemView>,
     timeLeft: () => Timeout,
   ): Promise<string | null> {
-    const { data, network, expiries, sharedClock } = this.server;
+    const { data, network } = this.server;
     const { terms, token } = invitation;
     const storedKeys = items.get(GUEST_KEYS_KEY);
     const keys = storedKeys === undefined ? await network.createGuestKeys() : guestKeysIn(storedKeys);
     const nameKey = terms.name === null ? null : NAMES_PREFIX + terms.name;
-    const namesakeId = nameKey === null ? undefined : items.get(nameKey)?.value;
-    const namesake = namesakeId === undefined ? undefined : items.get(invitationKeyOf(namesakeId));
-    if (namesake !== undefined && !this.#hasExpired(namesake)) {
-      const found = invitationIn(namesake);
-      checkSameTerms(terms, found.terms);
-      return linkOf({ address: keys.address, token: found.token });
-    }
-
     const instructions: Instruction[] = [HIDES_KEYS, unchangedIn(items, GUEST_KEYS_KEY)];
     if (nameKey !== null)
       instructions.push(unchangedIn(items, nameKey), { op: 'SET', key: nameKey, val: terms.id });
     if (storedKeys === undefined)
       instructions.push({ op: 'SET', key: GUEST_KEYS_KEY, val: JSON.stringify(keys) });
-    const expired = expiries.expired(sharedClock.estimate(), MAX_EXPIRED);
     // Delete expired invitations, so that they cannot become valid again if the cluster time moves backwards.
-    for (const { key } of [...expired, ...(namesake === undefined ? [] : [namesake])])
-      instructions.push({ op: 'DELETE_PREFIX', key });
+    for (const item of expired) instructions.push(...deletionOfExpired(item));
     instructions.push({ op: 'SET', key: invitationKeyOf(terms.id), val: JSON.stringify(invitation) });
     const { applied } = await data.commit(instructions, timeLeft(), 'first');
     return applied ? linkOf({ address: keys.address, token }) : null;
@@ -158,6 +209,11 @@ export class Invitations<V> {
     const deadline = deadlineOf(data.startTimeout(options), clock.now());
     return () => timeoutUntil(deadline, clock.now());
   }
+}
+
+function nameTaken({ name }: WantedTerms, differing: readonly string[]): ClusterError {
+  const problem = `the invitation ${JSON.stringify(name)} exists, and differs in ${differing.join(' and ')}`;
+  return invalid(`invite: ${problem}. Pass update: true to change it, or use another name.`);
 }
 
 /**

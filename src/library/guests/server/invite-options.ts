@@ -14,17 +14,19 @@ const TERM_NAMES = [
   'label',
   'expiresAt',
 ] as const;
-const OPTION_NAMES = [...TERM_NAMES, 'timeoutMs'];
+const OPTION_NAMES = [...TERM_NAMES, 'update', 'timeoutMs'];
 
 export type WantedTerms = Omit<InvitationTerms, 'id'>;
 
 /** Validates and normalizes the options of `invite`, or throws `invalid`. `now` is the cluster time. */
 export function parseTerms(options: InviteOptions, now: number): WantedTerms {
   check(checkNames(options, OPTION_NAMES));
-  const { name = null, label = null, expiresAt = null } = options;
+  const { name = null, label = null, expiresAt = null, update = false } = options;
   const { read = [], readOwn = [], actions = [], channels = [], presence = [] } = options;
   check(checkTerms({ name, label, read, readOwn, actions, channels, presence }));
   checkExpiry(expiresAt, now);
+  if (typeof update !== 'boolean') throw invalid('update: expected true or false');
+  if (update && name === null) throw invalid('update: expected the name of the invitation as well');
   return {
     name,
     read: [...new Set(read)],
@@ -37,15 +39,10 @@ export function parseTerms(options: InviteOptions, now: number): WantedTerms {
   };
 }
 
-/** Throws `invalid` unless an invitation has the wanted terms. The order within a list does not count. */
-export function checkSameTerms(wanted: WantedTerms, stored: InvitationTerms): void {
+/** Returns the names of the options that differ. The order within a list does not count. */
+export function differingTerms(wanted: WantedTerms, stored: InvitationTerms): string[] {
   const textOf = (term: unknown): string => JSON.stringify(Array.isArray(term) ? term.toSorted() : term);
-  const differing = TERM_NAMES.filter((option) => textOf(wanted[option]) !== textOf(stored[option]));
-  if (differing.length === 0) return;
-  const subject = `invite: the invitation ${JSON.stringify(wanted.name)}`;
-  throw invalid(
-    `${subject} exists, and differs in ${differing.join(' and ')}. Revoke it, or use another name.`,
-  );
+  return TERM_NAMES.filter((option) => textOf(wanted[option]) !== textOf(stored[option]));
 }
 
 export function checkExpiry(expiresAt: number | null, now: number): void {

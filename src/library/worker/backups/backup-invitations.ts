@@ -1,6 +1,7 @@
 import { GUEST_KEYS_KEY, INVITATIONS_PREFIX, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
 import { crc32 } from '../../../core/raft/checksum.ts';
 import { checkTerms } from '../../contract/invitation-terms.ts';
+import { isNewer, narrowedBy, type DatedTerms } from '../../contract/invitation-updates.ts';
 
 /**
  * Validates a backup's invitation data (the keys under `GUESTS`), because members trust that data once it is restored.
@@ -49,6 +50,17 @@ export function applyRevocations(items: Map<string, string>, revocations: readon
   }
 }
 
+/** Removes the rights that later updates have removed from a backup's invitations. */
+export function applyUpdates(items: Map<string, string>, updates: readonly DatedTerms[]): void {
+  for (const update of updates) {
+    const key = INVITATIONS_PREFIX + update.terms.id;
+    const value = items.get(key);
+    if (value === undefined) continue;
+    const stored = JSON.parse(value) as DatedTerms;
+    if (isNewer(update, stored)) items.set(key, JSON.stringify(narrowedBy(stored, update)));
+  }
+}
+
 /** If `key` records a guest's removal, returns the key of that guest's invitation. Otherwise returns null. */
 function parentOfRemoval(key: string): string | null {
   const isRemoval = key.startsWith(INVITATIONS_PREFIX) && REMOVAL.test(key.slice(INVITATIONS_PREFIX.length));
@@ -71,6 +83,7 @@ function checkInvitation(id: string, stored: Fields): string | null {
   const terms: Fields = { name: null, readOwn: [], ...(Object(stored['terms']) as Fields) };
   if (terms['id'] !== id) return 'id: expected that of the key';
   if (!matches(ID, stored['token'])) return 'token: expected 22 letters, digits, - or _';
+  if (!Number.isSafeInteger(stored['updatedAt'] ?? 0)) return 'updatedAt: expected a time';
   const { expiresAt } = terms;
   if (expiresAt !== null && !Number.isFinite(expiresAt)) return 'expiresAt: expected a time';
   return checkTerms(terms);

@@ -12,7 +12,12 @@ import { REVISION_GAP } from '../../contract/fingerprint.ts';
 import type { RestoreOptions, RoomConfig } from '../../contract/room-contract.ts';
 import { type BootstrapState, BackupError } from '../../../node/replica/bootstrap-state.ts';
 import type { Backup } from '../../../node/contract/contract.ts';
-import { applyRevocations, checkInvitations, checksumOfInvitations } from './backup-invitations.ts';
+import {
+  applyRevocations,
+  applyUpdates,
+  checkInvitations,
+  checksumOfInvitations,
+} from './backup-invitations.ts';
 import type { Capture } from '../../../node/operations/node-operations.ts';
 import type { WorkerPlatform } from '../../../node/platform/platform.ts';
 
@@ -50,14 +55,14 @@ export async function writeBackup(
 ): Promise<Blob> {
   const lineOf = (record: object): string => `${JSON.stringify(record)}\n`;
   const chunks: Blob[] = [];
-  const invitations: { key: string; value: string; modified: number }[] = [];
+  const invitations: { key: string; value: string; created: number }[] = [];
   const version = withInvitations ? VERSION_WITH_INVITATIONS : VERSION;
   let text = lineOf({ format: FORMAT, version, app, roomId, revision });
   let keys = 0;
   await inShortTasks(view.items(), ([key, read]) => {
-    const { value, owner, modified } = read();
+    const { value, owner, created } = read();
     if (withInvitations && key.startsWith(GUESTS) && key !== ORIGIN_KEY)
-      invitations.push({ key, value, modified });
+      invitations.push({ key, value, created });
     if (owner !== 0 || key.startsWith(TRANSIENT)) return;
     keys += 1;
     text += lineOf({ key, value });
@@ -65,7 +70,7 @@ export async function writeBackup(
     chunks.push(new Blob([text]));
     text = '';
   });
-  invitations.sort((one, other) => one.modified - other.modified);
+  invitations.sort((one, other) => one.created - other.created);
   const oldestFirst = new Map(invitations.map(({ key, value }) => [key, value]));
   for (const [key, value] of oldestFirst) text += lineOf({ key, value });
   const checksum = withInvitations ? checksumOfInvitations(oldestFirst) : undefined;
@@ -78,13 +83,13 @@ export async function writeBackup(
  * if the file is invalid.
  */
 export async function readBackup(
-  { file, app, revocations = [] }: Backup & RestoreOptions,
+  { file, app, ...options }: Backup & RestoreOptions,
   config: RoomConfig,
   createId: () => string,
 ): Promise<BootstrapState> {
   const reader = new BackupReader(app, config);
   await readRecords(file, (record) => reader.take(record));
-  return reader.finish(createId, revocations);
+  return reader.finish(createId, options);
 }
 
 type BackupRecord = Partial<Record<string, unknown>>;
@@ -115,9 +120,10 @@ class BackupReader {
     return record['end'] === true ? this.#takeEnd(record) : this.#takeKey(record);
   }
 
-  finish(createId: () => string, revocations: readonly string[]): BootstrapState {
+  finish(createId: () => string, { revocations = [], updates = [] }: RestoreOptions): BootstrapState {
     if (this.#stage !== 'end') throw rejection(this.#stage === 'header' ? 'it is empty' : TRUNCATED);
     applyRevocations(this.#invitations, revocations);
+    applyUpdates(this.#invitations, updates);
     const origin = createId();
     let revision = 1;
     if (this.#invitations.size > 0) this.#set(ORIGIN_KEY, origin, revision);

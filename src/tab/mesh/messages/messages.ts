@@ -132,10 +132,10 @@ export type MeshMessage = Exclude<
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
 /**
  * A message or signal type for which a page can announce support. `departures` stands for the messages that release
- * 0.2.0 added in `library/common/departure-messages.ts`.
+ * 0.2.0 added in `library/common/departure-messages.ts`, and `updates` for the updated invitations of 0.8.0.
  */
 export type Readable =
-  ControlMessage['type'] | 'departures' | 'fork' | 'lineage' | 'last-words' | 'fingerprint';
+  ControlMessage['type'] | 'departures' | 'fork' | 'lineage' | 'last-words' | 'fingerprint' | 'updates';
 /** The message types added since release 0.0.1. A page lists them in its greeting to announce that it supports them. */
 export const CAPABILITIES: readonly Readable[] = [
   'part',
@@ -151,6 +151,7 @@ export const CAPABILITIES: readonly Readable[] = [
   'lineage',
   'fingerprint',
   'ack',
+  'updates',
 ];
 
 /** The capabilities that are assumed if a page announces none, as in release 0.0.1. */

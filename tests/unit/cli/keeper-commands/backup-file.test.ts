@@ -55,6 +55,7 @@ describe.each<[string, (text: string) => string | Buffer]>([
   test.each([
     ['is in the backup folder', backupOf({}), backupOf({})],
     ['has the same guests', backupOf({}, 'Pie', 'key'), backupOf({}, 'Tea', 'key')],
+    ['predates an updated link', backupOf({}, 'Pie', '{"a":1,"stamp":7}'), backupOf({}, 'Tea', '{"a":1}')],
   ])('of 0.6.0 that %s needs --room', async (_name, stored, given) => {
     const { restore, rooms, backups } = keptRoom();
     await backups.add(stored);

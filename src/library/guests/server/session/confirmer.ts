@@ -1,5 +1,5 @@
 import { byKey, type ItemView } from '../../../../node/contract/item-view.ts';
-import { keysOfGrant, termsOf, type Grant } from '../../protocol/grants.ts';
+import { isCurrent, keysOfGrant, type SessionGrant } from '../../protocol/grants.ts';
 
 interface ConfirmerDeps {
   /** Reads keys from this tab's replica, without consulting the leader. */
@@ -14,7 +14,7 @@ interface ConfirmerDeps {
  * read.
  */
 export class Confirmer {
-  readonly #waiting: { readonly grant: Grant; readonly resolve: (holds: boolean) => void }[] = [];
+  readonly #waiting: { readonly grant: SessionGrant; readonly resolve: (holds: boolean) => void }[] = [];
   #isReading = false;
 
   constructor(private readonly deps: ConfirmerDeps) {}
@@ -23,7 +23,7 @@ export class Confirmer {
    * Resolves with true if the grant is valid, or false if it has ended or the node does not respond. The promises
    * resolve in call order.
    */
-  confirm(grant: Grant): Promise<boolean> {
+  confirm(grant: SessionGrant): Promise<boolean> {
     return new Promise((resolve) => {
       this.#waiting.push({ grant, resolve });
       if (!this.#isReading) void this.#read();
@@ -42,7 +42,7 @@ export class Confirmer {
       // If the read fails, no grant is confirmed.
       const items = byKey(await this.deps.read([...keys]).catch(() => []));
       const now = this.deps.now();
-      for (const { grant, resolve } of waiting) resolve(termsOf(grant, items, now) !== null);
+      for (const { grant, resolve } of waiting) resolve(isCurrent(grant, items, now));
     }
     this.#isReading = false;
   }

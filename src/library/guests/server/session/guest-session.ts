@@ -1,7 +1,7 @@
 import type { Budget } from '../../../../shared/base/budget.ts';
 import type { InvitationTerms } from '../../../api/types.ts';
 import { CLOCK_TOPIC, timeResponseOf, type TimeQuestion } from '../../../topics/shared-clock.ts';
-import type { Grant } from '../../protocol/grants.ts';
+import type { SessionGrant } from '../../protocol/grants.ts';
 import { TICK_MS, type MessageStream } from '../../protocol/message-stream.ts';
 import {
   PROGRESS_TOPIC,
@@ -34,8 +34,8 @@ export type DismissalReason = RefusalReason | GrantEnding;
 
 /** A guest tab whose grant was valid when it connected. */
 export interface AdmittedGuest {
-  readonly grant: Grant;
-  /** The invitation's terms, which are immutable. */
+  readonly grant: SessionGrant;
+  /** The invitation's terms at the grant's revision. */
   readonly terms: InvitationTerms;
   /** The id returned by `tabOf`. */
   readonly tab: string;
@@ -51,7 +51,7 @@ export interface GuestConnection {
 
 /** Serves one tab of an admitted guest. A request that violates the protocol throws, which ends the session. */
 export class GuestSession<V> implements SessionContext<V> {
-  readonly grant: Grant;
+  readonly grant: SessionGrant;
   readonly tab: string;
   readonly permit: Permit;
   readonly channels: ChannelHandler<V>;
@@ -155,7 +155,7 @@ export class GuestSession<V> implements SessionContext<V> {
     this.#stopServing();
     const timeoutMs = VERDICT_MS + VERDICT_ROUND_TRIPS * this.member.data.roundTripMs;
     // Find the reason with a linearizable read, because the replica may only be stale or its node stopped. If no reason
-    // is found, the guest tries another member.
+    // is found, as after an update of the invitation, the guest reconnects.
     const terms = await readTerms(this.member, this.grant, timeoutMs).catch(() => null);
     this.end(typeof terms === 'string' ? terms : undefined);
   }

@@ -10,14 +10,15 @@ import {
   termsOf,
   type Grant,
 } from '../../protocol/grants.ts';
+import { deletionOfExpired } from '../../protocol/invitation-writes.ts';
 import type { ServingMember } from './serving-member.ts';
 
 /** The reason that a grant has ended. An expired invitation counts as `revoked`. */
 export type GrantEnding = 'revoked' | 'removed';
 
 /**
- * Returns a grant's terms, or the reason that it has ended. The guest treats such a reason as final, so it must be
- * certain:
+ * Returns a grant's terms and their revision, or the reason that it has ended. The guest treats such a reason as final,
+ * so it must be certain:
  *
  * - The read is linearizable, because a stale replica could make a new invitation look revoked.
  * - An expired invitation is deleted first, so that it stays invalid even if the cluster time moves backwards.
@@ -26,12 +27,18 @@ export async function readTerms<V>(
   { data, sharedClock }: ServingMember<V>,
   grant: Grant,
   timeout: Timeout,
-): Promise<InvitationTerms | GrantEnding> {
-  const items = byKey(await data.items(keysOfGrant(grant), { timeout }, 'apart'));
-  const now = sharedClock.estimate();
-  const key = invitationKeyOf(grant.invitation);
-  const stored = items.get(key);
-  if (stored !== undefined && hasExpired(invitationIn(stored).terms, now))
-    await data.commit([{ op: 'DELETE_PREFIX', key }], timeout, 'first');
-  return termsOf(grant, items, now) ?? (items.has(removalKeyOf(grant)) ? 'removed' : 'revoked');
+): Promise<{ readonly terms: InvitationTerms; readonly revision: number } | GrantEnding> {
+  for (;;) {
+    const items = byKey(await data.items(keysOfGrant(grant), { timeout }, 'apart'));
+    const now = sharedClock.estimate();
+    const stored = items.get(invitationKeyOf(grant.invitation));
+    if (stored === undefined) return 'revoked';
+    if (hasExpired(invitationIn(stored).terms, now)) {
+      const { applied } = await data.commit(deletionOfExpired(stored), timeout, 'first');
+      if (!applied) continue;
+    }
+    const terms = termsOf(grant, items, now);
+    if (terms !== null) return { terms, revision: stored.revision };
+    return items.has(removalKeyOf(grant)) ? 'removed' : 'revoked';
+  }
 }

@@ -3,7 +3,7 @@ import type { CallRequest } from '../../../seam/action-protocol.ts';
 import type { PageLimits } from '../../../../tab/supervisor/page-limits.ts';
 import type { SharedClock } from '../../../topics/shared-clock.ts';
 import type { Topics } from '../../../../tab/supervisor/topics.ts';
-import type { Grant } from '../../protocol/grants.ts';
+import type { SessionGrant } from '../../protocol/grants.ts';
 import type { Confirmer } from './confirmer.ts';
 
 /** The parts of a member that guest sessions depend on. */
@@ -17,7 +17,7 @@ export interface ServingMember<V> {
   readonly calls: { forward(request: CallRequest): void };
   readonly channelGate: { grantsRevision(): number };
   /** Whether the grant is valid in the page's mirror, which may be behind the replica. */
-  isGranted(grant: Grant): boolean;
+  isGranted(grant: SessionGrant): boolean;
   /** How many guests of this member may listen on the channel. */
   audienceOf(channel: string): number;
 }

@@ -1,4 +1,4 @@
-import type { Grant } from '../../protocol/grants.ts';
+import type { SessionGrant } from '../../protocol/grants.ts';
 import type { MemberMessage } from '../../protocol/messages.ts';
 import type { Permit, Want } from '../../protocol/rights.ts';
 import type { ServingMember } from './serving-member.ts';
@@ -24,7 +24,7 @@ export const REQUEST_COST = {
 /** The session interface that request handlers use. If a handler throws, the session ends. */
 export interface SessionContext<V> {
   readonly member: ServingMember<V>;
-  readonly grant: Grant;
+  readonly grant: SessionGrant;
   /** The tab's id, from `tabOf`. */
   readonly tab: string;
   readonly permit: Permit;

@@ -3,7 +3,7 @@ import { invitationKeyOf } from '../../../../../src/library/guests/protocol/gran
 import { Confirmer } from '../../../../../src/library/guests/server/session/confirmer.ts';
 import type { ItemView } from '../../../../../src/node/contract/item-view.ts';
 
-const GRANT = { invitation: 'invitation', guest: 'guest' };
+const GRANT = { invitation: 'invitation', guest: 'guest', revision: 1 };
 const INVITATION: ItemView = {
   key: invitationKeyOf(GRANT.invitation),
   value: JSON.stringify({ terms: { expiresAt: null } }),
