@@ -17,7 +17,14 @@ export type {
 export * from './seam/action-protocol.ts';
 
 export { sleep } from '../shared/base/clock.ts';
-export { afterTimeout, deadlineOf, dueAt, TransferProgress, type Deadline } from '../shared/base/deadline.ts';
+export {
+  afterTimeout,
+  deadlineOf,
+  dueAt,
+  TransferProgress,
+  type Deadline,
+  type Timeout,
+} from '../shared/base/deadline.ts';
 export { checkNames } from '../shared/config/option-names.ts';
 export { ClusterError } from '../tab/api/cluster-error.ts';
 

@@ -221,9 +221,9 @@ export interface RoomApi extends NodeApi<RoomStatus, RoomConfig>, CopyCalls {
   backup(request: BackupRequest): Promise<Blob>;
   /**
    * Waits up to `timeoutMs` for the leader to move this member's vote and, for `leave`, to remove the member. Resolves
-   * with null for `yield`.
+   * with null for `yield`. Since 0.8.0, it also waits until a transfer that it needs has been stalled for `idleMs`.
    */
-  handOver(intent: 'yield' | 'leave', timeoutMs: number): Promise<LeaveResult | null>;
+  handOver(intent: 'yield' | 'leave', timeoutMs: number, idleMs?: number): Promise<LeaveResult | null>;
   /** Resolves once another worker is waiting for this member's Web Lock. A stand-in then gives the member up. */
   untilWanted(): Promise<void>;
 }

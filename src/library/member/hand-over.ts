@@ -1,4 +1,5 @@
 import type { Clock } from '../../shared/base/clock.ts';
+import { TransferProgress } from '../../shared/base/deadline.ts';
 import { nullIfGone } from '../../tab/supervisor/operation-calls.ts';
 import type { RoomRun } from '../common/room-run.ts';
 import { electionTimeoutOf, roundTripOf } from '../common/votes.ts';
@@ -20,14 +21,17 @@ export async function handOver(
   intent: 'yield' | 'leave',
 ): Promise<LeaveResult | null> {
   const startedAt = clock.now();
+  // The worker decides which transfers extend the handover. The page's deadline only guards against a hung worker.
+  const progress = new TransferProgress(clock);
+  run.operations.onProgress = () => progress.onAdvanced(startedAt);
   let result: LeaveResult | null = null;
   // Try again if the time limit has grown during the attempt. The limit depends on round-trip times, and a learner
   // measures its round trips to the voters only after it is promoted.
   for (let limitMs = 0; limitMs < limitOf(run, intent);) {
     limitMs = limitOf(run, intent);
-    const timeoutMs = Math.max(0, startedAt + limitMs - clock.now());
-    const response = run.node.handOver(intent, timeoutMs).catch(nullIfGone);
-    const attempt = await run.within(timeoutMs + GRACE_MS, response);
+    const timeoutMs = Math.max(0, Math.max(startedAt, progress.advancedAt) + limitMs - clock.now());
+    const response = run.node.handOver(intent, timeoutMs, limitMs).catch(nullIfGone);
+    const attempt = await run.within(progress.timeout(limitMs + GRACE_MS, timeoutMs + GRACE_MS), response);
     // The worker did not respond. It may already have requested the removal, so the outcome is unknown.
     if (attempt === null && intent === 'leave') return 'unknown';
     // Do not replace `unknown` with `failed`, because the earlier removal request may still commit.

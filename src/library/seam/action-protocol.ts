@@ -86,6 +86,8 @@ export interface ExecutorResponse {
   readonly last?: number;
   /** The number of the caller's oldest pending call, if the executor has that call. Releases before 0.7.0 omit it. */
   readonly received?: number;
+  /** Accompanies `received` since 0.8.0. True if the executor's commits wait for a transfer that is making progress. */
+  readonly isTransferring?: boolean;
 }
 
 /** The fields of an error that reach its caller. */

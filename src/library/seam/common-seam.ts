@@ -44,6 +44,7 @@ export function createCommonSeam(
     failure: () => data.failure,
     defaultTimeoutMs: () => data.longTimeoutMs,
     transferAdvancedAt: () => data.progress.advancedAt,
+    extendTimeouts: (since) => data.progress.extend(since),
     openWrites: data.openWrites,
     beginWait: () => data.waits.begin('executor'),
 

@@ -59,6 +59,8 @@ export interface CommonSeam {
   defaultTimeoutMs(): number;
   /** Returns the monotonic time at which this tab's data transfers last made progress. Progress extends timeouts. */
   transferAdvancedAt(): number;
+  /** Restarts the default timeouts that started at or after `since`, such as that of `close`. Absent in 0.7.0. */
+  extendTimeouts?(since: number): void;
   /** The writes that `close` waits for. */
   readonly openWrites: Pick<OpenWrites, 'begin' | 'beginSeries' | 'untilIdle'>;
   /** Registers a wait for the executor, so that the status can report a long one. Call the result to end the wait. */

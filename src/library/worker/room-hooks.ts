@@ -42,7 +42,7 @@ export class RoomHooks implements ExtensionHooks {
       pinger,
       send,
       canQuiesce: (member) => links.capabilitiesOf(member)?.rests === true,
-      isNeeded: () => isBusy() || this.departures.isFlaky,
+      isNeeded: () => isBusy() || this.departures.isBusy,
     });
   }
 
@@ -106,6 +106,10 @@ export class RoomHooks implements ExtensionHooks {
         this.#quiescence.wake();
         this.departures.onHint(hint);
     }
+  }
+
+  onProgress(member: MemberId, since: number): boolean {
+    return this.departures.onProgress(member, since);
   }
 
   onTurn(): void {

@@ -80,6 +80,11 @@ export interface ExtensionHooks {
   onLinks(linked: readonly MemberId[]): void;
   /** Receives each message on the links' port that is not a `LinkCommand`. */
   onHint(hint: unknown): void;
+  /**
+   * Called when a transfer between the leader and a follower has made progress. `member` is its other end. It may extend
+   * waits that started at or after `since`. Returns true if the extension is waiting for it, so that the page is told.
+   */
+  onProgress(member: MemberId, since: number): boolean;
   /** Called after each turn of the driver. */
   onTurn(): void;
   close(): void;

@@ -115,8 +115,9 @@ export class NetworkedReplica<S = never> {
     this.#admission = new WriteAdmission(flow);
     this.#transfers = new TransferMonitor({
       ...flow,
-      isAdmitting: () => !this.#admission.isIdle,
-      onProgress: () => this.subscriptions.onProgress(),
+      admission: this.#admission,
+      onMemberProgress: (member, since) => this.#hooks?.onProgress(member, since) === true,
+      onProgress: (since) => this.subscriptions.onProgress(since),
     });
     this.#download = new Download(clock, core.raft);
     this.pinger.onEstimate = () => this.#followRoundTrips();

@@ -1,9 +1,11 @@
 import type { Clock } from '../../shared/base/clock.ts';
 import type { MemberId } from '../../core/common/ids.ts';
-import { isVoter } from '../../core/raft/configuration.ts';
+import { findMember, isVoter } from '../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { Pinger } from '../round-trips/pinger.ts';
+import type { NodeSession } from '../session/session.ts';
+import { SMALL_FRAME_BYTES } from '../transport/bulk-queue.ts';
 import type { MemberLink } from '../transport/member-link.ts';
 
 const PERIOD_MS = 200;
@@ -12,17 +14,36 @@ const PERIOD_MS = 200;
  * gone, and must not prevent the room from becoming idle.
  */
 const MAX_SILENCE_MS = 10_000;
+/**
+ * How many attempts at a transfer may extend a call. A new link, a new term or a retransmission can send the same bytes
+ * again, and on a very slow line that may never end.
+ */
+const MAX_ATTEMPTS = 4;
+
+type ByteCounts = Pick<MemberLink, 'deliveredBytes' | 'receivedBytes'>;
+type Link = ByteCounts & Pick<MemberLink, 'isTransferring' | 'isDelivering' | 'isPreloadingOwn'>;
+
+/** The recent attempts to exchange data with one member, and the node's state at the last report. */
+interface Attempts {
+  /** The start times of the attempts since a write of this node last succeeded, newest first. */
+  readonly startedAt: readonly number[];
+  readonly term: number;
+  readonly resent: number;
+  readonly respondedIndex: number;
+}
 
 export interface MonitorDeps {
   readonly clock: Clock;
   readonly raft: Raft;
   readonly driver: Pick<Driver, 'noteDelivering'>;
   readonly pinger: Pick<Pinger, 'silentMs' | 'isReachable'>;
-  linkTo(member: MemberId): Pick<MemberLink, 'isTransferring' | 'isDelivering' | 'isPaused'> | undefined;
-  /** Whether `WriteAdmission` has queued writes that have not entered the log yet. */
-  isAdmitting(): boolean;
-  /** Called when a transfer that this tab's calls may depend on is making progress. */
-  onProgress(): void;
+  readonly session: Pick<NodeSession, 'resent' | 'respondedIndex' | 'sentBytes'>;
+  readonly admission: { readonly hasOwnWrite: boolean };
+  linkTo(member: MemberId): Link | undefined;
+  /** Reports progress with one member to the node's extension. Returns true if the extension is waiting for it. */
+  onMemberProgress(member: MemberId, since: number): boolean;
+  /** Called when a transfer that this tab waits for has made progress. It extends the calls made from `since` on. */
+  onProgress(since: number): void;
 }
 
 /**
@@ -31,6 +52,9 @@ export interface MonitorDeps {
  */
 export class TransferMonitor {
   #cancel: (() => void) | null = null;
+  readonly #reported = new WeakMap<Link, ByteCounts>();
+  readonly #usedLinks = new WeakSet<Link>();
+  readonly #attempts = new Map<MemberId, Attempts>();
 
   constructor(private readonly deps: MonitorDeps) {}
 
@@ -50,20 +74,66 @@ export class TransferMonitor {
   #report(): void {
     const { raft, driver, pinger } = this.deps;
     this.#cancel = null;
-    let hasProgress = false;
+    let oldest = Infinity;
     for (const member of raft.membership.linked) {
       const link = this.deps.linkTo(member);
-      if (link?.isTransferring !== true || (pinger.silentMs(member) ?? Infinity) > MAX_SILENCE_MS) continue;
-      if (link.isDelivering) driver.noteDelivering(member);
-      hasProgress ||= !link.isPaused && this.#callsDependOn(member) && pinger.isReachable(member);
-      this.start();
+      if (link === undefined) continue;
+      if (link.isTransferring && (pinger.silentMs(member) ?? Infinity) <= MAX_SILENCE_MS) {
+        if (link.isDelivering) driver.noteDelivering(member);
+        this.start();
+      }
+      if (!this.#takeProgress(member, link)) continue;
+      const since = this.#countAttempt(member, link);
+      if (this.deps.onMemberProgress(member, since) || this.#callsDependOn(member))
+        oldest = Math.min(oldest, since);
     }
-    if (hasProgress) this.deps.onProgress();
+    if (oldest < Infinity) this.deps.onProgress(oldest);
+    this.#forgetFormerMembers();
   }
 
+  /** Whether bytes have reached a follower, or have passed between this node and its leader, since the last report. */
+  #takeProgress(member: MemberId, link: Link): boolean {
+    const { raft, pinger } = this.deps;
+    const { deliveredBytes, receivedBytes } = link;
+    const before = this.#reported.get(link) ?? { deliveredBytes: 0, receivedBytes: 0 };
+    this.#reported.set(link, { deliveredBytes, receivedBytes });
+    const hasDelivered = deliveredBytes > before.deliveredBytes;
+    if (raft.leadership !== null) return hasDelivered;
+    if (member !== raft.leader) return false;
+    // Only the leader sees the acks for a write that it is preloading. They use the same links as heartbeat responses,
+    // so it steps down if they stop.
+    const isDistributing = link.isPreloadingOwn && pinger.isReachable(member);
+    return hasDelivered || receivedBytes > before.receivedBytes || isDistributing;
+  }
+
+  /** Records whether the transfer has started over. Returns the start time of the oldest call that it may extend. */
+  #countAttempt(member: MemberId, link: Link): number {
+    const { raft, session, clock } = this.deps;
+    const { resent, respondedIndex } = session;
+    const last = this.#attempts.get(member);
+    const hasResentBulk = last?.resent !== resent && session.sentBytes > SMALL_FRAME_BYTES;
+    const isNew = !this.#usedLinks.has(link) || last?.term !== raft.term || hasResentBulk;
+    const earlier = last?.respondedIndex === respondedIndex ? last.startedAt : [];
+    const startedAt = isNew ? [clock.now(), ...earlier.slice(0, MAX_ATTEMPTS)] : earlier;
+    this.#usedLinks.add(link);
+    this.#attempts.set(member, { startedAt, term: raft.term, resent, respondedIndex });
+    return startedAt[MAX_ATTEMPTS] ?? -Infinity;
+  }
+
+  /** A leader's calls wait for its own unadmitted writes, and for the voters that lack the next entry to commit. */
   #callsDependOn(member: MemberId): boolean {
+    const { raft, admission } = this.deps;
+    const { leadership, commitIndex, log } = raft;
+    if (leadership === null || admission.hasOwnWrite) return true;
+    const matchIndex = leadership.progress.get(member)?.matchIndex ?? 0;
+    const delaysCommit = commitIndex < log.lastIndex && matchIndex <= commitIndex;
+    return delaysCommit && isVoter(configurationInForce(raft).configuration, member);
+  }
+
+  #forgetFormerMembers(): void {
     const { raft } = this.deps;
-    if (raft.leadership === null) return member === raft.leader;
-    return this.deps.isAdmitting() || isVoter(configurationInForce(raft).configuration, member);
+    const { configuration } = configurationInForce(raft);
+    for (const member of this.#attempts.keys())
+      if (member !== raft.leader && findMember(configuration, member) === null) this.#attempts.delete(member);
   }
 }

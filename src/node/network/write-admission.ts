@@ -74,6 +74,11 @@ export class WriteAdmission {
     return this.#queues.size === 0;
   }
 
+  /** True while a write of this node is waiting to enter the log. */
+  get hasOwnWrite(): boolean {
+    return this.#queues.has(this.deps.raft.id);
+  }
+
   /** Calls `admit`, now or later. If the write has to wait, returns a function that withdraws it. */
   offer(origin: MemberId, operation: CommandOperation, admit: () => void): (() => void) | null {
     const { raft } = this.deps;

@@ -107,8 +107,8 @@ export class Subscriptions {
   }
 
   /** Called when a transfer has made progress. Extends the default timeouts, both in the worker and in the page. */
-  onProgress(): void {
-    this.replica.progress.onAdvanced();
+  onProgress(since: number): void {
+    this.replica.progress.onAdvanced(since);
     this.post({ type: 'progress' });
   }
 

@@ -20,6 +20,8 @@ const partWriter = new Writer(MAX_FRAME_BYTES);
 export class BulkData {
   sentBytes = 0;
   sentParts = 0;
+  /** True once the data is in the ordered queue, where later messages wait for it. */
+  isOrdered = false;
 
   constructor(
     public bytes: Uint8Array,
@@ -44,6 +46,9 @@ export class BulkQueue {
   window: CreditWindow | null = null;
   /** The number of unsent bytes in `#ordered`. */
   backlogBytes = 0;
+  /** How many of the queued bytes the peer has acknowledged. If it sends no acks, how many the carrier has accepted. */
+  deliveredBytes = 0;
+  #sentBytes = 0;
   readonly #ordered: BulkData[] = [];
   /** The preloads being sent, in round-robin order. */
   readonly #preloads = new Set<BulkData>();
@@ -82,6 +87,7 @@ export class BulkQueue {
   }
 
   addInOrder(data: BulkData): void {
+    data.isOrdered = true;
     this.#ordered.push(data);
     this.backlogBytes += data.leftBytes;
     this.#drain();
@@ -109,7 +115,11 @@ export class BulkQueue {
   }
 
   onAck(receivedAt: number): void {
+    const inFlightBytes = this.window?.unacknowledgedBytes ?? 0;
     this.window?.onAck(receivedAt);
+    const ackedBytes = inFlightBytes - (this.window?.unacknowledgedBytes ?? 0);
+    // An ack also covers small messages that were never queued.
+    this.deliveredBytes = Math.min(this.#sentBytes, this.deliveredBytes + ackedBytes);
     this.#drain();
   }
 
@@ -161,6 +171,8 @@ export class BulkQueue {
     }
     data.sentBytes += part.length;
     data.sentParts += 1;
+    this.#sentBytes += part.length;
+    if (this.window === null) this.deliveredBytes = this.#sentBytes;
     return part.length;
   }
 }

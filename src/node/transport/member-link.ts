@@ -82,6 +82,7 @@ export class MemberLink<S = never> {
   #member: MemberId | null = null;
   #isAcknowledged = false;
   #nextMessage = 0;
+  #receivedBytes = 0;
   readonly #bulk: BulkQueue;
   #cancelHello: () => void = () => undefined;
   #isClosed = false;
@@ -134,9 +135,19 @@ export class MemberLink<S = never> {
     this.#bulk.pause(maxMs);
   }
 
-  /** True while bulk data is held back, either by `awaitVersion` or because the carrier is full. */
-  get isPaused(): boolean {
-    return this.#bulk.isPaused;
+  /** The total of the bulk data that has reached the peer. */
+  get deliveredBytes(): number {
+    return this.#bulk.deliveredBytes;
+  }
+
+  /** The total of the bulk data that has arrived, except for the preloads that this node is not waiting for. */
+  get receivedBytes(): number {
+    return this.#receivedBytes;
+  }
+
+  /** True while the peer is preloading commands that this node forwarded. */
+  get isPreloadingOwn(): boolean {
+    return this.#receivedPreloads.hasOwn;
   }
 
   get hasFlowControl(): boolean {
@@ -161,7 +172,7 @@ export class MemberLink<S = never> {
    * response then means a delay rather than a loss, so the node must not resend.
    */
   get isDelivering(): boolean {
-    return this.backlogBytes > 0 || this.#receivedPreloads.hasOwn;
+    return this.backlogBytes > 0 || this.isPreloadingOwn;
   }
 
   /** True while bulk data is being sent or received. */
@@ -302,12 +313,13 @@ export class MemberLink<S = never> {
         this.#receivedPreloads.discard(received.body);
         return;
       case 'preload':
-        this.#receivedPreloads.addPart(received.body);
+        if (this.#receivedPreloads.addPart(received.body)) this.#receivedBytes += frame.length;
         break;
       case 'ack':
         this.#bulk.onAck(new Reader(received.body).integer());
         break;
       case undefined:
+        this.#receivedBytes += frame.length;
     }
     this.handlers.onTransfer?.();
   }

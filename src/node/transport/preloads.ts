@@ -11,8 +11,9 @@ import { beginFrame, FLOW_CONTROL_VERSION, FrameKind } from './framing.ts';
  * references in place of those commands, and the receiver substitutes them back, so Raft sees a normal message.
  * Preloads use three kinds of frame:
  *
- * - `preload`: one part of a preload. It holds the preload's id and size, whether the commands came from the receiver,
- *   the part's offset, and its data.
+ * - `preload`: one part of a preload. It holds the preload's id and size, whether the receiver is waiting for it,
+ *   the part's offset, and its data. In the first part, that flag means that the commands came from the receiver. Later
+ *   parts also have it once the receiver's log entries are queued behind them.
  * - `lastWithReferences`: the last part of a message that starts with a list of references. In that message, the
  *   referenced commands are empty.
  * - `discard`: the id of a preload that the receiver can delete.
@@ -95,7 +96,7 @@ export class SentPreloads {
       beginFrame(writer, FrameKind.preload, FLOW_CONTROL_VERSION);
       writer.integer(id);
       writer.integer(bytes.length);
-      writer.bool(isOrigin);
+      writer.bool(isOrigin || (data.isOrdered && data.sentBytes > 0));
       writer.integer(data.sentBytes);
     });
     const sent = { id, preload, data };
@@ -186,18 +187,20 @@ export class ReceivedPreloads {
     return this.#received.size === 0;
   }
 
-  addPart(body: Uint8Array): void {
+  /** Stores a part, and returns whether this node is waiting for it. */
+  addPart(body: Uint8Array): boolean {
     const reader = new Reader(body);
     const id = reader.integer();
     const length = reader.integer();
-    const isOwn = reader.bool();
+    const isAwaited = reader.bool();
     const offset = reader.integer();
     const part = body.subarray(reader.position);
-    const received = this.#received.get(id) ?? this.#begin(id, length, isOwn);
+    const received = this.#received.get(id) ?? this.#begin(id, length, isAwaited);
     if (offset !== received.receivedBytes || offset + part.length > received.bytes.length)
       throw new DecodeError('a part does not continue its preload');
     received.bytes.set(part, offset);
     received.receivedBytes += part.length;
+    return isAwaited;
   }
 
   discard(body: Uint8Array): void {

@@ -1,26 +1,75 @@
 import type { Clock } from './clock.ts';
 
-/** Tracks the last progress of the bulk transfers that calls may be waiting for. The page and worker each have one. */
+/** How long a deadline stays accurate after it has passed. Its users may add a shorter grace period to it. */
+const OVERDUE_MS = 10_000;
+
+/** At the time `at`, the timeouts that had started at or after `since` were restarted. */
+interface Extension {
+  readonly since: number;
+  readonly at: number;
+}
+
+/**
+ * Extends default timeouts while their calls wait for a bulk transfer. The page and worker each have one.
+ *
+ * A tab's calls keep their order, so a transfer delays the oldest call that waits for it, and possibly all later calls.
+ * An earlier call is waiting for something else, such as the app's callback, and times out as usual.
+ */
 export class TransferProgress {
   #advancedAt = -Infinity;
+  /** The extensions that can still affect a deadline, in ascending order of both fields. */
+  #extensions: Extension[] = [];
+  #longestIdleMs = 0;
+  readonly #waits = new Set<{ readonly since: number }>();
   #newest: SlidingDeadline | null = null;
 
   constructor(private readonly clock: Pick<Clock, 'now'>) {}
 
+  /** When a transfer last made progress. */
   get advancedAt(): number {
     return this.#advancedAt;
   }
 
-  onAdvanced(): void {
+  /**
+   * Records a transfer's progress. `since` is the start time of the oldest call that waits for it, apart from those
+   * registered with `beginWait`.
+   */
+  onAdvanced(since = Infinity): void {
     this.#advancedAt = this.clock.now();
+    this.extend([...this.#waits].reduce((oldest, wait) => Math.min(oldest, wait.since), since));
   }
 
-  /** Starts a timeout that expires after `leftMs`, or `idleMs` after the last transfer progress, whichever is later. */
+  /** Restarts the timeouts that started at or after `since`. */
+  extend(since: number): void {
+    const at = this.clock.now();
+    if (since > at) return;
+    this.#extensions = this.#extensions.filter(
+      (earlier) => earlier.since < since && earlier.at + this.#longestIdleMs + OVERDUE_MS > at,
+    );
+    this.#extensions.push({ since, at });
+  }
+
+  /** Registers a call as waiting for this tab's transfers, until the returned function is called. */
+  beginWait(timeout: Timeout): () => void {
+    const wait = { since: startOf(timeout, this.clock.now()) };
+    this.#waits.add(wait);
+    return () => void this.#waits.delete(wait);
+  }
+
+  /** When the timeouts that started at `startedAt` were last restarted. */
+  extendedAt(startedAt: number): number {
+    if (this.#extensions.length === 0) return -Infinity;
+    return this.#extensions.findLast(({ since }) => since <= startedAt)?.at ?? -Infinity;
+  }
+
+  /** Starts a timeout that expires after `leftMs`, or `idleMs` after its last extension, whichever is later. */
   timeout(idleMs: number, leftMs = idleMs): SlidingDeadline {
-    const earliestAt = this.clock.now() + leftMs;
+    const now = this.clock.now();
+    const earliestAt = now + leftMs;
+    this.#longestIdleMs = Math.max(this.#longestIdleMs, idleMs);
     // Reuse the deadline for calls in the same task, because writes are batched only if they share this object.
     if (this.#newest?.earliestAt !== earliestAt || this.#newest.idleMs !== idleMs)
-      this.#newest = new SlidingDeadline(this, idleMs, earliestAt);
+      this.#newest = new SlidingDeadline(this, now, idleMs, earliestAt);
     return this.#newest;
   }
 }
@@ -29,12 +78,13 @@ export class TransferProgress {
 export class SlidingDeadline {
   constructor(
     private readonly progress: TransferProgress,
+    readonly startedAt: number,
     readonly idleMs: number,
     readonly earliestAt: number,
   ) {}
 
   get at(): number {
-    return Math.max(this.earliestAt, this.progress.advancedAt + this.idleMs);
+    return Math.max(this.earliestAt, this.progress.extendedAt(this.startedAt) + this.idleMs);
   }
 }
 
@@ -45,6 +95,11 @@ export type Deadline = number | SlidingDeadline;
 
 export function deadlineOf(timeout: Timeout, now: number): Deadline {
   return typeof timeout === 'number' ? now + timeout : timeout;
+}
+
+/** When the timeout started. A fixed duration starts now. */
+export function startOf(timeout: Timeout, now: number): number {
+  return typeof timeout === 'number' ? now : timeout.startedAt;
 }
 
 export function timeoutUntil(deadline: Deadline, now: number): Timeout {

@@ -1,4 +1,5 @@
 import { transfer, wrap, type Remote } from 'comlink';
+import { afterTimeout, type Timeout } from '../../shared/base/deadline.ts';
 import { STORAGE_KEYS, type TabKey } from '../../shared/base/storage-keys.ts';
 import { type NodeConfig, NODE_DEFAULTS } from '../../shared/config/node-config.ts';
 import { messageOf } from '../../core/common/error-text.ts';
@@ -326,10 +327,10 @@ export class NodeHandle<
     return report !== null;
   }
 
-  /** Resolves with the result of `response`, or with null after `timeoutMs`. */
-  async within<T>(timeoutMs: number, response: Promise<T>): Promise<T | null> {
+  /** Resolves with the result of `response`, or with null after the timeout. */
+  async within<T>(timeout: Timeout, response: Promise<T>): Promise<T | null> {
     return new Promise((resolve, reject) => {
-      const cancel = this.options.platform.clock.after(timeoutMs, () => resolve(null));
+      const cancel = afterTimeout(this.options.platform.clock, timeout, () => resolve(null));
       void response.then(resolve, reject).finally(cancel);
     });
   }

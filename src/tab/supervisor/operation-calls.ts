@@ -1,5 +1,12 @@
 import type { Remote } from 'comlink';
-import { deadlineOf, dueAt, leftMsOf, type Deadline, type Timeout } from '../../shared/base/deadline.ts';
+import {
+  deadlineOf,
+  dueAt,
+  leftMsOf,
+  startOf,
+  type Deadline,
+  type Timeout,
+} from '../../shared/base/deadline.ts';
 import { Reader } from '../../core/common/bytes.ts';
 import { IntegerMap } from '../../core/common/integer-map.ts';
 import type { Failure } from '../../shared/base/results.ts';
@@ -42,6 +49,8 @@ export const ENDED: Failure = {
 /** A call that has no result yet. */
 export interface OpenCall {
   readonly call: OperationCall;
+  /** When the app made the call that this operation belongs to. */
+  readonly startedAt: number;
   readonly deadline: Deadline;
   /** Why the old node rejected the call. The caller gets this only if no replacement node takes the call. */
   refusal: Failure | null;
@@ -73,6 +82,8 @@ export class OperationCalls {
   onEvent: (event: NodeEvent) => void = () => undefined;
   /** Called before `onEvent`, with the id of the session that owns this tab's locks and ephemeral keys. */
   onLease: (session: number) => void = () => undefined;
+  /** Called before `onEvent` when a transfer has made progress. */
+  onProgress: () => void = () => undefined;
   /** Called with the newest write that the node has applied, before any call that depends on that write resolves. */
   onSeen: (write: SeenWrite) => void = () => undefined;
   /** Called by `retire` for each call that the next node must retry, in the original call order. */
@@ -103,6 +114,7 @@ export class OperationCalls {
         return;
       }
       if (data.type === 'lease') this.onLease(data.session);
+      if (data.type === 'progress') this.onProgress();
       this.onEvent(data);
     };
   }
@@ -129,10 +141,16 @@ export class OperationCalls {
         throw error;
       }
       const deadline = deadlineOf(timeout, now);
-      this.#pending.set(id, { call, deadline, refusal: null, onEnd, resolve, reject });
+      const startedAt = startOf(timeout, now);
+      this.#pending.set(id, { call, startedAt, deadline, refusal: null, onEnd, resolve, reject });
       if (this.hasEnded) this.#settle(id, ENDED);
       else this.#planSweep();
     });
+  }
+
+  /** The start time of the oldest call that is waiting for the node, or `Infinity` if there is none. */
+  get waitingSince(): number {
+    return this.#pending.where().reduce((oldest, [, { startedAt }]) => Math.min(oldest, startedAt), Infinity);
   }
 
   /** Sends a request after all earlier calls. */

@@ -169,9 +169,9 @@ export class InstrumentedTab extends SimTab {
 
   #guardTransfers(data: Pick<TestedGuest['data'], 'progress' | 'longTimeoutMs'>): void {
     const onAdvanced = data.progress.onAdvanced.bind(data.progress);
-    data.progress.onAdvanced = () => {
+    data.progress.onAdvanced = (since) => {
       this.deps.running.onActivity(data.longTimeoutMs);
-      onAdvanced();
+      onAdvanced(since);
     };
   }
 

@@ -7,7 +7,6 @@ import {
   MAX_GUEST_CALLS,
   RECEIPTS_PREFIX,
   REQUEST_TOPIC,
-  TransferProgress,
   VERSION_KEY,
   type CallRequest,
   type EncodedCall,
@@ -25,6 +24,7 @@ import {
 import { failed, restoredError } from '../common/errors.ts';
 import { invocationOf } from '../common/invocation.ts';
 import { receiptIn, type ExecutorRecord } from '../common/stored-state.ts';
+import { CallTimeouts } from './call-timeouts.ts';
 import type { PendingCall } from './pending-call.ts';
 import { RecentRevision } from './recent-revision.ts';
 
@@ -62,8 +62,7 @@ export class ActionCaller {
    * are resent, a call finishes, or the executor acknowledges the oldest call.
    */
   #unconfirmedAsks = 1;
-  /** Restarts the default timeouts whenever a call is executed or one of the tab's data transfers makes progress. */
-  readonly #progress: TransferProgress;
+  readonly #timeouts: CallTimeouts;
 
   constructor(
     private readonly context: ActionContext,
@@ -72,7 +71,7 @@ export class ActionCaller {
     const { seam } = context;
     this.#opening = seam.kind === 'guest' ? seam.opening : seam.createId();
     seam.clock.watchCounters?.(() => ({ pendingActions: this.pending.size }));
-    this.#progress = new TransferProgress(seam.clock);
+    this.#timeouts = new CallTimeouts(seam, () => this.pending.values().next().value?.startedAt ?? Infinity);
     this.recentRevision = new RecentRevision(context, () => this.#sendIfPending());
   }
 
@@ -85,13 +84,14 @@ export class ActionCaller {
       const invocation = invocationOf(context, action, args);
       this.#checkCanCall(action);
       endWrite = seam.openWrites.begin();
-      const timeout = context.options.timeoutMs ?? this.#progress.timeout(seam.defaultTimeoutMs());
+      const timeout = context.options.timeoutMs ?? this.#timeouts.start();
       this.#lastNumber += 1;
       const call: PendingCall = {
         number: this.#lastNumber,
         order: seam.kind === 'member' ? seam.pendingWrites.nextOrder() : 0,
         invocation,
         calledAt: timeOf(context),
+        startedAt: seam.clock.now(),
         deadline: deadlineOf(timeout, seam.clock.now()),
         since: null,
         executors: 0,
@@ -117,7 +117,7 @@ export class ActionCaller {
     const hasEnded = this.#endExecuted();
     if (hasEnded) {
       this.#unconfirmedAsks = 0;
-      this.#progress.onAdvanced();
+      this.#timeouts.onExecuted();
     }
     const executor = executorOf(context);
     // Reject the calls that may have been executed before checking the version, because the `outdated` error would tell
@@ -136,8 +136,7 @@ export class ActionCaller {
    * waits.
    */
   ask(): void {
-    const { seam } = this.context;
-    if (seam.transferAdvancedAt() > this.#progress.advancedAt) this.#progress.onAdvanced();
+    this.#timeouts.onTick();
     if (this.#unconfirmedAsks * MIN_CHARS_PER_TICK > this.#sentChars) {
       this.#sentUpTo = 0;
       this.#unconfirmedAsks = 0;
@@ -176,8 +175,12 @@ export class ActionCaller {
     this.recentRevision.forget();
   }
 
-  onResponse({ error, last, received }: ExecutorResponse): void {
-    if (received !== undefined && this.pending.has(received)) this.#unconfirmedAsks = 0;
+  onResponse(response: ExecutorResponse): void {
+    const { error, last, received } = response;
+    if (received !== undefined && this.pending.has(received)) {
+      this.#unconfirmedAsks = 0;
+      this.#timeouts.onReceived(response);
+    }
     if (error !== undefined) this.fail(error.code as ErrorCode, error.message, last);
   }
 

@@ -9,6 +9,8 @@ export interface PendingCall {
   readonly invocation: Invocation;
   /** The cluster time at which the app made the call. */
   readonly calledAt: number;
+  /** The time of the call by this tab's monotonic clock. */
+  readonly startedAt: number;
   /** The monotonic time at which the call times out. */
   readonly deadline: Deadline;
   /** The latest revision that this tab knew when it first sent the call, or null if the call has not been sent. */

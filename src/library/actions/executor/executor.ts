@@ -12,7 +12,7 @@ import {
   type Write,
 } from '../../addon.ts';
 import type { TransactionResult } from '../../index.ts';
-import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
+import { isExecutor, timeOf, TICK_MS, type MemberContext } from '../common/context.ts';
 import { failed, isLasting, storedError } from '../common/errors.ts';
 import type { ExecutorRecord } from '../common/stored-state.ts';
 import { ActionBatch } from './batch.ts';
@@ -101,7 +101,9 @@ export class Executor {
     if (queue.rejected >= request.first) this.#tellRejected(queue);
     if (request.wantsResponse && this.context.cluster.status.hasQuorum) {
       const hasReceived = isExecutor(this.context) && queue.has(request.first);
-      this.#respond(queue, page, hasReceived ? { received: request.first } : {});
+      const { seam } = this.context;
+      const isTransferring = seam.clock.now() - seam.transferAdvancedAt() < 2 * TICK_MS;
+      this.#respond(queue, page, hasReceived ? { received: request.first, isTransferring } : {});
     }
     this.#wake();
   }

@@ -59,7 +59,8 @@ export class Transactions<V> {
         if (leaveLane === null) {
           const [turn, leave] = this.#enter(attempt.instructions[0]?.key ?? '');
           leaveLane = leave;
-          await limit.race(turn);
+          // The lane may be held by a later transaction with a large commit.
+          await limit.race(turn).finally(this.data.progress.beginWait(limit.deadline));
         }
         claim ??= this.data.calls.claims.take();
         await limit.race(claim.turn(attempt.instructions));

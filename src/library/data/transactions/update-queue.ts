@@ -188,6 +188,7 @@ export class UpdateQueue<V> {
           this.#remove(call)?.reject(errorOf(IN_FLIGHT)),
         ),
       );
+    const waits = calls.map(({ limit }) => this.data.progress.beginWait(limit.deadline));
     for (const [call, run] of batch) call.onSent(run);
     try {
       const place = first.limit.conflicts > 0 ? 'first' : 'last';
@@ -199,6 +200,7 @@ export class UpdateQueue<V> {
       else this.#onConflict(calls);
     } finally {
       for (const cancel of timers) cancel();
+      for (const endWait of waits) endWait();
     }
   }
 

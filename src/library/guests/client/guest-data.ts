@@ -107,6 +107,7 @@ export class GuestData<V> extends ReadableData<V> {
     const { config, platform } = this.deps;
     const id = this.#nextId();
     const endWait = this.waits.begin('cluster');
+    const endTransferWait = timeout === null ? null : this.progress.beginWait(timeout);
     let cancelTimeout: (() => void) | undefined;
     return new Promise<ResultResponse>((resolve, reject) => {
       if (this.failure !== null) throw this.failure;
@@ -119,6 +120,7 @@ export class GuestData<V> extends ReadableData<V> {
       this.#send(id, pending);
     }).finally(() => {
       cancelTimeout?.();
+      endTransferWait?.();
       endWait();
       this.#pending.delete(id);
     });

@@ -7,6 +7,7 @@ import {
   type ExecutorResponse,
 } from '../../seam/action-protocol.ts';
 import type { Topics } from '../../../tab/supervisor/topics.ts';
+import { PROGRESS_TOPIC } from '../protocol/messages.ts';
 import type { GuestSession } from './session/guest-session.ts';
 
 /**
@@ -58,7 +59,11 @@ export class CallRouter<V> {
   /** Forwards only the responses that reject or acknowledge a call. Guests do not monitor the executor's liveness. */
   #onResponse(response: ExecutorResponse): void {
     if (response.error === undefined && response.received === undefined) return;
-    void this.sessions.get(response.opening)?.send({ type: 'topic', topic: RESPONSE_TOPIC, body: response });
+    const session = this.sessions.get(response.opening);
+    void session?.send({ type: 'topic', topic: RESPONSE_TOPIC, body: response });
+    // A guest of 0.7.0 ignores `isTransferring`.
+    if (response.isTransferring === true)
+      session?.sendLossy({ type: 'topic', topic: PROGRESS_TOPIC, body: null });
   }
 
   /** Resends recent calls, which may have been lost before the page connected. */

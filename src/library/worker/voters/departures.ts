@@ -4,6 +4,7 @@ import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../
 import type { VotingPolicy } from '../../../core/session/voting.ts';
 import { EndedLeases } from './ended-leases.ts';
 import { HandOver } from './hand-over.ts';
+import { HandOverTimeout } from './hand-over-timeout.ts';
 import { Keepers } from './keepers.ts';
 import { Roster } from './roster.ts';
 import { VotePlacer } from './vote-placer.ts';
@@ -47,15 +48,16 @@ export class Departures {
   readonly #handOver: HandOver;
   readonly #leases: EndedLeases;
   readonly #siblings: Siblings;
+  readonly #request: Request = (...given) => this.deps.core.driver.request(...given);
+  #handOverTimeout: HandOverTimeout | null = null;
   #settledIndex = 0;
   #roundTripMs = 0;
 
   constructor(private readonly deps: DeparturesDeps) {
     const { platform, core, pinger } = deps;
     const { clock } = platform;
-    const request: Request = (...given) => core.driver.request(...given);
     this.#roster = new Roster(core.raft.id, clock);
-    const common = { ...core, clock, pinger, request, roster: this.#roster };
+    const common = { ...core, clock, pinger, request: this.#request, roster: this.#roster };
     this.keepers = new Keepers(common);
     const parts = { ...common, keepers: this.keepers, policy: () => this.#policy };
     this.#placer = new VotePlacer(parts);
@@ -64,8 +66,9 @@ export class Departures {
     this.#siblings = new Siblings({ ...deps, ...core, onChange: () => this.#changed() });
   }
 
-  get isFlaky(): boolean {
-    return this.#placer.isFlaky;
+  /** True if votes may have to move at any moment, so that the room must not become idle. */
+  get isBusy(): boolean {
+    return this.#placer.isFlaky || this.#handOverTimeout !== null;
   }
 
   get divergedSiblings(): Siblings['parted'] {
@@ -134,13 +137,29 @@ export class Departures {
   }
 
   /** Hands over this member's vote. The page must already have announced the same intent to the other tabs. */
-  async handOver(intent: Exclude<DepartureIntent, 'stay'>, timeoutMs: number): Promise<LeaveResult | null> {
+  async handOver(
+    intent: Exclude<DepartureIntent, 'stay'>,
+    timeoutMs: number,
+    idleMs = timeoutMs,
+  ): Promise<LeaveResult | null> {
     const { list } = this.#siblings;
     const presence = { stored: [], closed: [], ...list, wish: intent, ageMs: 0 };
     this.onHint({ type: 'presence', member: this.deps.core.raft.id, page: '', presence });
-    if (intent === 'leave') return this.#handOver.leave(timeoutMs);
-    await this.#handOver.yield(timeoutMs);
-    return null;
+    const deps = { clock: this.deps.platform.clock, raft: this.deps.core.raft, request: this.#request };
+    this.#handOverTimeout = new HandOverTimeout(deps, timeoutMs, idleMs);
+    const { deadline } = this.#handOverTimeout;
+    try {
+      if (intent === 'leave') return await this.#handOver.leave(deadline);
+      await this.#handOver.yield(deadline);
+      return null;
+    } finally {
+      this.#handOverTimeout = null;
+    }
+  }
+
+  /** Reports a transfer's progress. Returns true if a handover is waiting for it. */
+  onProgress(member: MemberId, since: number): boolean {
+    return this.#handOverTimeout?.onProgress(member, since) === true;
   }
 
   status(): VotingStatus {

@@ -5,6 +5,7 @@ import type { LeaveResult } from '../../contract/room-contract.ts';
 import { nextStep, wantedVoters } from './placement.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
 import { sleep } from '../../../shared/base/clock.ts';
+import { leftMsOf, type SlidingDeadline } from '../../../shared/base/deadline.ts';
 import { placesVotes, type PlacerDeps, type VotePlacer } from './vote-placer.ts';
 
 const POLL_MS = 10;
@@ -24,28 +25,26 @@ export class HandOver {
 
   /**
    * Waits for the leader to move this member's vote and leadership. Call this before the tab closes or stops its node.
-   * Resolves once waiting longer would not help, or after `timeoutMs` at the latest.
+   * Resolves once waiting longer would not help, or once the deadline has passed.
    */
-  async yield(timeoutMs: number): Promise<void> {
+  async yield(deadline: SlidingDeadline): Promise<void> {
     const { raft, clock, request } = this.deps;
-    const deadline = clock.now() + timeoutMs;
     // The leader may promote this member before it learns that the tab is closing. Wait for one round trip to the
     // leader, by making a read, so that any such promotion appears in the log. The short timeout leaves most of the
     // time for the handover.
     if (raft.leader !== null && raft.leadership === null)
-      await new Promise((resolve) => request({ kind: 'read' }, timeoutMs / 4, resolve));
-    while (this.#hasSomethingToHandOver() && clock.now() < deadline) await sleep(clock, POLL_MS);
+      await new Promise((resolve) => request({ kind: 'read' }, leftMsOf(deadline, clock.now()) / 4, resolve));
+    while (this.#hasSomethingToHandOver() && clock.now() < deadline.at) await sleep(clock, POLL_MS);
   }
 
   /**
    * Waits until the leader has moved this member's vote, and then requests its removal until that succeeds or times
    * out. The last member is not removed.
    */
-  async leave(timeoutMs: number): Promise<LeaveResult> {
+  async leave(deadline: SlidingDeadline): Promise<LeaveResult> {
     const { raft, clock, keepers } = this.deps;
-    const deadline = clock.now() + timeoutMs;
     let result: LeaveResult = 'failed';
-    while (!raft.membership.isRemoved && clock.now() < deadline) {
+    while (!raft.membership.isRemoved && clock.now() < deadline.at) {
       const { configuration } = configurationInForce(raft);
       if (this.#isLast()) {
         await this.#awaitPongs();
@@ -62,7 +61,7 @@ export class HandOver {
       const mayRequestRemoval =
         raft.leader !== null && !listsStaleCopy && (!hasVote || !placesVotes(raft, raft.leader));
       if (mayRequestRemoval) {
-        const outcome = await this.#requestRemoval(deadline);
+        const outcome = await this.#requestRemoval(deadline.at);
         // A voter keeps running until it is removed, because a joint configuration may still need its vote.
         if (outcome === 'ok' && !hasVote) return 'removed';
         if (outcome !== 'failed') result = 'unknown';

@@ -1,5 +1,5 @@
 import type { DeviceClock } from '../../../shared/base/clock.ts';
-import { afterTimeout, type Timeout } from '../../../shared/base/deadline.ts';
+import { afterTimeout, type TransferProgress } from '../../../shared/base/deadline.ts';
 import { OUT_OF_TOUCH } from '../../../shared/base/results.ts';
 import type { Lock } from '../../api/types.ts';
 import type { LeaseGuard } from './lease-guard.ts';
@@ -38,9 +38,15 @@ export class PageLockRequest {
     this.#cleanUp = () => signal?.removeEventListener('abort', onAbort);
   }
 
-  /** Fails the request if it is still waiting after `timeout`. Use this only for requests without an abort signal. */
-  failAfter(timeout: Timeout, error: () => Error): void {
-    this.#cleanUp = afterTimeout(this.deps.clock, timeout, () => this.fail(error()));
+  /** Fails the request after `idleMs` without transfer progress. Use this only for requests without an abort signal. */
+  failAfter(progress: TransferProgress, idleMs: number, error: () => Error): void {
+    const timeout = progress.timeout(idleMs);
+    const endWait = progress.beginWait(timeout);
+    const cancel = afterTimeout(this.deps.clock, timeout, () => this.fail(error()));
+    this.#cleanUp = () => {
+      endWait();
+      cancel();
+    };
   }
 
   grant(token: number): void {

@@ -70,7 +70,7 @@ export class ClusterLocks implements LockManager {
       release: (over) => this.#release(over),
     });
     if (given.wish.ifAvailable)
-      request.failAfter(progress.timeout(timeoutMs() + WORKER_GRACE_MS), () => this.#errorOf(SILENT));
+      request.failAfter(progress, timeoutMs() + WORKER_GRACE_MS, () => this.#errorOf(SILENT));
     this.#send(request);
     return (await request.result) as Awaited<T>;
   }

@@ -127,7 +127,7 @@ export abstract class ReadableData<V> {
 
   /**
    * Starts a call's timeout. An explicit `timeoutMs` is fixed. The default timeout restarts whenever a bulk transfer
-   * makes progress.
+   * that the call waits for makes progress.
    */
   startTimeout(options: CallOptions | undefined, defaultMs = this.defaultTimeoutMs): Timeout {
     const timeoutMs = timeoutOf(options, defaultMs);

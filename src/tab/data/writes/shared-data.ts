@@ -230,7 +230,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     }
     if (node !== null)
       node.onEvent = (event) =>
-        event.type === 'progress' ? this.progress.onAdvanced() : this.locks.onEvent(event);
+        event.type === 'progress' ? this.progress.onAdvanced(node.waitingSince) : this.locks.onEvent(event);
     this.calls.setNode(node, stop);
   }
 

@@ -1,6 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
+import { CallRouter } from '../../../../src/library/guests/server/call-router.ts';
 import { Topics } from '../../../../src/tab/supervisor/topics.ts';
+import { transactionOf } from '../../../support/large-transaction.ts';
 import {
   inSlowRoom,
   MOBILE,
@@ -41,7 +43,7 @@ async function openCallers(room: SlowRoom) {
   tab.browser.blocked.add(first.tab.browser).add(third.tab.browser);
   const opened = await tab.openGuest({ app: 'test', signaling: '/signaling', invitation });
   await opened.ready();
-  const guest = { tab, ...withActions(opened, optionsOf('guest')) };
+  const guest = { tab, cluster: opened, ...withActions(opened, optionsOf('guest')) };
   return { leader, follower, impatient, guest, executors };
 }
 
@@ -112,6 +114,29 @@ it(
       ]),
     );
     expect([...executors]).toEqual(['leader']);
+  }),
+);
+
+it.each(['follower', 'guest'] as const)('close() of a %s waits for its action’s large commit', (name) =>
+  inSlowRoom(MOBILE, async (room) => {
+    const caller = (await openCallers(room))[name];
+    await room.slowDown();
+    await Promise.all([caller.run('generate', MB / 2), caller.cluster.close()]);
+    expect(await room.members[0].cluster.entries({ prefix: 'row/' })).toHaveLength(MB / 2 / ROW_BYTES);
+  })(),
+);
+
+it(
+  'a guest’s lost action times out while another tab uploads',
+  inSlowRoom(MOBILE, async (room) => {
+    const { guest } = await openCallers(room);
+    await room.slowDown();
+    const dropping = vi.spyOn(CallRouter.prototype, 'forward').mockImplementation(() => undefined);
+    onTestFinished(() => dropping.mockRestore());
+    const uploading = room.members[0].cluster.transact(transactionOf(32));
+    await expect(Promise.race([guest.run('store', 'small', ''), uploading])).rejects.toMatchObject({
+      code: 'timed-out',
+    });
   }),
 );
 

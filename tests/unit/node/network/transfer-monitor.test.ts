@@ -1,41 +1,83 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { TransferMonitor } from '../../../../src/node/network/transfer-monitor.ts';
 import { CoreCluster, id } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
-/** Monitors the follower B, whose links to the leader A and the follower C both have bulk data. */
-function monitorFollower(isReachable = true) {
+/** Monitors one of three voters, of which A leads. Only its link to `peer` has bulk data. */
+function monitor(self: string, peer: string) {
   const cluster = CoreCluster.of('ABC');
   cluster.elect('A');
-  cluster.input('B', { type: 'links', linked: [id('A'), id('C')] });
+  cluster.input(self, { type: 'links', linked: [id(peer)] });
   const clock = new ManualClock();
-  const toLeader = { isTransferring: true, isDelivering: true, isPaused: false };
-  const toFollower = { ...toLeader };
-  const onProgress = vi.fn();
-  new TransferMonitor({
+  const node = {
     clock,
-    raft: cluster.raft('B'),
+    raft: cluster.raft(self),
+    link: {
+      isTransferring: true,
+      isDelivering: true,
+      isPreloadingOwn: false,
+      deliveredBytes: 0,
+      receivedBytes: 0,
+    },
+    session: { resent: 0, respondedIndex: 0, sentBytes: 100_000 },
+    admission: { hasOwnWrite: false },
+    isReachable: true,
+  };
+  const calledAt = clock.now();
+  let extendedSince: number;
+  new TransferMonitor({
+    ...node,
     driver: { noteDelivering: () => undefined },
-    pinger: { silentMs: () => 0, isReachable: () => isReachable },
-    linkTo: (member) => (member === id('A') ? toLeader : toFollower),
-    isAdmitting: () => false,
-    onProgress,
+    pinger: { silentMs: () => 0, isReachable: () => node.isReachable },
+    linkTo: () => node.link,
+    onMemberProgress: () => false,
+    onProgress: (since) => (extendedSince = since),
   }).start();
-  return { clock, toLeader, onProgress };
+  /** Lets a second pass in which the peer acknowledges `bytes`. Returns whether that extends a call. */
+  const isExtended = (bytes: number, startedAt = calledAt): boolean => {
+    extendedSince = Infinity;
+    node.link.deliveredBytes += bytes;
+    clock.advance(1000);
+    return extendedSince <= startedAt;
+  };
+  return { node, isExtended };
 }
 
-it('a transfer extends no timeout until the paused link to the leader resumes', () => {
-  const { clock, toLeader, onProgress } = monitorFollower();
-  toLeader.isPaused = true;
-  clock.advance(1000);
-  expect(onProgress).not.toHaveBeenCalled();
-  toLeader.isPaused = false;
-  clock.advance(1000);
-  expect(onProgress).toHaveBeenCalled();
+type MonitoredNode = ReturnType<typeof monitor>['node'];
+
+it('queued data extends a follower’s calls only while the leader acknowledges it', () => {
+  const { isExtended } = monitor('B', 'A');
+  expect([isExtended(0), isExtended(1000), isExtended(0)]).toEqual([false, true, false]);
+  expect(monitor('B', 'C').isExtended(1000)).toBe(false);
 });
 
-it('a transfer to an unreachable leader extends no timeout', () => {
-  const { clock, onProgress } = monitorFollower(false);
-  clock.advance(1000);
-  expect(onProgress).not.toHaveBeenCalled();
+it('a follower waits while a reachable leader preloads its write', () => {
+  const { node, isExtended } = monitor('B', 'A');
+  node.link.isPreloadingOwn = true;
+  expect(isExtended(0)).toBe(true);
+  node.isReachable = false;
+  expect(isExtended(0)).toBe(false);
+});
+
+it('a leader’s calls wait for its own preloads only', () => {
+  const { node, isExtended } = monitor('A', 'B');
+  expect(isExtended(1000)).toBe(false);
+  node.admission.hasOwnWrite = true;
+  expect([isExtended(1000), isExtended(0)]).toEqual([true, false]);
+});
+
+it.each<[string, (node: MonitoredNode) => unknown]>([
+  ['a retransmission', (node) => (node.session.resent += 1)],
+  ['an election', (node) => (node.raft.term += 1)],
+  ['a reconnection', (node) => (node.link = { ...node.link })],
+])('a transfer that keeps starting over after %s extends each call four times', (_, restart) => {
+  const { node, isExtended } = monitor('B', 'A');
+  const attempts = Array.from({ length: 5 }, () => {
+    restart(node);
+    return isExtended(1000);
+  });
+  expect(attempts).toEqual([true, true, true, true, false]);
+  expect(isExtended(1000, node.clock.now())).toBe(true);
+  node.session.respondedIndex += 1;
+  expect(isExtended(1000)).toBe(true);
 });

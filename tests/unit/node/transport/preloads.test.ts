@@ -151,11 +151,25 @@ it.each([true, false])('bulk data waits for the version of the other side, which
   for (const message of messages) leader.send(message);
   clock.advance(1000);
   expect(seen.received).toHaveLength(1);
-  expect(leader.isPaused).toBe(true);
+  expect(leader.deliveredBytes).toBe(0);
   if (comes) leader.setNewestVersion(FRAME_VERSIONS.newest);
   clock.advance(comes ? 1000 : 2100);
   expect([seen.received, clock.pendingTimers]).toEqual([messages.map(digestOf), 0]);
-  expect(leader.isPaused).toBe(false);
+  expect(leader.deliveredBytes).toBeGreaterThan(MIB / 2);
+});
+
+it('another node’s preload counts as received only once the log waits for it', () => {
+  const { leader, follower, clock } = connect();
+  const [early, late] = [new Uint8Array(MIB), new Uint8Array(4 * MIB)];
+  leader.preloads.start(new Preload([early]), false);
+  expect(leader.deliveredBytes).toBe(0);
+  clock.advance(1000);
+  expect(leader.deliveredBytes).toBeGreaterThan(MIB / 2);
+  expect(follower.receivedBytes).toBe(0);
+  leader.preloads.start(new Preload([late]), false);
+  leader.send(append([late]));
+  clock.advance(1000);
+  expect(follower.receivedBytes).toBeGreaterThan(MIB);
 });
 
 it('the links of a node share the first burst', () => {
