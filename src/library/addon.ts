@@ -34,6 +34,7 @@ export {
   boundsOfPrefix,
   isInside,
   isWithin,
+  prefixAround,
   rangeOfPrefix,
   type Bounds,
   type KeyRange,

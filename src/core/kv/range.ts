@@ -28,7 +28,12 @@ export function boundsOfPrefix(prefix: string): Bounds {
 
 /** All keys that start with `prefix`, in order. */
 export function rangeOfPrefix(prefix: string): KeyRange {
-  return { ...boundsOfPrefix(prefix), limit: Number.MAX_SAFE_INTEGER, isReversed: false };
+  return rangeOfBounds(boundsOfPrefix(prefix));
+}
+
+/** All keys within the bounds, in order. */
+export function rangeOfBounds({ from, to }: Bounds): KeyRange {
+  return { from, to, limit: Number.MAX_SAFE_INTEGER, isReversed: false };
 }
 
 export function isWithin({ from, to }: Bounds, key: string): boolean {
@@ -43,4 +48,16 @@ export function isInside(inner: Bounds, outer: Bounds): boolean {
 /** The first possible key after this one. */
 export function keyAfter(key: string): string {
   return `${key}\0`;
+}
+
+/** The longest prefix that all keys of the range have. */
+export function prefixAround({ from, to }: Bounds): string {
+  const coversRange = (prefix: string): boolean => {
+    const end = boundsOfPrefix(prefix).to;
+    return end === null || (to !== null && to <= end);
+  };
+  let prefix = from;
+  // The loop terminates, because the empty prefix covers every range.
+  while (!coversRange(prefix)) prefix = prefix.slice(0, -1);
+  return prefix;
 }

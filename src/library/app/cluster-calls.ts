@@ -9,8 +9,9 @@ import { instanceWarner } from '../../tab/data/writes/instructions.ts';
 import { invalid } from '../../tab/api/cluster-error.ts';
 import type { QuorumState } from '../data/presence/absent-entries.ts';
 import { consistencyOf } from '../../tab/data/calls/call-options.ts';
-import { createLiveView, liveScopeOf } from '../data/views/live.ts';
+import { createLiveView } from '../data/views/live.ts';
 import { createPredictingView } from '../data/views/predicting-view.ts';
+import { viewScopeOf } from '../data/views/view-scope.ts';
 import { Presences } from '../data/presence/presence.ts';
 import type { Writable } from '../../tab/api/schemas.ts';
 import { Transactions } from '../data/transactions/transactions.ts';
@@ -138,13 +139,13 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#deps.data.watch(scope, options);
   }
 
-  live(options: Data.LiveScope & { readonly predict: true }): Data.PredictingView<V>;
+  live(options: Data.LiveRange & { readonly predict: true }): Data.PredictingView<V>;
   live(options: Data.LiveOptions): Data.LiveView<V>;
   /** Creates a view of some keys that stays up to date. With `predict`, it also shows this tab's uncommitted writes. */
   live(options: Data.LiveOptions): Data.LiveView<V> {
     const { data } = this.#deps;
-    const scope = liveScopeOf(data, options);
-    return options.predict === true ? createPredictingView(data, scope) : createLiveView(data, scope);
+    const scope = viewScopeOf(data, options);
+    return options.predict === true ? createPredictingView(data, scope) : createLiveView(data, options);
   }
 
   presence(name: string): Data.Presence<V> {

@@ -2,14 +2,16 @@ import { checkValue } from '../../shared/base/text-checks.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import { ScopeIndex } from '../../node/contract/scope-index.ts';
 import { parseSchemas } from '../api/options.ts';
+import { invalid } from '../../tab/api/cluster-error.ts';
 import { validate } from '../../tab/api/schemas.ts';
 import { toJson } from '../../tab/api/to-json.ts';
 import { instanceWarner } from '../../tab/data/writes/instructions.ts';
-import { liveScopeOf } from '../data/views/live.ts';
 import { Mirror } from '../data/views/mirror.ts';
 import { PredictedItems } from '../data/views/predicted-items.ts';
 import type { ReadableData } from '../../tab/data/reads/readable-data.ts';
 import { ViewEntries } from '../data/views/view-entries.ts';
+import { createViewItems } from '../data/views/view-items.ts';
+import { viewScopeOf, withSpareKeys } from '../data/views/view-scope.ts';
 import { createViewStore } from '../data/views/view-store.ts';
 import { WriteOverlay } from '../data/transactions/write-overlay.ts';
 import { openScope } from '../data/transactions/transaction-scope.ts';
@@ -56,11 +58,14 @@ export function createCommonSeam(
     mirror: (scope, listener) => new Mirror(data, scope, listener),
     untilShown: (revision, deadline, keys) =>
       data.untilShown(keys?.map((key) => ({ key })) ?? ALL_KEYS, revision, deadline),
-    createView(options) {
-      const entries = new ViewEntries(data);
+    createView(options, source) {
+      const { scope, range } = withSpareKeys(viewScopeOf(data, options));
+      if (range !== null && source === undefined)
+        throw invalid('live: ranges require a newer tabraft/actions');
+      const entries = new ViewEntries(data, range?.isReversed);
       return {
-        scope: liveScopeOf(data, options),
-        items: new PredictedItems(),
+        scope,
+        items: source === undefined ? new PredictedItems() : createViewItems({ scope, range }, source),
         entries,
         decode: (items) => entries.replace(items),
         ...createViewStore(clock),

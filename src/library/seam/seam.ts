@@ -10,6 +10,7 @@ import type { WatchScope } from '../../node/contract/contract.ts';
 import type { ItemView } from '../../node/contract/item-view.ts';
 import type { KeyScope } from '../../node/contract/key-scope.ts';
 import type { ScopeIndex } from '../../node/contract/scope-index.ts';
+import type { WindowScope } from '../../node/contract/windows.ts';
 import type { ClusterError } from '../../tab/api/cluster-error.ts';
 import type {
   LiveOptions,
@@ -21,7 +22,7 @@ import type {
 import type { Claim } from '../../tab/data/calls/claims.ts';
 import type { OpenWrites } from '../../tab/data/calls/open-writes.ts';
 import type { Mirror, MirrorListener } from '../data/views/mirror.ts';
-import type { PredictedItems } from '../data/views/predicted-items.ts';
+import type { ViewItems, WindowSource } from '../data/views/view-items.ts';
 import type { ViewCache } from '../data/views/view-cache.ts';
 import type { ViewEntries } from '../data/views/view-entries.ts';
 import type { ViewStore } from '../data/views/view-store.ts';
@@ -97,8 +98,11 @@ export interface CommonSeam {
    * `deadline`, which is a monotonic time.
    */
   untilShown(revision: number, deadline?: number, keys?: readonly string[]): Promise<void>;
-  /** Creates the components from which the add-on builds a live view. Throws if the scope is invalid. */
-  createView(options: LiveOptions): ViewParts;
+  /**
+   * Creates the components from which the add-on builds a live view. Throws if the scope is invalid. Range options
+   * require `source`, which the add-on of 0.7.0 does not pass.
+   */
+  createView(options: LiveOptions, source?: WindowSource): ViewParts;
   /** Creates an empty index for looking up the views whose scope contains a given key. */
   createScopeIndex<T>(): ScopeIndex<T>;
 
@@ -120,8 +124,8 @@ export interface CommonSeam {
 }
 
 export interface ViewParts extends ViewStore<unknown, PredictedSnapshot<unknown>> {
-  readonly scope: KeyScope;
-  readonly items: PredictedItems;
+  readonly scope: WindowScope;
+  readonly items: ViewItems;
   readonly entries: ViewEntries<unknown>;
   /** Replaces the view's entries by decoding all `items`. Kept for compatibility with the 0.4.0 add-on. */
   decode(items: readonly ItemView[]): Pick<Snapshot<unknown>, 'entries' | 'error'>;

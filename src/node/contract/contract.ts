@@ -9,7 +9,7 @@ import type { Consistency, Failure, ReadResult, WriteResult } from '../../shared
 import type { MemberId } from '../../core/common/ids.ts';
 import type { ItemView } from './item-view.ts';
 import type { KeyFilter } from './key-filter.ts';
-import type { KeyScope } from './key-scope.ts';
+import type { WindowScope, WindowUpdate } from './windows.ts';
 import type { BootstrapState } from '../replica/bootstrap-state.ts';
 import type { StopCode } from '../driver/stop-code.ts';
 import type { QuotaState } from '../space/space.ts';
@@ -320,12 +320,12 @@ export type CopyStanding = 'early' | 'unconfirmed' | 'confirmed';
  * The keys that a watch covers, and its options. `from` is the first revision whose changes the watch reports. Without
  * it, the watch starts with the current state. The consumer of a watch is called its reader.
  */
-export type WatchScope = KeyScope & {
+export type WatchScope = WindowScope & {
   readonly from?: number;
   /** When a watch resumes, the `mark` of the last message that the reader received. */
   readonly mark?: number | undefined;
   /** Additional scopes to watch. The first message includes their current keys and values. */
-  readonly also?: readonly KeyScope[];
+  readonly also?: readonly WindowScope[];
   /** Restricts the watch to the keys that its reader is permitted to see. */
   readonly filter?: KeyFilter;
   /**
@@ -373,7 +373,9 @@ export type WatchMessage =
      * Present if the additional scopes have changed. `scopes` is the new list. In a `changes` message, `items` holds
      * the contents of the newly added scopes at `revision`.
      */
-    readonly also?: { readonly scopes: readonly KeyScope[]; readonly items: readonly ItemView[] };
+    readonly also?: { readonly scopes: readonly WindowScope[]; readonly items: readonly ItemView[] };
+    /** Present if the node applies the scopes' windows. If absent, the message covers their whole prefixes. */
+    readonly windows?: WindowUpdate;
   };
 
 /** The messages that the page sends on the operation port, other than encoded calls. */
@@ -437,7 +439,7 @@ export type NodeEvent =
  * - A list of scopes: replaces the additional scopes (`also`).
  */
 export type WatchResponse =
-  'more' | 'end' | 'now' | number | { readonly reach: number } | readonly KeyScope[];
+  'more' | 'end' | 'now' | number | { readonly reach: number } | readonly WindowScope[];
 
 /**
  * The progress of a download. A snapshot reports its total size and the percentage received. Log entries report only

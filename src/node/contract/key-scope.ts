@@ -21,3 +21,8 @@ export function scopeId(scope: KeyScope): string {
 export function contains(outer: KeyScope, inner: KeyScope): boolean {
   return 'key' in inner ? covers(outer, inner.key) : 'prefix' in outer && covers(outer, inner.prefix);
 }
+
+/** Returns a copy of a watch's scope that has only its `key` or `prefix`. */
+export function keyScopeOf(scope: KeyScope): KeyScope {
+  return 'key' in scope ? { key: scope.key } : { prefix: scope.prefix };
+}

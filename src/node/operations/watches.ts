@@ -7,7 +7,9 @@ import { itemView, type ItemView } from '../contract/item-view.ts';
 import { hidesKeysUnder, passes, type KeyFilter } from '../contract/key-filter.ts';
 import { covers, scopeId, type KeyScope } from '../contract/key-scope.ts';
 import { withoutOverlaps } from '../contract/scope-index.ts';
+import { isWhole, type WindowScope } from '../contract/windows.ts';
 import { sizeOf, WatchRoutes } from './watch-routes.ts';
+import { WatchWindows } from './watch-windows.ts';
 
 /** The node's end of the port to a reader. */
 export type WatchPort = Pick<MessagePort, 'onmessage' | 'postMessage' | 'close'>;
@@ -104,14 +106,15 @@ class Watch {
   #toldRevision = 0;
   /** The reader is ready for the next message. */
   #isReady = true;
-  #also: readonly KeyScope[];
+  #also: readonly WindowScope[];
   /**
    * The value of `#also` when the last message was sent, or null before the first. The backlog collects changes for
    * these scopes, because the reader keeps using them until the next message.
    */
-  #told: readonly KeyScope[] | null = null;
+  #told: readonly WindowScope[] | null = null;
   /** The scopes added to `#also` since the last message. Null if the reader already has the current list. */
-  #added: readonly KeyScope[] | null;
+  #added: readonly WindowScope[] | null;
+  readonly #windows: WatchWindows;
   #cancelAlarm: (() => void) | null = null;
   /** True for a resumed watch, until this node has reached the reader's revision and compared their histories. */
   #isUnverified: boolean;
@@ -135,7 +138,11 @@ class Watch {
     this.#added = scope.also ?? null;
     routes.setScopes(this, this.#scopes);
     if (scope.takesState !== true) routes.countProgress(this);
-    this.#catchUp(0);
+    this.#windows = new WatchWindows(values);
+    this.#windows.setScopes(this.#scopes);
+    // A window cannot resume from the history, because its earlier bounds are unknown.
+    if (isWhole(scope)) this.#catchUp(0);
+    else this.#backlog = null;
     port.onmessage = ({ data }: MessageEvent<WatchResponse>) => this.#onResponse(data);
   }
 
@@ -158,8 +165,8 @@ class Watch {
     this.#cancelAlarm = this.clock.after(delayMs, () => this.#onResponse('now'));
   }
 
-  #setAlso(scopes: readonly KeyScope[]): void {
-    const told = new Set(this.#told?.map(scopeId));
+  #setAlso(scopes: readonly WindowScope[]): void {
+    const told = new Set(this.#told?.filter(isWhole).map(scopeId));
     this.#added = scopes.filter((scope) => !told.has(scopeId(scope)));
     this.#also = scopes;
   }
@@ -168,6 +175,7 @@ class Watch {
   notice(change: StoredChange): boolean {
     if (change.revision < (this.scope.from ?? 0)) return false;
     if (this.scope.filter !== undefined && !this.#shows(change.key)) return false;
+    if (this.#windows.excludes(change.key)) return false;
     const wasDue = this.#isDue;
     this.#backlog?.push(change);
     this.#backlogSize += sizeOf(change);
@@ -238,8 +246,9 @@ class Watch {
     this.#compareHistory();
     if (!this.#isReady || !this.#isDue) return;
     // After a restart, this node may be behind the reader. Wait until it has caught up, because sending the additional
-    // scopes now would replace the reader's values with older ones.
-    if (this.#added !== null && this.values.revision + 1 < (this.scope.from ?? 0)) {
+    // scopes or a window now would replace the reader's values with older ones.
+    const replacesValues = this.#added !== null || !isWhole(this.scope);
+    if (replacesValues && this.values.revision + 1 < (this.scope.from ?? 0)) {
       this.#setAlarm(BEHIND_MS);
       return;
     }
@@ -250,7 +259,8 @@ class Watch {
       ...(this.#standing !== 'confirmed' && { standing: this.#standing }),
       ...(this.#changedKeys !== null && { changedKeys: [...this.#changedKeys] }),
     };
-    this.port.postMessage({ ...this.#message(this.#backlog), ...history });
+    if (this.#added !== null) this.#windows.setScopes([this.scope, ...this.#also]);
+    this.port.postMessage({ ...this.#windows.advance(this.#message(this.#backlog)), ...history });
     this.#isOtherHistory = false;
     this.#isReady = false;
     this.#isAsked = false;
@@ -305,7 +315,7 @@ class Watch {
   }
 
   /** The main scope, plus the additional scopes that the reader is currently using. */
-  get #scopes(): KeyScope[] {
+  get #scopes(): WindowScope[] {
     return [this.scope, ...(this.#told ?? this.scope.also ?? [])];
   }
 
@@ -334,9 +344,9 @@ class Watch {
     return [...otherKeys.map((key) => ({ key })), ...prefixes];
   }
 
-  #itemsOf(scopes: readonly KeyScope[]): ItemView[] {
+  #itemsOf(scopes: readonly WindowScope[]): ItemView[] {
     const { values } = this;
-    const parts = withoutOverlaps(scopes).flatMap((scope) => this.#visibleParts(scope));
+    const parts = withoutOverlaps(scopes.filter(isWhole)).flatMap((scope) => this.#visibleParts(scope));
     return parts.flatMap((scope) => {
       if ('key' in scope) {
         const item = values.item(scope.key);

@@ -105,8 +105,19 @@ export type Watched<P extends string = string> = LiveScope<P> & { readonly from?
 /** One key, or all keys that start with `prefix`. */
 export type LiveScope<P extends string = string> = { readonly key: P } | { readonly prefix: P };
 
+/** One key, or a range as in `entries`. A range needs a prefix, a bound or a limit. */
+export type LiveRange<P extends string = string> =
+  | { readonly key: P }
+  | (Range<P> &
+      (
+        | { readonly prefix: P }
+        | { readonly from: string }
+        | { readonly to: string }
+        | { readonly limit: number }
+      ));
+
 /** The keys of a view. With `predict`, it also shows this tab's pending calls of `put`, `delete` and `update`. */
-export type LiveOptions<P extends string = string> = LiveScope<P> & {
+export type LiveOptions<P extends string = string> = LiveRange<P> & {
   readonly predict?: boolean | undefined;
 };
 
@@ -217,7 +228,7 @@ export interface Snapshot<V, K extends string = string> {
    */
   readonly stale: boolean;
   readonly revision: number;
-  /** The entries, sorted by key. An unchanged entry is the same object as in the previous snapshot. */
+  /** The entries by key, descending with `reverse`. An unchanged entry is the same object as in the last snapshot. */
   readonly entries: readonly Entry<V, K>[];
   /** Set if an entry was omitted as `undecodable`, or if the view has ended because the node stopped. */
   readonly error: ClusterError | null;

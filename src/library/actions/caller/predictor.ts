@@ -1,7 +1,6 @@
 import {
-  boundsOfPrefix,
+  prefixAround,
   scopeId,
-  type KeyRange,
   type KeyScope,
   type MemberSeam,
   type Mirror,
@@ -71,7 +70,7 @@ export class Predictor {
       const writes = new Map<string, Write>();
       for (const key of keys) {
         // An update cannot be predicted until the mirror has its key.
-        if (!earlier.has(key) && mirror.index.containing({ key }).size === 0) continue;
+        if (!earlier.has(key) && !mirror.follows(key)) continue;
         const stored = mirror.items.get(key)?.value ?? null;
         const val = pendingWrites.predict(key, stored, mirror.revision, earlier.get(key), call.order);
         if (val !== undefined) writes.set(key, { op: 'SET', key, val });
@@ -122,25 +121,14 @@ function writesOf(result: InvokeResult, call: PendingCall, missing: readonly Key
 function sourceOf(mirror: Mirror, missing: KeyScope[]): Source {
   return {
     item(key) {
-      if (mirror.index.containing({ key }).size === 0) missing.push({ key });
+      if (!mirror.follows(key)) missing.push({ key });
       return Promise.resolve(mirror.items.get(key));
     },
     range(range) {
       const prefix = prefixAround(range);
-      if (mirror.index.containing({ prefix }).size === 0) missing.push({ prefix });
+      if (mirror.index.containing({ prefix }).size === 0 && !mirror.hasInWindow(range))
+        missing.push({ prefix });
       return Promise.resolve(mirror.range(range));
     },
   };
-}
-
-/** The longest prefix that all keys of the range have. */
-function prefixAround({ from, to }: KeyRange): string {
-  const coversRange = (prefix: string): boolean => {
-    const end = boundsOfPrefix(prefix).to;
-    return end === null || (to !== null && to <= end);
-  };
-  let prefix = from;
-  // The loop terminates, because the empty prefix covers every range.
-  while (!coversRange(prefix)) prefix = prefix.slice(0, -1);
-  return prefix;
 }

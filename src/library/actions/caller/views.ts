@@ -63,7 +63,13 @@ export class ActionViews {
     const { seam, mirror } = this.context;
     if (seam.kind === 'guest' && this.#open.size >= MAX_GUEST_VIEWS)
       throw failed('overloaded', `A guest can have ${MAX_GUEST_VIEWS} open views of actions.`);
-    const parts = seam.createView(options);
+    const parts = seam.createView(options, {
+      range: (range) => mirror.range(range),
+      pendingKeys: (scope) => [
+        ...this.#predicted.keys(),
+        ...(view.pendingWrites?.keysIn(scope, () => []) ?? []),
+      ],
+    });
     const { scope } = parts;
     const view: OpenView = {
       ...parts,
@@ -235,15 +241,14 @@ export class ActionViews {
     const cached = seam.kind === 'guest' && seam.failure() === null ? seam.cache?.load(view.scope) : null;
     if (!cached) return;
     const { shown } = view.items;
-    for (const item of cached.items) shown.set(item.key, item);
-    view.items.touch(view.scope);
+    view.items.startWith(cached.items);
     const { entries, error } = view.entries.update(shown, shown.keys());
     view.publish({ stale: true, revision: cached.revision, entries, error: this.#error ?? error });
   }
 
   #show(view: OpenView): void {
     const { seam, mirror } = this.context;
-    if (!mirror.index.has(view.scope)) return;
+    if (!mirror.has(view.scope)) return;
     const last = view.getSnapshot();
     const wasConfirmed = last.loaded && !last.stale;
     const stale = !wasConfirmed && !this.confirmation.isConfirmed(view.round);

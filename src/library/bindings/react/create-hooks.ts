@@ -14,7 +14,7 @@ import type {
   ValueUnder,
   Writable,
   ChannelMessage,
-  LiveScope,
+  LiveRange,
   Snapshot,
 } from '../../index.ts';
 import { useAction, useActions, type ActionState } from './actions.ts';
@@ -63,7 +63,7 @@ export interface Hooks<V, S extends Schemas, A, C extends Schemas, Kind extends 
   readonly useClient: () => Client<V, S, Kind>;
   readonly useStatus: () => Client<V, S, Kind>['status'];
   readonly useEntries: <P extends string>(
-    scope: P | LiveScope<P>,
+    scope: P | LiveRange<P>,
   ) => Snapshot<ValueUnder<V, S, P>, EntryKey<S, P>>;
   readonly useKey: <K extends string>(key: K) => KeyState<ValueAt<V, S, K>>;
   readonly usePresence: <N extends string>(
@@ -74,7 +74,7 @@ export interface Hooks<V, S extends Schemas, A, C extends Schemas, Kind extends 
   readonly useActions: () => Actions<A, V, S>;
   readonly useAction: <N extends keyof A & string>(name: N) => ActionState<ArgumentsOf<A[N]>, ResultOf<A[N]>>;
   readonly usePredictedEntries: <P extends string>(
-    scope: P | LiveScope<P>,
+    scope: P | LiveRange<P>,
   ) => ActionSnapshot<ValueUnder<V, S, P>, EntryKey<S, P>>;
   readonly usePredictedKey: <K extends string>(key: K) => PredictedKeyState<ValueAt<V, S, K>>;
   readonly useField: <K extends string>(

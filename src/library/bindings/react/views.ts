@@ -4,7 +4,7 @@ import type {
   Cluster,
   InvitationsSnapshot,
   Json,
-  LiveScope,
+  LiveRange,
   PredictedSnapshot,
   Presence,
   Snapshot,
@@ -55,7 +55,7 @@ export function useStatus(): Client['status'] {
 }
 
 /** Returns a live snapshot of the entries in `scope`. A string is treated as a key prefix. */
-export function useEntries<V = Json>(scope: string | LiveScope): Snapshot<V> {
+export function useEntries<V = Json>(scope: string | LiveRange): Snapshot<V> {
   const cluster: Pick<Cluster<V>, 'live'> = useClient<V>();
   const live = scopeOf(scope);
   return useView(() => cluster.live(live), LOADING, [cluster, JSON.stringify(live)]);
@@ -73,7 +73,7 @@ export function useInvitations(): InvitationsSnapshot {
 }
 
 /** Like `useEntries`, with this tab's pending writes and actions. */
-export function usePredictedEntries<V = Json>(scope: string | LiveScope): PredictedSnapshot<V> {
+export function usePredictedEntries<V = Json>(scope: string | LiveRange): PredictedSnapshot<V> {
   const client: Pick<Cluster<V>, 'live'> = useClient<V>();
   const actions = useContext(ActionsContext) as Actions<unknown, V> | null;
   const options = { ...scopeOf(scope), predict: true } as const;
@@ -90,7 +90,7 @@ export function usePredictedKey<V = Json>(key: string): PredictedKeyState<V> {
   );
 }
 
-function scopeOf(scope: string | LiveScope): LiveScope {
+function scopeOf(scope: string | LiveRange): LiveRange {
   return typeof scope === 'string' ? { prefix: scope } : scope;
 }
 

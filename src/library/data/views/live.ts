@@ -1,12 +1,11 @@
-import { checkNames } from '../../../shared/config/option-names.ts';
 import type { WatchScope } from '../../../node/contract/contract.ts';
-import type { KeyScope } from '../../../node/contract/key-scope.ts';
-import { invalid } from '../../../tab/api/cluster-error.ts';
-import type { LiveOptions, LiveView, PredictedSnapshot } from '../../../tab/api/types.ts';
+import type { LiveOptions, LiveView, PredictedSnapshot, Snapshot } from '../../../tab/api/types.ts';
 import { Mirror } from './mirror.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 import type { ViewCache } from './view-cache.ts';
 import { ViewEntries } from './view-entries.ts';
+import { createViewItems } from './view-items.ts';
+import { viewScopeOf } from './view-scope.ts';
 import { createViewStore } from './view-store.ts';
 
 /**
@@ -18,7 +17,7 @@ export function createLiveView<V>(
   options: LiveOptions,
   cache: ViewCache | null = null,
 ): LiveView<V> {
-  return createView(data, { ...liveScopeOf(data, options), standing: 'early' }, cache, options.predict);
+  return createView(data, { ...viewScopeOf(data, options).scope, standing: 'early' }, cache, options.predict);
 }
 
 /**
@@ -43,10 +42,21 @@ function createView<V>(
     data.deps.platform.clock,
   );
   if (predict) publish({ pending: false });
-  const entries = new ViewEntries(data);
+  const range = scope.window ?? null;
+  const entries = new ViewEntries(data, range?.isReversed);
+  // The mirror may have more than the range, because a node can ignore the window.
+  const inRange =
+    range &&
+    createViewItems({ scope, range }, { range: (keys) => mirror.range(keys), pendingKeys: () => [] });
   const changedKeys = new Set<string>();
+  const decodeChanges = (): Pick<Snapshot<V>, 'entries' | 'error'> => {
+    if (inRange === null) return entries.update(mirror.items, changedKeys);
+    for (const key of changedKeys) inRange.touch({ key });
+    const changed = inRange.update(mirror.items, () => undefined);
+    return entries.update(inRange.shown, changed);
+  };
   const reparse = (): void => {
-    const changes = entries.reparse(mirror.items);
+    const changes = entries.reparse(inRange?.shown ?? mirror.items);
     if (changes !== null) publish(changes);
   };
   data.schemaListeners.add(reparse);
@@ -68,7 +78,7 @@ function createView<V>(
           loaded,
           stale,
           revision: mirror.revision,
-          ...entries.update(mirror.items, changedKeys),
+          ...decodeChanges(),
         });
         changedKeys.clear();
       },
@@ -81,13 +91,4 @@ function createView<V>(
   const cached = data.failure === null ? cache?.load(scope) : null;
   if (cached) mirror.startWith(cached);
   return { getSnapshot, subscribe, close: () => void mirror.watch.return() };
-}
-
-/** Validates the options of `live`, and returns the keys to watch. Throws a `ClusterError` if they are invalid. */
-export function liveScopeOf<V>(data: ReadableData<V>, given: LiveOptions): KeyScope {
-  const problem = checkNames(given, ['key', 'prefix', 'predict']);
-  if (problem !== null) throw invalid(`live: ${problem}`);
-  const { predict = false, ...scope } = given;
-  if (typeof predict !== 'boolean') throw invalid('predict: expected true or false');
-  return data.scopeOf(scope);
 }

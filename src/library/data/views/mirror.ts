@@ -1,15 +1,23 @@
-import { rangeOfPrefix, type KeyRange } from '../../../core/kv/range.ts';
+import {
+  isInside,
+  rangeOfBounds,
+  rangeOfPrefix,
+  type Bounds,
+  type KeyRange,
+} from '../../../core/kv/range.ts';
+import { RESERVED } from '../../../core/kv/reserved.ts';
 import type { CopyStanding, WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
 import { isSameItem, type ItemView } from '../../../node/contract/item-view.ts';
-import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import { keyScopeOf, type KeyScope } from '../../../node/contract/key-scope.ts';
 import { ScopeIndex } from '../../../node/contract/scope-index.ts';
+import { extentOf, hasLimit, isFollowed, isWhole, type WindowScope } from '../../../node/contract/windows.ts';
 import type { ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { ReadableData, UntilShown } from '../../../tab/data/reads/readable-data.ts';
 import { SortedList } from './sorted-list.ts';
 import type { CachedView } from './view-cache.ts';
 import type { Watch } from '../../../tab/data/reads/watch.ts';
 
-type MirroredData = Pick<ReadableData<unknown>, 'open' | 'failure' | 'views'> & {
+type MirroredData = Pick<ReadableData<unknown>, 'open' | 'restart' | 'failure' | 'views'> & {
   readonly deps: Pick<ReadableData<unknown>['deps'], 'platform'>;
 };
 
@@ -38,9 +46,9 @@ export class Mirror {
   readonly items = new Map<string, ItemView>();
   /** Maps each key that the last message may have changed to its previous item, or to undefined if the key is new. */
   readonly changed = new Map<string, ItemView | undefined>();
-  /** The scopes that are fully mirrored. Empty before the first message. */
-  scopes: readonly KeyScope[] = [];
-  /** A lookup index for `scopes`. It stays empty until a message reports scopes added with `watchAlso`. */
+  /** The mirrored scopes. Empty before the first message. */
+  scopes: readonly WindowScope[] = [];
+  /** The `scopes` that are fully mirrored. It stays empty until a message reports scopes added with `watchAlso`. */
   index = ScopeIndex.of([]);
   /** All keys that the last message reported as changed, even outside the mirrored scopes. Undefined if unknown. */
   changedInRoom: readonly string[] | undefined;
@@ -56,6 +64,8 @@ export class Mirror {
    */
   standing: CopyStanding = 'early';
   readonly watch: Pick<Watch<WatchMessage>, 'ask' | 'reach' | 'watchAlso' | 'return'>;
+  /** The bounds of the windows. The mirror has every key within them. */
+  #windows: readonly Bounds[] = [];
   /** The items sorted by key. Built lazily by the first range read. */
   #sorted: SortedList<ItemView> | null = null;
   /** The latest revision that the listener has made visible in its views. */
@@ -83,13 +93,30 @@ export class Mirror {
     return this.#sorted.range(range);
   }
 
-  keysIn(scope: KeyScope): string[] {
+  /** Whether a scope that was requested with `watchAlso` has arrived. */
+  has(scope: WindowScope): boolean {
+    return this.index.has(scope) || (scope.window !== undefined && this.hasInWindow(scope.window));
+  }
+
+  /** Whether one of the windows has all the keys that a read of the range would return. */
+  hasInWindow(range: KeyRange): boolean {
+    if (this.#windows.length === 0 || range.from.startsWith(RESERVED)) return false;
+    return this.#isInWindow(hasLimit(range) ? extentOf(range, this.range(range)) : range);
+  }
+
+  /** Whether `index` or a window covers the key. */
+  follows(key: string): boolean {
+    return isFollowed(key, this.index, this.#windows);
+  }
+
+  keysIn(scope: WindowScope): string[] {
     return this.stateOf(scope).items.map(({ key }) => key);
   }
 
-  stateOf(scope: KeyScope): CachedView {
+  stateOf(scope: WindowScope): CachedView {
     const { revision } = this;
-    if ('prefix' in scope) return { revision, items: this.range(rangeOfPrefix(scope.prefix)) };
+    if ('prefix' in scope)
+      return { revision, items: this.range(scope.window ?? rangeOfPrefix(scope.prefix)) };
     const item = this.items.get(scope.key);
     return { revision, items: item === undefined ? [] : [item] };
   }
@@ -106,6 +133,10 @@ export class Mirror {
     try {
       if (data.failure !== null) throw data.failure;
       for await (const message of watch) {
+        if (this.#needsWholePrefix(message)) {
+          data.restart(watch);
+          continue;
+        }
         await listener.onMessage(this.#apply(message));
         if (this.standing !== 'early') this.#shown = message.revision;
         for (const [release, revision] of this.#waiting) if (revision <= this.#shown) release();
@@ -117,6 +148,15 @@ export class Mirror {
     for (const scope of [this.scope, ...this.scopes]) data.views.delete(scope, this.#untilShown);
     listener.onEnd(error);
     for (const release of this.#waiting.keys()) release();
+  }
+
+  /**
+   * True if the mirror has only a window, but its watch has resumed on a node that ignores windows. Such a node would
+   * never refill it. Additional scopes are not affected, because a resumed watch replaces them.
+   */
+  #needsWholePrefix({ type, windows, revision }: WatchMessage): boolean {
+    const hasOnlyWindow = !isWhole(this.scope) && this.#windows.length > 0;
+    return hasOnlyWindow && type === 'changes' && windows === undefined && revision > this.revision;
   }
 
   readonly #untilShown: UntilShown = (revision, withinMs) => {
@@ -135,7 +175,7 @@ export class Mirror {
 
   /** Applies a watch message. Returns true if the items, `scopes` or `standing` may have changed. */
   #apply(message: WatchMessage): boolean {
-    const { also, standing = 'confirmed' } = message;
+    const { also, windows, standing = 'confirmed' } = message;
     const hasRisen = standing !== this.standing;
     this.standing = standing;
     this.changed.clear();
@@ -146,6 +186,7 @@ export class Mirror {
     this.revision = message.type === 'state' ? message.revision : Math.max(this.revision, message.revision);
     if (message.type === 'state') {
       this.listener.table?.clear();
+      this.#windows = [];
       for (const key of this.items.keys()) this.#delete(key);
       for (const item of message.items) this.#set(item);
     } else {
@@ -157,26 +198,44 @@ export class Mirror {
     }
     if (message.replacesAlso) this.#deleteAllIn(also?.scopes ?? []);
     for (const item of also?.items ?? []) this.#set(item);
-    if (also !== undefined) this.#setScopes([this.scope, ...also.scopes]);
-    else if (this.scopes.length === 0) this.scopes = [this.scope];
+    for (const item of windows?.items ?? []) this.#set(item);
+    if (also !== undefined || windows !== undefined) this.#updateCoverage(message);
+    if (this.scopes.length === 0) this.scopes = [this.scope];
     this.#sorted?.update(new Map([...this.changed.keys()].map((key) => [key, this.items.get(key)])));
     return hasRisen || also !== undefined || message.type === 'state' || message.changes.length > 0;
   }
 
   /**
-   * Replaces the scopes, and deletes the keys outside them. The keys in the current message are checked too, because
-   * they may belong to a scope that was added and then removed.
+   * Updates the scopes and windows, and deletes the keys outside them. The keys in the current message are checked too,
+   * because they may belong to a scope that was added and then removed.
    */
-  #setScopes(scopes: readonly KeyScope[]): void {
+  #updateCoverage({ also, windows }: WatchMessage): void {
+    const formerWindows = this.#windows;
+    this.#windows = windows?.bounds ?? [];
+    const shrunk = formerWindows.filter((bounds) => !this.#isInWindow(bounds));
+    const dropped = also === undefined ? [] : this.#setScopes([this.scope, ...also.scopes]);
+    const keys = [
+      ...this.changed.keys(),
+      ...dropped.flatMap((scope) => this.keysIn(keyScopeOf(scope))),
+      ...shrunk.flatMap((bounds) => this.range(rangeOfBounds(bounds))).map(({ key }) => key),
+    ];
+    for (const key of keys) if (!this.follows(key)) this.#delete(key);
+  }
+
+  /** Replaces the scopes, and returns those that are no longer fully mirrored. */
+  #setScopes(scopes: readonly WindowScope[]): KeyScope[] {
     const { views } = this.data;
-    const index = ScopeIndex.of(scopes);
-    const dropped = this.scopes.filter((scope) => !index.has(scope));
-    for (const scope of dropped) views.delete(scope, this.#untilShown);
+    const index = ScopeIndex.of(this.#windows.length === 0 ? scopes : scopes.filter(isWhole));
+    const dropped = this.scopes.filter((scope) => this.index.has(scope) && !index.has(scope));
+    for (const scope of this.scopes) if (!index.has(scope)) views.delete(scope, this.#untilShown);
     for (const scope of scopes) views.add(scope, this.#untilShown);
     this.scopes = scopes;
     this.index = index;
-    for (const key of [...this.changed.keys(), ...dropped.flatMap((scope) => this.keysIn(scope))])
-      if (index.containing({ key }).size === 0) this.#delete(key);
+    return dropped;
+  }
+
+  #isInWindow(bounds: Bounds): boolean {
+    return this.#windows.some((outer) => isInside(bounds, outer));
   }
 
   #deleteAllIn(scopes: readonly KeyScope[]): void {

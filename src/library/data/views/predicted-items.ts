@@ -1,10 +1,11 @@
+import { isWithin, type Bounds } from '../../../core/kv/range.ts';
 import { isSameItem, type ItemView } from '../../../node/contract/item-view.ts';
 import { covers, type KeyScope } from '../../../node/contract/key-scope.ts';
 
 type ShownItem = ItemView & { readonly pending?: true };
 
 /** Returns a key's predicted value: null if it will be deleted, or undefined if no pending call writes it. */
-type Predict = (key: string, stored: string | null) => string | null | undefined;
+export type Predict = (key: string, stored: string | null) => string | null | undefined;
 
 /** The items of a view with optimistic updates: the stored items, overlaid with this tab's pending writes. */
 export class PredictedItems {
@@ -14,6 +15,9 @@ export class PredictedItems {
   /** The keys whose items in `shown` must be recomputed by the next `update`. */
   readonly #dirtyKeys = new Set<string>();
 
+  /** `bounds` excludes all other keys. After changing it, `touch` the keys that enter or leave. */
+  constructor(public bounds: Bounds | null = null) {}
+
   /** True if any prediction sets or deletes a key in the view. */
   get isPending(): boolean {
     return this.#predictedKeys.size > 0;
@@ -21,6 +25,18 @@ export class PredictedItems {
 
   get isTouched(): boolean {
     return this.#dirtyKeys.size > 0;
+  }
+
+  isPendingWithin(bounds: Bounds): boolean {
+    return [...this.#predictedKeys].some((key) => isWithin(bounds, key));
+  }
+
+  /** Shows cached items until the next `update`. */
+  startWith(cached: readonly ItemView[]): void {
+    for (const item of cached) {
+      this.shown.set(item.key, item);
+      this.#dirtyKeys.add(item.key);
+    }
   }
 
   /** Marks the scope's keys for the next `update`, because their stored or predicted values have changed. */
@@ -36,10 +52,12 @@ export class PredictedItems {
     const changed: string[] = [];
     for (const key of this.#dirtyKeys) {
       const former = this.shown.get(key);
-      const text = predict(key, stored.get(key)?.value ?? null);
+      const isIncluded = this.bounds === null || isWithin(this.bounds, key);
+      const committed = isIncluded ? stored.get(key) : undefined;
+      const text = isIncluded ? predict(key, committed?.value ?? null) : undefined;
       if (text === undefined) this.#predictedKeys.delete(key);
       else this.#predictedKeys.add(key);
-      const item = text === undefined ? stored.get(key) : predictedItem(key, text);
+      const item = text === undefined ? committed : predictedItem(key, text);
       if (looksSame(item, former)) continue;
       changed.push(key);
       if (item === undefined) this.shown.delete(key);
@@ -56,7 +74,7 @@ function predictedItem(key: string, value: string | null): ShownItem | undefined
 }
 
 /** Compares by value, because a guest's cache and the mirror hold different objects for the same item. */
-function looksSame(one: ShownItem | undefined, other: ShownItem | undefined): boolean {
+export function looksSame(one: ShownItem | undefined, other: ShownItem | undefined): boolean {
   if (one === undefined || other === undefined) return one === other;
   return one.pending === other.pending && isSameItem(one, other);
 }

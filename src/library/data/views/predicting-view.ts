@@ -1,19 +1,23 @@
-import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import type { PredictedSnapshot, PredictingView } from '../../../tab/api/types.ts';
 import { Mirror } from './mirror.ts';
-import { PredictedItems } from './predicted-items.ts';
 import { ViewEntries } from './view-entries.ts';
+import { createViewItems } from './view-items.ts';
+import { withSpareKeys, type ViewScope } from './view-scope.ts';
 import { createViewStore } from './view-store.ts';
 import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 
 /** A live view that also shows this tab's pending calls of `put`, `delete` and `update`. */
-export function createPredictingView<V>(data: SharedData<V>, scope: KeyScope): PredictingView<V> {
+export function createPredictingView<V>(data: SharedData<V>, wanted: ViewScope): PredictingView<V> {
+  const { scope, range } = withSpareKeys(wanted);
   const { pendingWrites } = data;
   const { publish, fail, invalidate, ...store } = createViewStore<V, PredictedSnapshot<V>>(
     data.deps.platform.clock,
   );
-  const entries = new ViewEntries(data);
-  const items = new PredictedItems();
+  const entries = new ViewEntries(data, range?.isReversed);
+  const items = createViewItems(
+    { scope, range },
+    { range: (keys) => mirror.range(keys), pendingKeys: () => pendingWrites.keysIn(scope, () => []) },
+  );
   let hasMessage = false;
 
   function show(): void {

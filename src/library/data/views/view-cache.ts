@@ -1,5 +1,5 @@
 import type { ItemView } from '../../../node/contract/item-view.ts';
-import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import type { WindowScope } from '../../../node/contract/windows.ts';
 
 /** All keys of a view at one revision. */
 export interface CachedView {
@@ -10,6 +10,6 @@ export interface CachedView {
 /** Persists the entries of views across page loads. */
 export interface ViewCache {
   /** Returns the cached view of this scope, or null. */
-  load(scope: KeyScope): CachedView | null;
-  save(scope: KeyScope, view: CachedView): void;
+  load(scope: WindowScope): CachedView | null;
+  save(scope: WindowScope, view: CachedView): void;
 }

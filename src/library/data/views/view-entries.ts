@@ -19,7 +19,10 @@ export class ViewEntries<V> {
   /** Caches entries, so that an item keeps its entry object after a prediction has temporarily hidden it. */
   #known = new WeakMap<ItemView, Entry<V>>();
 
-  constructor(private readonly data: ReadableData<V>) {}
+  constructor(
+    private readonly data: ReadableData<V>,
+    private readonly isReversed = false,
+  ) {}
 
   /** Decodes the `changed` keys, and returns all entries. The rest of `items` must be unchanged since the last call. */
   update(
@@ -41,8 +44,9 @@ export class ViewEntries<V> {
     }
     this.#entries.update(entries);
     this.#undecodable.update(undecodable);
+    const sorted = this.#entries.elements.slice();
     return {
-      entries: Object.freeze(this.#entries.elements.slice()),
+      entries: Object.freeze(this.isReversed ? sorted.reverse() : sorted),
       error: this.#undecodable.elements[0]?.error ?? null,
     };
   }

@@ -13,7 +13,7 @@ const MAX_RECORD_CHARS = 256 * 1024;
 const CHECKSUM_CHARS = 8;
 
 export interface StoredView extends CachedView {
-  /** The view's `scopeId`. */
+  /** The view's `windowId`. */
   readonly scope: string;
 }
 

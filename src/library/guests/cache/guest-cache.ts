@@ -1,5 +1,5 @@
 import type { DeviceClock } from '../../../shared/base/clock.ts';
-import { scopeId, type KeyScope } from '../../../node/contract/key-scope.ts';
+import { windowId, type WindowScope } from '../../../node/contract/windows.ts';
 import type { InvitationTerms } from '../../api/types.ts';
 import type { CachedView, ViewCache } from '../../data/views/view-cache.ts';
 import type { CacheRecord, CacheStore, StoredView } from './cache-store.ts';
@@ -14,7 +14,7 @@ const WRITE_DELAY_MS = 250;
 export class GuestCache implements ViewCache {
   /** The invitation's terms as cached by an earlier page, or null if there are none. */
   readonly terms: InvitationTerms | null;
-  /** The views that have not been written to storage yet, keyed by `scopeId`. */
+  /** The views that have not been written to storage yet, keyed by `windowId`. */
   readonly #unwritten = new Map<string, StoredView>();
   #cancelWrite: (() => void) | null = null;
 
@@ -25,15 +25,15 @@ export class GuestCache implements ViewCache {
     this.terms = this.#read()?.terms ?? null;
   }
 
-  load(scope: KeyScope): CachedView | null {
-    const id = scopeId(scope);
+  load(scope: WindowScope): CachedView | null {
+    const id = windowId(scope);
     const record = this.#read();
     if (record === null) return null;
     return this.#unwritten.get(id) ?? record.views.find((view) => view.scope === id) ?? null;
   }
 
-  save(scope: KeyScope, view: CachedView): void {
-    const id = scopeId(scope);
+  save(scope: WindowScope, view: CachedView): void {
+    const id = windowId(scope);
     this.#unwritten.set(id, { ...view, scope: id });
     this.#cancelWrite ??= this.clock.after(WRITE_DELAY_MS, () => this.flush());
   }

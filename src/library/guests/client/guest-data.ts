@@ -2,6 +2,8 @@ import { afterTimeout, type Timeout } from '../../../shared/base/deadline.ts';
 import type { KeyRange } from '../../../core/kv/range.ts';
 import type { WatchResponse, WatchScope } from '../../../node/contract/contract.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
+import { keyScopeOf } from '../../../node/contract/key-scope.ts';
+import { isWhole, type WindowScope } from '../../../node/contract/windows.ts';
 import { closed, ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { ReadOptions } from '../../../tab/api/types.ts';
 import type { GuestStatus } from '../../api/guest-types.ts';
@@ -21,7 +23,7 @@ import {
   type ResultResponse,
   type WatchRequest,
 } from '../protocol/messages.ts';
-import { keyScopeOf, type Permit, type Want } from '../protocol/rights.ts';
+import type { Permit, Want } from '../protocol/rights.ts';
 
 /**
  * The time allowed for replacing a member that has vanished. The guest detects the silence within 7 s, and may then dial
@@ -206,14 +208,17 @@ export class GuestData<V> extends ReadableData<V> {
         watch.end(error);
         return;
       }
+      // Drop forbidden scopes, because this member may grant fewer permissions than the previous one.
+      const also = scope.also?.filter((each) => this.permit?.allows(each) ?? true);
       const request: WatchRequest = {
         type: 'watch',
         id,
         scope: keyScopeOf(scope),
         from: scope.from,
         mark: scope.mark,
-        // Drop forbidden scopes, because this member may grant fewer permissions than the previous one.
-        also: scope.also?.filter((each) => this.permit?.allows(each) ?? true),
+        also: also?.map(keyScopeOf),
+        ...(scope.window !== undefined && { window: scope.window }),
+        ...windowsOf(also ?? []),
       };
       this.#fed.set(id, { watch, port, request, hasMovedOn: false });
       this.connection.send(request);
@@ -254,8 +259,14 @@ export class GuestData<V> extends ReadableData<V> {
 function feedRequestOf(id: number, response: WatchResponse): FeedRequest {
   if (typeof response === 'object' && 'reach' in response)
     return { type: 'feed', id, response: 'now', reach: response.reach };
+  if (typeof response === 'object')
+    return { type: 'feed', id, response: response.map(keyScopeOf), ...windowsOf(response) };
   // The cast is safe: a `WatchResponse` can also be a delay, but a guest's watches never send one.
   return { type: 'feed', id, response } as FeedRequest;
+}
+
+function windowsOf(scopes: readonly WindowScope[]): Pick<FeedRequest, 'windows'> {
+  return scopes.every(isWhole) ? {} : { windows: scopes.map((scope) => scope.window ?? null) };
 }
 
 function wantOf(request: SingleRequest): Want {

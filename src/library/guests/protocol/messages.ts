@@ -48,15 +48,24 @@ export interface ReadRequest {
   readonly isLocal: boolean;
 }
 
+/**
+ * The window of each additional scope, by index. Windows travel apart from their scopes, because a 0.7.0 member rejects
+ * unknown fields in a scope.
+ */
+export type ScopeWindows = readonly (KeyRange | null)[];
+
 export interface WatchRequest {
   readonly type: 'watch';
   readonly id: number;
   readonly scope: KeyScope;
+  /** The part of `scope` that the guest needs (see `WindowScope`). */
+  readonly window?: KeyRange | undefined;
   /** The revision from which the watch resumes. If absent, the watch starts by sending the current state. */
   readonly from?: number | undefined;
   readonly mark?: number | undefined;
   /** Additional scopes. Only one of a guest's watches may have this field. */
   readonly also?: readonly KeyScope[] | undefined;
+  readonly windows?: ScopeWindows | undefined;
 }
 
 /**
@@ -70,6 +79,7 @@ export interface FeedRequest {
   readonly type: 'feed';
   readonly id: number;
   readonly response: 'more' | 'now' | 'end' | readonly KeyScope[];
+  readonly windows?: ScopeWindows | undefined;
   /**
    * Used with `response: 'now'`: the revision that the watch must reach. The member sends nothing if it has already
    * sent that revision. A 0.4.0 member ignores this field, and always sends a message.

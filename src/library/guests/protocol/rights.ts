@@ -8,7 +8,7 @@ import { EXECUTOR_KEY, RECEIPTS_PREFIX, VERSION_KEY } from '../../seam/action-pr
 import { guestOfTab } from './grants.ts';
 
 /** The maximum length of a requested key or prefix. No stored key is this long, so more would only waste memory. */
-const MAX_BOUND_CHARS = 2048;
+export const MAX_BOUND_CHARS = 2048;
 
 /** Something that a guest wants to read or use. */
 export type Want =
@@ -92,9 +92,4 @@ function describe(want: Want): string {
   return Object.entries(want)
     .map(([kind, name]) => `the ${kind} ${JSON.stringify(name)}`)
     .join();
-}
-
-/** Returns a copy of a watch's scope that has only its `key` or `prefix`. */
-export function keyScopeOf(scope: KeyScope): KeyScope {
-  return 'key' in scope ? { key: scope.key } : { prefix: scope.prefix };
 }

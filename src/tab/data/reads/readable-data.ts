@@ -227,10 +227,14 @@ export abstract class ReadableData<V> {
 
   /** Restarts the watches after a move to another cluster, whose log may differ from what they have seen. */
   forgetRevisions(): void {
-    for (const watch of this.#watches) {
-      watch.forgetRevision();
-      this.feed(watch);
-    }
+    for (const watch of this.#watches) this.restart(watch);
+  }
+
+  /** Makes a watch start again with a full state, unless it has ended. */
+  restart(watch: Watch<unknown>): void {
+    if (!this.#watches.has(watch)) return;
+    watch.forgetRevision();
+    this.feed(watch);
   }
 
   /** Ends all watches. Their iterators throw `error`, or finish normally if it is null. */

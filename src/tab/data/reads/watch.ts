@@ -1,6 +1,6 @@
 import { inMicrotask } from '../../../shared/base/microtask.ts';
 import type { WatchResponse, WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
-import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import type { WindowScope } from '../../../node/contract/windows.ts';
 import { scopeAfter } from '../../../node/contract/resumed-scope.ts';
 
 /** Asks a node to send the watch messages for `scope` to `port`. */
@@ -74,7 +74,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
   }
 
   /** Sets the scopes to watch in addition to the main scope, replacing any set earlier. */
-  watchAlso(also: readonly KeyScope[]): void {
+  watchAlso(also: readonly WindowScope[]): void {
     this.scope = { ...this.scope, also };
     this.#port?.postMessage(also);
   }

@@ -107,6 +107,21 @@ test.each([
   expect(await open(changed(host.invitation))).toMatchObject({ invitation: host.invitation });
 });
 
+test('the entry hooks follow a changing range', async () => {
+  const { hooks, host, link, settle, show } = await setUp();
+  for (const price of [1, 2, 3]) await host.put(`price/${price}`, price);
+  let range = { prefix: 'price/', limit: 2, reverse: true };
+  const { Probe, last } = probe(() => [hooks.useEntries(range), hooks.usePredictedEntries(range)]);
+  const render = async () => {
+    show(h(hooks.ClusterProvider, { options: { invitation: link } }, h(Probe)));
+    await settle();
+    return last().map(({ entries }) => JSON.stringify(entries.map(({ value }) => value)));
+  };
+  expect(await render()).toEqual(['[3,2]', '[3,2]']);
+  range = { ...range, limit: 1, reverse: false };
+  expect(await render()).toEqual(['[1]', '[1]']);
+});
+
 test('the hooks work in a guest, and show its revocation as their errors', async () => {
   const { hooks, host, link, settle, show } = await setUp();
   const heard: unknown[] = [];

@@ -23,6 +23,7 @@ const Range = v.object({
   limit: v.pipe(Count, v.minValue(1)),
   isReversed: v.boolean(),
 });
+const Windows = v.pipe(v.array(v.nullable(Range)), v.maxLength(MAX_EXTRA_SCOPES));
 
 /** An `EncodedPacket`. The id and tab that the guest claims are ignored. */
 const ChannelValue = v.pipe(
@@ -63,14 +64,17 @@ const RequestSchema = v.variant('type', [
     type: v.literal('watch'),
     id: Count,
     scope: Scope,
+    window: v.optional(Range),
     from: v.optional(Count),
     mark: v.optional(Count),
     also: v.optional(ExtraScopes),
+    windows: v.optional(Windows),
   }),
   v.object({
     type: v.literal('feed'),
     id: Count,
     response: v.union([v.picklist(['more', 'now', 'end']), ExtraScopes]),
+    windows: v.optional(Windows),
     reach: v.optional(Count),
   }),
   v.object({ type: v.literal('presence'), id: Count, name: v.string(), text: v.nullable(v.string()) }),

@@ -11,6 +11,8 @@ export const REQUEST_COST = {
   keyRead: 512,
   rangeRead: 8192,
   watch: 8192,
+  /** The cost per key in the limit of an additional scope's window. */
+  countedKey: 2,
   /**
    * The cost per character of a message that was built for a cancelled watch and never sent. It throttles the guest for
    * as long as sending the message would have.

@@ -3,7 +3,13 @@ import type { KeyScope } from '../../../../node/contract/key-scope.ts';
 import { scopeAfter } from '../../../../node/contract/resumed-scope.ts';
 import type { Watch } from '../../../../tab/data/reads/watch.ts';
 import { RECEIPTS_PREFIX } from '../../../seam/action-protocol.ts';
-import { MAX_WATCHES, type FeedRequest, type WatchRequest } from '../../protocol/messages.ts';
+import {
+  MAX_WATCHES,
+  type FeedRequest,
+  type ScopeWindows,
+  type WatchRequest,
+} from '../../protocol/messages.ts';
+import { withWindow, withWindows } from './granted-windows.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
 /** How many ticks the node buffers a watch's changes while the guest does not ask for more. */
@@ -37,7 +43,7 @@ export class WatchHandler<V> {
 
   constructor(private readonly session: SessionContext<V>) {}
 
-  open({ id, scope, from, mark, also }: WatchRequest): void {
+  open({ id, scope, from, mark, also, window, windows }: WatchRequest): void {
     const { session } = this;
     session.charge(REQUEST_COST.watch);
     if (this.#watches.has(id) || this.#watches.size >= MAX_WATCHES)
@@ -48,9 +54,9 @@ export class WatchHandler<V> {
     const watch: GuestWatch = {
       id,
       scope: {
-        ...scope,
+        ...withWindow(session.permit, scope, window),
         ...(from === undefined ? { standing: 'unconfirmed' } : { from, mark }),
-        ...(also !== undefined && { also }),
+        ...(also !== undefined && { also: withWindows(session, also, windows) }),
       },
       source: null,
       reader: { state: 'waiting' },
@@ -59,14 +65,14 @@ export class WatchHandler<V> {
     this.#start(watch);
   }
 
-  feed({ id, response, reach = Infinity }: FeedRequest): void {
+  feed({ id, response, windows, reach = Infinity }: FeedRequest): void {
     if (typeof response !== 'string') this.session.charge(REQUEST_COST.watch);
     const watch = this.#watches.get(id);
     if (watch === undefined) return;
     if (response === 'more') this.#sendMore(watch);
     else if (response === 'now') this.#advance(watch, reach);
     else if (response === 'end') this.#end(watch);
-    else this.#replaceExtraScopes(watch, response);
+    else this.#replaceExtraScopes(watch, response, windows);
   }
 
   /**
@@ -118,11 +124,12 @@ export class WatchHandler<V> {
   /**
    * Replaces a watch's additional scopes. Ends the watch instead if it started without `also`, or a scope is forbidden.
    */
-  #replaceExtraScopes(watch: GuestWatch, also: readonly KeyScope[]): void {
-    if (watch.scope.also === undefined || !this.session.authorize(watch.id, also)) {
+  #replaceExtraScopes(watch: GuestWatch, scopes: readonly KeyScope[], windows?: ScopeWindows): void {
+    if (watch.scope.also === undefined || !this.session.authorize(watch.id, scopes)) {
       this.#end(watch);
       return;
     }
+    const also = withWindows(this.session, scopes, windows);
     watch.scope = { ...watch.scope, also };
     watch.source?.watchAlso(also);
   }
@@ -180,9 +187,11 @@ export class WatchHandler<V> {
       message.type === 'state'
         ? { ...message, items: message.items.filter(isAllowed) }
         : { ...message, changes: message.changes.filter(isAllowed) };
-    const { also } = message;
-    return also === undefined
-      ? filtered
-      : { ...filtered, also: { ...also, items: also.items.filter(isAllowed) } };
+    const { also, windows } = message;
+    return {
+      ...filtered,
+      ...(also !== undefined && { also: { ...also, items: also.items.filter(isAllowed) } }),
+      ...(windows !== undefined && { windows: { ...windows, items: windows.items.filter(isAllowed) } }),
+    };
   }
 }
