@@ -1,5 +1,6 @@
 import { ClusterError, type ErrorCode, type Shared } from '../../library/index.ts';
 import { nextFraction } from '../../core/common/random.ts';
+import type { TransferProgress } from '../../shared/base/deadline.ts';
 import type { Thread } from '../platform/device/thread.ts';
 import type { DurationRange } from '../platform/device/virtual-time.ts';
 import type { Referee } from './referee.ts';
@@ -25,6 +26,9 @@ const DEFAULT_TIMEOUT_MS = 5000;
 /** For each error code, a function that tells whether the error is justified for a call that began at `calledAt`. */
 export type ErrorCauses = Partial<Record<ErrorCode, (calledAt: number, error: ClusterError) => boolean>>;
 
+/** A call's explicit `timeoutMs`, or its default timeout, which restarts whenever its tab's transfer makes progress. */
+type CallLimit = number | { readonly idleMs: number };
+
 /** One opening of the cluster, with what its clients share. It checks that their calls settle as documented. */
 export class App<C = Shared> {
   isClosed = false;
@@ -39,6 +43,8 @@ export class App<C = Shared> {
   defaultTimeoutMs = (): number => DEFAULT_TIMEOUT_MS;
   /** The timeout of methods that accept no `timeoutMs` option. It scales with the election timeout. */
   ownTimeoutMs = (): number => DEFAULT_TIMEOUT_MS;
+  /** The tab's transfer progress. Null if its network has no bulk transfers. */
+  progress: Pick<TransferProgress, 'advancedAt'> | null = null;
   /** The locks that this app holds, and that no tab may steal. */
   heldLocks = 0;
   /** The holders of locks work at least until this virtual time. */
@@ -105,16 +111,21 @@ export class App<C = Shared> {
   async call<T>(
     what: string,
     call: Promise<T>,
-    timeoutMs = this.defaultTimeoutMs(),
+    limit: CallLimit = { idleMs: this.defaultTimeoutMs() },
     causes: ErrorCauses = {},
   ): Promise<T | ClusterError> {
     const { referee } = this;
     const label = `${this.name}: ${what}`;
     const calledAt = referee.time.now;
     referee.note('call', label);
+    const timeoutMs = typeof limit === 'number' ? limit : limit.idleMs;
+    const progress = typeof limit === 'number' ? null : this.progress;
     const onOverdue = (): void => {
+      const leftMs = (progress?.advancedAt ?? -Infinity) + timeoutMs + GRACE_MS - this.page.now();
+      if (leftMs > 0) cancel = this.page.after(Math.ceil(leftMs), onOverdue);
       // Extend the deadline after a `page-blocked` fault, because a blocked page cannot settle its calls.
-      if (referee.hasStruck('page-blocked', referee.time.now)) cancel = this.page.after(GRACE_MS, onOverdue);
+      else if (referee.hasStruck('page-blocked', referee.time.now))
+        cancel = this.page.after(GRACE_MS, onOverdue);
       else referee.check(false, 'settles', `${label} is overdue`);
     };
     let cancel = this.page.after(timeoutMs + GRACE_MS, onOverdue);

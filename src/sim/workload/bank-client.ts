@@ -117,7 +117,7 @@ export class BankClient {
    */
   async #export(): Promise<void> {
     const { app } = this;
-    const file = await app.call('export', app.cluster.export(), TIMEOUT_MS);
+    const file = await app.call('export', app.cluster.export(), { idleMs: TIMEOUT_MS });
     if (file instanceof ClusterError) return;
     void file.text().then((text) => {
       const lines = text.trimEnd().split('\n').slice(1, -1);

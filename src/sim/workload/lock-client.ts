@@ -160,7 +160,7 @@ export class LockClient {
         ? null
         : (app.referee.oracle.at(written.revision).requests.get(name) ?? 0);
     }
-    const found = await app.call('query', app.cluster.locks.query(), app.ownTimeoutMs());
+    const found = await app.call('query', app.cluster.locks.query(), { idleMs: app.ownTimeoutMs() });
     return found instanceof ClusterError
       ? null
       : [...found.held, ...found.pending].filter((lock) => lock.name === name).length;

@@ -170,7 +170,7 @@ export class InstrumentedTab extends SimTab {
   #guardTransfers(data: Pick<TestedGuest['data'], 'progress' | 'longTimeoutMs'>): void {
     const onAdvanced = data.progress.onAdvanced.bind(data.progress);
     data.progress.onAdvanced = (since) => {
-      this.deps.running.onActivity(data.longTimeoutMs);
+      this.deps.running.onProgress(data.longTimeoutMs);
       onAdvanced(since);
     };
   }

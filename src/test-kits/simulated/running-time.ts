@@ -11,7 +11,7 @@ export function nextTask(callback: () => void): void {
 
 /** How long virtual time keeps running after a page's last activity: long enough for an election and a lease expiry. */
 const AFTERMATH_MS = 30_000;
-/** Virtual time stops after this long without a test action or a successful call, because pages may retry forever. */
+/** Virtual time stops after this long without progress (see `onProgress`), because pages may retry forever. */
 const STALLED_MS = 600_000;
 
 /**
@@ -39,7 +39,7 @@ export class RunningTime {
     };
   }
 
-  /** Records an action by the test, or a successful call. `forMs` is how long the test is about to wait. */
+  /** Records a test action, a successful call or transfer progress. `forMs` is how long the test is about to wait. */
   onProgress(forMs = 0): void {
     this.#stalledAt = Math.max(this.#stalledAt, this.time.now + forMs + STALLED_MS);
     this.onActivity(forMs);

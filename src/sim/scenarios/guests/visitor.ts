@@ -41,6 +41,7 @@ export class Visitor extends Person<Guest> {
     stay.id = guest.self.id;
     scenario.invitations.checkId(stay, stay.id, place);
     const app = new App(stay.name, page, guest, referee);
+    app.progress = guestDataOf(guest).progress;
     app.defaultTimeoutMs = () => guestDataOf(guest).readTimeoutMs;
     this.app = app;
     this.client = new GuestClient(app, stay, scenario, this.isCurious);

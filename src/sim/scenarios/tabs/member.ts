@@ -22,6 +22,7 @@ export abstract class MemberPerson extends Person<Cluster> {
     // Stop if opening failed, or if the page closed meanwhile.
     if (cluster === null || !page.isAlive) return;
     this.app = new App(name, page, cluster, referee);
+    this.app.progress = partsOf(cluster).data.progress;
     this.app.defaultTimeoutMs = () => partsOf(cluster).data.defaultTimeoutMs;
     this.app.ownTimeoutMs = () => partsOf(cluster).data.ownTimeoutMs;
     this.app.causes = commonCauses(this.app);

@@ -49,7 +49,7 @@ export abstract class Person<C extends Closable = Closable> {
     this.app = null;
     app.isClosed = true;
     this.referee.onTransition('departure', app.page);
-    await app.call(how, app.cluster[how]?.() ?? app.cluster.close(), 20_000);
+    await app.call(how, app.cluster[how]?.() ?? app.cluster.close(), { idleMs: 20_000 });
     await app.page.sleep(afterMs);
     await this.open();
   }
