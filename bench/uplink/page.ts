@@ -17,7 +17,7 @@ export interface Observed {
 
 declare global {
   interface Window {
-    openUplinkApp(invitation: string): Promise<UplinkApp>;
+    openUplinkApp(invitation: string, quorum?: 'fixed' | 'dynamic'): Promise<UplinkApp>;
   }
 }
 
@@ -101,12 +101,13 @@ function randomText(length: number): string {
   return new TextDecoder().decode(bytes);
 }
 
-window.openUplinkApp = async (invitation) => {
+window.openUplinkApp = async (invitation, quorum) => {
   let term = 0;
   const room = await openCluster({
     app: 'uplink',
     signaling: '/signaling',
     invitation,
+    ...(quorum !== undefined && { quorum }),
     logger: (event) => {
       if (event.type === 'election') term = event.term;
     },

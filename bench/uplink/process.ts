@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { chromium } from 'playwright';
 import sirv from 'sirv';
 import { createSignalingServer } from '../../signaling/index.ts';
+import { handOver } from './hand-over.ts';
 import { SERVER_ADDRESS, ShapedNetwork, SUBNET } from './network.ts';
 import type { Job } from './sandbox.ts';
 import { measureTransfer, type Device } from './transfer.ts';
@@ -29,12 +30,15 @@ setTimeout(() => {
   throw new Error(`The run did not finish within ${TIMEOUT_MINUTES} minutes.`);
 }, TIMEOUT_MINUTES * 60_000);
 
-const { workload, route, pageDirectory, browserPath } = JSON.parse(process.argv[2] ?? '') as Job;
+const { kind, workload, route, pageDirectory, browserPath } = JSON.parse(process.argv[2] ?? '') as Job;
 const network = await ShapedNetwork.create(route);
 const server = createServer(sirv(pageDirectory));
 createSignalingServer({ server });
 await once(server.listen(80, SERVER_ADDRESS), 'listening');
-const result = await measureTransfer(workload, route, addDevice);
+const result =
+  kind === 'transfer'
+    ? await measureTransfer(workload, route, addDevice)
+    : await handOver(workload, addDevice);
 process.stdout.write(JSON.stringify(result), () => process.exit(0));
 
 async function addDevice(): Promise<Device> {

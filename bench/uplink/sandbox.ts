@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { ROOT } from '../../scripts/setup/setup.mjs';
+import type { HandOverResult } from './hand-over.ts';
 import type { Route } from './network.ts';
 import type { TransferResult } from './transfer.ts';
 import type { Workload } from './workloads.ts';
@@ -19,7 +20,14 @@ const REQUIREMENTS = {
   'socat (apt install socat)': ['socat', '-V'],
 };
 
+interface RunOptions {
+  /** The folder with the library's sources. */
+  readonly root?: string;
+  readonly signal?: AbortSignal;
+}
+
 export interface Job {
+  readonly kind: 'transfer' | 'hand-over';
   readonly workload: Workload;
   readonly route: Route;
   readonly pageDirectory: string;
@@ -34,19 +42,30 @@ export function findMissing(): string | null {
   return null;
 }
 
-/** Measures one transfer in namespaces that have no connection to the machine's network. `root` has the library's sources. */
-export async function runTransfer(
+export function runTransfer(
   workload: Workload,
   route: Route,
-  { root = ROOT, signal }: { readonly root?: string; readonly signal?: AbortSignal } = {},
+  options: RunOptions = {},
 ): Promise<TransferResult> {
+  return runJob({ kind: 'transfer', workload, route }, options) as Promise<TransferResult>;
+}
+
+export function runHandOver(workload: Workload): Promise<HandOverResult> {
+  return runJob({ kind: 'hand-over', workload, route: 'direct' }, {}) as Promise<HandOverResult>;
+}
+
+/** Runs a job in namespaces that have no connection to the machine's network. */
+async function runJob(
+  { kind, workload, route }: Pick<Job, 'kind' | 'workload' | 'route'>,
+  { root = ROOT, signal }: RunOptions,
+): Promise<unknown> {
   // `--help` and `--results` should not load the bundler or Playwright.
   const { buildPage } = await import('../build.ts');
   const { findHeadlessShell, findOrInstallBrowser } = await import('../../scripts/browser.mjs');
   const browserPath = findHeadlessShell() ?? findOrInstallBrowser();
   const scratch = await mkdtemp(join(tmpdir(), 'tabraft-uplink-'));
   try {
-    const job: Job = { workload, route, pageDirectory: join(scratch, 'page'), browserPath };
+    const job: Job = { kind, workload, route, pageDirectory: join(scratch, 'page'), browserPath };
     await buildPage(root, 'uplink', job.pageDirectory);
     const command = [process.execPath, '--import', 'tsx', 'bench/uplink/process.ts', JSON.stringify(job)];
     const env = { ...process.env, TMPDIR: scratch };
@@ -63,7 +82,7 @@ export async function runTransfer(
       once(child, 'close'),
     ]);
     if (child.exitCode !== 0) throw new Error(`${workload.name}, ${route}: ${errors.trim()}`);
-    return JSON.parse(output) as TransferResult;
+    return JSON.parse(output) as unknown;
   } finally {
     await rm(scratch, { recursive: true, force: true, maxRetries: 5 });
   }

@@ -1,8 +1,8 @@
 import { expect, test } from '@playwright/test';
-import { findMissing, runTransfer } from '../../../bench/uplink/sandbox.ts';
+import { findMissing, runHandOver, runTransfer } from '../../../bench/uplink/sandbox.ts';
 import { IMPORT, payloadBytesOf } from '../../../bench/uplink/workloads.ts';
 
-// This test needs root, so it cannot be a part of `npm test`, which CI runs as an ordinary user.
+// These tests need root, so they cannot be a part of `npm test`, which CI runs as an ordinary user.
 test('a 1 MB import over real DSL packets disrupts no member', async () => {
   const missing = findMissing();
   test.skip(missing !== null, missing ?? '');
@@ -19,3 +19,15 @@ test('a 1 MB import over real DSL packets disrupts no member', async () => {
   expect(smallWrites).toBeGreaterThan(0);
   expect(sentBytes, 'the data crossed the shaped line').toBeGreaterThan(payloadBytesOf(IMPORT));
 });
+
+for (const [actor, departure] of [
+  ['leader', 'leaves after a 1 MB import'],
+  ['newcomer', 'closes while its partner downloads 1 MB'],
+] as const)
+  test(`the only voter hands over on DSL if it ${departure}`, async () => {
+    const missing = findMissing();
+    test.skip(missing !== null, missing ?? '');
+    test.setTimeout(360_000);
+
+    expect(await runHandOver({ ...IMPORT, actor })).toEqual({ role: 'leader', values: IMPORT.data.values });
+  });
