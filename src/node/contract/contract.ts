@@ -408,8 +408,8 @@ export type PageRequest =
     }
   /** Asks for the worker's wall-clock time. `askedOn` is the page's own time, which the response echoes. */
   | { readonly type: 'date'; readonly askedOn: number }
-  /** Reports that a lock holder has started polling its abort signal. `lock` is the id of its request. */
-  | { readonly type: 'polled'; readonly lock: number; readonly name: string }
+  /** Reports that a lock holder has taken its abort signal. `lock` is the id of its request. */
+  | { readonly type: 'abortable'; readonly lock: number; readonly name: string }
   /** Acknowledges a `lease` event that had `needsReceipt`, which proves that the page is not blocked. */
   | { readonly type: 'receipt' }
   /** Releases a lock or cancels its request. The page sends this once per `lock` request, whatever the outcome. */

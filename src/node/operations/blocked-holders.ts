@@ -13,12 +13,13 @@ interface BlockedHoldersDeps {
 
 /**
  * Forwards lease terms (the periods for which the lease is guaranteed) to the page, and revokes locks if the page is
- * blocked. A lock is revoked only if another tab is waiting for it and its holder polls its abort signal. Such a holder
- * aborts as soon as it runs again, so keeping its lock would only delay the other tabs (docs/decisions/leases.md).
+ * blocked. A lock is revoked only if another tab is waiting for it and its holder has taken its abort signal. Checking
+ * that signal after the block would abort it, so keeping the lock would only delay the other tabs
+ * (docs/decisions/leases.md).
  */
 export class BlockedHolders {
-  /** The names of the locks whose holders poll their signals, by request id. */
-  readonly polled = new Map<number, string>();
+  /** The names of the locks whose holders have taken their signals, by request id. */
+  readonly abortable = new Map<number, string>();
   /** The time by which all lease terms sent to the page have expired. No lock may be revoked earlier. */
   #promisedUntil = -Infinity;
   /** Cancels the scheduled revocation. Null unless the worker is waiting for the page to acknowledge a lease term. */
@@ -62,6 +63,6 @@ export class BlockedHolders {
   }
 
   #contended(): number[] {
-    return [...this.polled].filter(([, name]) => this.deps.isContended(name)).map(([id]) => id);
+    return [...this.abortable].filter(([, name]) => this.deps.isContended(name)).map(([id]) => id);
   }
 }

@@ -76,8 +76,8 @@ export class Subscriptions {
       case 'watchdog':
         this.#watchdog.set(request.instructions);
         return;
-      case 'polled':
-        this.#holders.polled.set(request.lock, request.name);
+      case 'abortable':
+        this.#holders.abortable.set(request.lock, request.name);
         return;
       case 'receipt':
         this.#holders.resume();
@@ -100,7 +100,7 @@ export class Subscriptions {
         return;
       }
       case 'release':
-        this.#holders.polled.delete(request.id);
+        this.#holders.abortable.delete(request.id);
         this.#releases.get(request.id)?.(() => this.post({ type: 'released', id: request.id }));
         this.#releases.delete(request.id);
     }
@@ -133,7 +133,7 @@ export class Subscriptions {
 
   /** Takes a lock away from a blocked page. The page still sends its own `release`, which is confirmed as usual. */
   #revoke(id: number): void {
-    this.#holders.polled.delete(id);
+    this.#holders.abortable.delete(id);
     this.post({ type: 'lost', id, failure: BLOCKED });
     this.#releases.get(id)?.(() => undefined);
   }

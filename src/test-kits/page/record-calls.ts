@@ -50,7 +50,7 @@ function recordLocks<V>({ calls, locks }: SharedData<V>, begin: BeginCall): void
       const mayStealAgain = steal && stealsSent !== sentBefore + 1;
       if (lock === null) call.answer({ outcome: 'failed' });
       else call.answer({ outcome: 'granted', token: lock.token, ...(mayStealAgain && { mayStealAgain }) });
-      const release = lock === null ? null : call.hold(lock.signal);
+      const release = lock === null ? null : call.hold(locks.signalOf(lock));
       try {
         return await (callback as (lock: Lock | null) => unknown)(lock);
       } finally {

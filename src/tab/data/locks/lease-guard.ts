@@ -98,15 +98,12 @@ export class LeaseGuard {
 
   /**
    * Calls `lose` when the lease expires. Expiry is checked periodically, and whenever the lock's holder reads `signal`.
-   * The first read also calls `onPolled`. Returns a function that stops the checks.
+   * Returns a function that stops the checks.
    */
-  guard(signal: AbortSignal, lose: () => void, onPolled?: () => void): () => void {
+  guard(signal: AbortSignal, lose: () => void): () => void {
     let isGuarding = true;
-    let isPolled = false;
     const isAborted = (): boolean => {
       if (isGuarding && !this.isValid) lose();
-      if (isGuarding && !isPolled) onPolled?.();
-      isPolled = true;
       return Reflect.get(AbortSignal.prototype, 'aborted', signal);
     };
     const throwIfAborted = (): void => {

@@ -8,8 +8,8 @@ import type { LockArguments } from './lock-arguments.ts';
 export interface LockRequestDeps {
   readonly clock: DeviceClock;
   readonly lease: LeaseGuard;
-  /** Called the first time that the lock's holder checks whether its signal has aborted. */
-  onPolled(request: PageLockRequest): void;
+  /** Called the first time that the lock's holder accesses `lock.signal`. */
+  onSignalTaken(request: PageLockRequest): void;
   /** Removes the request from the cluster. Resolves on confirmation, after a timeout, or when the node ends. */
   release(request: PageLockRequest): Promise<void>;
 }
@@ -17,10 +17,14 @@ export interface LockRequestDeps {
 /** One call of `locks.request`: it waits, runs its callback at most once, and settles. */
 export class PageLockRequest {
   stage: 'waiting' | 'holding' | 'over' = 'waiting';
+  /** The callback's argument, or null until the lock is granted. */
+  lock: Lock | null = null;
   readonly result: Promise<unknown>;
   #resolve: (value: unknown) => void = () => undefined;
   #reject: (reason: unknown) => void = () => undefined;
   readonly #lost = new AbortController();
+  readonly signal: AbortSignal = this.#lost.signal;
+  #isSignalTaken = false;
   /** Removes the listener or timer of the current stage. */
   #cleanUp: () => void;
 
@@ -51,16 +55,20 @@ export class PageLockRequest {
 
   grant(token: number): void {
     const { name, wish } = this.given;
-    const { signal } = this.#lost;
+    const takeSignal = (): AbortSignal => this.#takeSignal();
     this.#cleanUp();
     this.stage = 'holding';
-    this.#cleanUp = this.deps.lease.guard(
-      signal,
-      () => this.lose(OUT_OF_TOUCH.reason),
-      () => this.deps.onPolled(this),
-    );
+    this.#cleanUp = this.deps.lease.guard(this.signal, () => this.lose(OUT_OF_TOUCH.reason));
+    this.lock = {
+      name,
+      mode: wish.mode,
+      token,
+      get signal() {
+        return takeSignal();
+      },
+    };
     // Settle the result only after the release, because the caller may then tell another tab that the lock is free.
-    this.#run({ name, mode: wish.mode, token, signal })
+    this.#run(this.lock)
       .finally(() => this.#end())
       .then(this.#resolve, this.#reject);
   }
@@ -82,6 +90,12 @@ export class PageLockRequest {
     // Abort first, so that the holder's abort listeners run before the lock is released.
     this.#lost.abort(error);
     void this.#end();
+  }
+
+  #takeSignal(): AbortSignal {
+    if (!this.#isSignalTaken) this.deps.onSignalTaken(this);
+    this.#isSignalTaken = true;
+    return this.signal;
   }
 
   async #run(lock: Lock | null): Promise<unknown> {

@@ -2,7 +2,7 @@ import type { TransferProgress } from '../../../shared/base/deadline.ts';
 import type { NodeEvent } from '../../../node/contract/contract.ts';
 import type { DeviceClock } from '../../../shared/base/clock.ts';
 import type { Failure } from '../../../shared/base/results.ts';
-import type { LockInfo, LockManager } from '../../api/types.ts';
+import type { Lock, LockInfo, LockManager } from '../../api/types.ts';
 import type { LongWaits } from '../calls/long-waits.ts';
 import { SILENT, WORKER_GRACE_MS } from '../../supervisor/operation-calls.ts';
 import type { DataCalls } from '../calls/data-calls.ts';
@@ -66,7 +66,7 @@ export class ClusterLocks implements LockManager {
     const request = new PageLockRequest(given, {
       clock,
       lease: this.#lease,
-      onPolled: (holding) => this.#onPolled(holding),
+      onSignalTaken: (holding) => this.#onSignalTaken(holding),
       release: (over) => this.#release(over),
     });
     if (given.wish.ifAvailable)
@@ -88,6 +88,11 @@ export class ClusterLocks implements LockManager {
           clientId: String(owner),
         });
     return found;
+  }
+
+  /** Returns a lock's signal to a test kit. Unlike `lock.signal`, this does not let a blocked page hand the lock over. */
+  signalOf(lock: Lock): AbortSignal {
+    return ([...this.#attempts.keys()].find((request) => request.lock === lock) ?? lock).signal;
   }
 
   onEvent(event: Exclude<NodeEvent, { type: 'progress' }>): void {
@@ -142,13 +147,13 @@ export class ClusterLocks implements LockManager {
   }
 
   /**
-   * Tells the worker that the holder polls its signal. This bypasses the call queue, because the page may block before
-   * the queue advances.
+   * Tells the worker that the holder has taken its signal. This bypasses the call queue, because the page may block
+   * before the queue advances.
    */
-  #onPolled(request: PageLockRequest): void {
+  #onSignalTaken(request: PageLockRequest): void {
     const attempt = this.#attempts.get(request);
     if (attempt === undefined) return;
-    this.deps.calls.node?.post({ type: 'polled', lock: attempt.id, name: storedName(request.given.name) });
+    this.deps.calls.node?.post({ type: 'abortable', lock: attempt.id, name: storedName(request.given.name) });
   }
 
   /** Resends a request, followed by this page's later requests for the same lock, so that they keep their order. */

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { BlockedHolders } from '../../../../../src/node/operations/blocked-holders.ts';
+import type { Lock } from '../../../../../src/tab/api/types.ts';
+import type { ClusterLocks } from '../../../../../src/tab/data/locks/locks.ts';
 import { Holder } from '../../../../support/lock-holder.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';
@@ -22,9 +24,11 @@ describe('a blocked page', () => {
       const blocked = all[at];
       const { holder, signal } = await holdAndPoll(blocked);
       const uncontended = await holdAndPoll(blocked, 'uncontended');
-      const unpolled = new Holder(blocked.cluster.locks, {}, 'unpolled');
-      await unpolled.granted;
-      const waiting = ['job', 'unpolled'].map((name) => new Holder(all[2].cluster.locks, {}, name));
+      const plain = blocked.cluster.locks.request('plain', () =>
+        tabs.sleep(quietMs + 30_000).then(() => 'released'),
+      );
+      await blocked.cluster.locks.query();
+      const waiting = ['job', 'plain'].map((name) => new Holder(all[2].cluster.locks, {}, name));
       await tabs.sleep(quietMs);
 
       blocked.tab.page.freeze();
@@ -35,10 +39,31 @@ describe('a blocked page', () => {
       blocked.tab.page.thaw();
       await tabs.sleep(1000);
       expect(await holder.ended).toMatchObject({ name: 'AbortError' });
-      expect([await unpolled.release(), await uncontended.holder.release()]).toEqual([
-        'released',
-        'released',
-      ]);
+      expect([await plain, await uncontended.holder.release()]).toEqual(['released', 'released']);
+    })(),
+  );
+
+  it.each([
+    ['hands over a lock whose signal is first checked after the dialog', true],
+    ['keeps a lock whose signal only a test kit has taken', false],
+  ])('%s', (_, isHandedOver) =>
+    inTabs(async (tabs) => {
+      const [leader, blocked] = await tabs.gather('ab');
+      const locks = blocked.cluster.locks as ClusterLocks;
+      const signal = await new Promise<AbortSignal>((resolve) => {
+        const held = locks.request('job', (lock: Lock) => {
+          resolve(isHandedOver ? lock.signal : locks.signalOf(lock));
+          return new Promise(() => undefined);
+        });
+        held.catch(() => undefined);
+      });
+      const next = new Holder(leader.cluster.locks);
+      blocked.tab.page.freeze();
+      await tabs.sleep(25_000);
+      expect(next.calls.length > 0).toBe(isHandedOver);
+      blocked.tab.page.thaw();
+      if (!isHandedOver) await tabs.sleep(1000);
+      expect(signal.aborted).toBe(isHandedOver);
     })(),
   );
 
@@ -67,12 +92,12 @@ it('a lock is revoked after every posted term has ended, and before a later term
     post: (event) => events.push(event.type === 'lease' && event.term.leftMs),
     isContended: () => true,
     revoke(id) {
-      holders.polled.delete(id);
+      holders.abortable.delete(id);
       events.push('revoked');
     },
   });
   holders.onTerm({ leftMs: 9000, endsAt: 9000 }, 1);
-  holders.polled.set(1, 'job');
+  holders.abortable.set(1, 'job');
   holders.onTerm({ leftMs: 7000, endsAt: 7000 }, 1);
   clock.advance(5000);
   holders.onTerm({ leftMs: 9000, endsAt: 14_000 }, 1);

@@ -94,7 +94,7 @@ describe('a lock request in the page', () => {
       const holder = rig.hold();
       rig.grant(1);
       expect(await hasSettled(holder.release())).toBe(false);
-      expect(rig.take()).toEqual(['lock 1', 'release 1']);
+      expect(rig.take()).toEqual(['lock 1', 'abortable ', 'release 1']);
       rig.clock.advance(4999);
       rig.locks.onEvent({ type: 'released', id: 2 });
       rig.locks.onEvent({ type: 'lost', id: 1, failure: TROUBLE });
@@ -186,7 +186,7 @@ describe('a lock request in the page', () => {
     const seen: string[][] = [];
     (await holder.granted).signal.addEventListener('abort', () => seen.push(rig.take()));
     rig.locks.onEvent({ type: 'lost', id: 1, failure: TROUBLE });
-    expect([seen, rig.take()]).toEqual([[['lock 1']], ['release 1']]);
+    expect([seen, rig.take()]).toEqual([[['lock 1', 'abortable ']], ['release 1']]);
     expect(await holder.release()).toMatchObject({ name: 'AbortError', message: 'the reason' });
     await settled();
     expect(rig.take()).toEqual([]);
