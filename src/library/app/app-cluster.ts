@@ -116,6 +116,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       depart: () => this.#depart(),
       onError: this.#reportError,
     });
+    tab.data.seenRevisions = () => tab.supervisor.run?.revisions ?? null;
     this.#renewal = new CopyRenewal(tab);
     this.#model = new StatusModel({
       tab,
@@ -413,6 +414,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     model.subscribe(() => this.#pageLife.onChange());
     model.subscribe(({ liveRun }) => {
       if (liveRun !== null) this.#renewal.update(liveRun).catch(this.#reportError);
+    });
+    model.subscribe(({ usableStatus }) => {
+      if (usableStatus !== null) this.#tab.data.checkResumedWatches();
     });
     model.subscribe(({ liveRun }) => ancestorMigration.update(liveRun));
     model.subscribe(({ liveRun }) => reconciler.update(this.#recovery.isRunning ? null : liveRun));

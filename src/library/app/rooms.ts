@@ -1,3 +1,4 @@
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { Rollbacks } from '../rollbacks/rollbacks.ts';
 import { PendingRooms } from '../member/pending-rooms.ts';
 import { Redirects } from '../member/redirects.ts';
@@ -62,7 +63,7 @@ export async function deleteRoom(platform: RoomPlatform, app: string, secret: st
  */
 export async function eraseRoom(platform: RoomPlatform, app: string, clusterId: string): Promise<void> {
   await platform.erase(clusterId);
-  await eraseRollbacks(platform, app, clusterId);
+  await eraseShared(platform, app, clusterId);
 }
 
 /** After `leave()`, deletes the room's rollbacks and catalog entry, unless the browser has another replica. */
@@ -73,19 +74,23 @@ export async function forgetLeftRoom(
 ): Promise<void> {
   if (await platform.hasReplica(clusterId)) return;
   const catalog = platform.openCatalog(app);
-  await eraseRollbacks(platform, app, clusterId);
+  await eraseShared(platform, app, clusterId);
   await catalog.forget(secret);
   // Check again, and restore the catalog entry if another tab has joined meanwhile. A joining tab stores its replica
   // before its entry, so if its entry was just deleted, this check finds its replica.
   if (await platform.hasReplica(clusterId)) await catalog.remember(secret);
 }
 
-/** Deletes the rollbacks of one room, except those that another listed room shares. */
-async function eraseRollbacks(platform: RoomPlatform, app: string, clusterId: string): Promise<void> {
-  await new Rollbacks(platform.rollbacks, clusterId).erase(async () => {
+/** Deletes a room's rollbacks and the app's `seenHistories`, except what another listed room may need. */
+async function eraseShared(platform: RoomPlatform, app: string, clusterId: string): Promise<void> {
+  const listed = async (): Promise<string[]> => {
     const rooms = await currentRooms(platform, app);
     return Promise.all(rooms.map(async ({ secret }) => (await platform.deriveKeys(secret, app)).clusterId));
-  });
+  };
+  await new Rollbacks(platform.rollbacks, clusterId).erase(listed);
+  const key = STORAGE_KEYS.seenHistories.key(app);
+  if (platform.browserStorage.getItem(key) !== null && (await listed()).every((each) => each === clusterId))
+    platform.browserStorage.removeItem(key);
 }
 
 async function currentRooms(platform: RoomPlatform, app: string): Promise<CatalogEntry[]> {

@@ -7,6 +7,7 @@ import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
 import { handOver } from './hand-over.ts';
 import { LastVoters } from './last-voters.ts';
+import { MemberRevisions } from './member-revisions.ts';
 import { ReplicaTransfer } from './replica-transfer.ts';
 import { SeenWrites } from './seen-writes.ts';
 import { parseDeparture, type DepartureMessage } from '../common/departure-messages.ts';
@@ -33,6 +34,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   readonly lineage: Lineage;
   readonly lastVoters: LastVoters;
   readonly replica: ReplicaTransfer;
+  readonly revisions: MemberRevisions;
   /**
    * The handlers for messages between pages. Null if there is no voting policy: members then behave like ordinary Raft
    * servers, without handovers or goodbyes.
@@ -60,6 +62,8 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     this.#seenWrites = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
       this.#sendHint(hint),
     );
+    const isShown = options.memoryKey !== undefined;
+    this.revisions = new MemberRevisions(options.platform.browserStorage, options.app, options.keys, isShown);
     this.#progress = new TabProgress(options, this.lineage.predecessor !== null);
     this.replica = new ReplicaTransfer(this, {
       target: { app: options.app, roomId: options.keys.roomId, clusterId: options.keys.clusterId },
@@ -74,7 +78,10 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     // Make calls wait instead of failing if the cluster removes this member, because the tab rejoins as a new member.
     this.operations.isReplaceable = true;
     this.operations.onLease = (session) => this.#announcements?.setLease(session);
-    this.operations.onSeen = (write) => this.#seenWrites.note(write);
+    this.operations.onSeen = (write) => {
+      this.#seenWrites.note(write);
+      this.revisions.onApplied(write.index);
+    };
   }
 
   /** True once `depart` has sent the goodbye and terminated the worker. */
@@ -231,6 +238,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   protected override onChange(): void {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
     if (this.status !== null && !this.isOutdated) this.#progress.onStatus(this.status);
+    if (this.status !== null) this.revisions.onStatus(this.status);
     if (this.status !== null && this.#seenWrites.onStatus(this.status))
       this.lineage.reportFork('copied-browser');
     this.survivors?.onChange();

@@ -80,6 +80,7 @@ export class SeenWrites {
 
   #forget(member: string): void {
     this.storage.removeItem(this.#keyOf(member));
+    this.storage.removeItem(STORAGE_KEYS.watchedRevision.key(this.clusterId, member));
   }
 
   #keyOf(member: string): BrowserKey {

@@ -20,6 +20,8 @@ import { guestSideOf } from '../guests/network/guest-network.ts';
 import type { Guest } from '../api/guest-types.ts';
 import { CacheStore } from '../guests/cache/cache-store.ts';
 import { AppGuest } from '../guests/client/app-guest.ts';
+import { GuestRevisions } from '../guests/client/guest-revisions.ts';
+import { SeenHistories } from '../common/seen-histories.ts';
 import { PAGE_LIMITS } from '../../tab/supervisor/page-limits.ts';
 
 /** An in-memory fallback for `localStorage`, so that a page's guests share their id even if storage is blocked. */
@@ -71,12 +73,14 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     grant,
     warn: (text) => warn(parsed, text),
   });
+  const historiesKey = STORAGE_KEYS.guestHistories.key(address);
   const guest = new AppGuest<V>({
     ...parsed,
     config: APP_DEFAULTS,
     platform,
     grant,
     cacheStore,
+    revisions: new GuestRevisions(new SeenHistories(platform.browserStorage, historiesKey)),
     token,
     secret,
     secretKey,
@@ -84,7 +88,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
       // Remove the secret only if it is unchanged. A frozen tab may learn of the sign-out after a new guest stored its
       // own.
       if (platform.browserStorage.getItem(secretKey) === secret)
-        platform.browserStorage.removeItem(secretKey);
+        for (const key of [secretKey, historiesKey]) platform.browserStorage.removeItem(key);
       if (platform.browserStorage.getItem(lastRoomKey) === address)
         platform.browserStorage.removeItem(lastRoomKey);
       forgetTakenLink(platform.tabStorage, address);

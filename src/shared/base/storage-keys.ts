@@ -106,6 +106,11 @@ export const STORAGE_KEYS = {
    * the writes made in the last half second before a tab closed.
    */
   seenWrite: define('localStorage', 'member', ofMember('seen')),
+  /**
+   * The last revision that the member's watches have shown, if it is above `seenWrite`. If lost, a watch that resumes
+   * from it on the other side of a copied browser may skip writes.
+   */
+  watchedRevision: define('localStorage', 'member', ofMember('watched')),
   /** Written and removed at once, to test whether `localStorage` has space. Nothing reads it. */
   probe: define('localStorage', 'site', () => 'tabraft/probe'),
   /**
@@ -152,6 +157,11 @@ export const STORAGE_KEYS = {
    */
   comparedMember: define('localStorage', 'room', ofMember('compared')),
   /**
+   * How far the browser has followed the app's successors and abandoned replicas. It stays until the app's last room is
+   * deleted. If lost, a watch that resumes on another side of a fork may skip writes.
+   */
+  seenHistories: define('localStorage', 'room', (app: string) => `tabraft/histories/${app}`),
+  /**
    * The latest invitation revocations that the browser has seen. If lost, restoring a backup, or recovering without a
    * rollback, makes those invitations valid again.
    */
@@ -183,6 +193,8 @@ export const STORAGE_KEYS = {
    * browser later creates its own room.
    */
   lastGuestRoom: define('localStorage', 'room', (app: string) => `tabraft/guest-of/${app}`),
+  /** Like `seenHistories`, for the rooms that have served a guest. */
+  guestHistories: define('localStorage', 'room', (address: string) => `tabraft/guest-histories/${address}`),
   /** An invitation's cached views. If lost, views are empty until a member responds. */
   guestCache: define('localStorage', 'room', (invitation: string) => `tabraft/guest-cache/${invitation}`),
   /** The invitations with a cache, most recently used first. If lost, their caches are no longer evicted. */

@@ -33,6 +33,7 @@ import type { MessageStream } from '../protocol/message-stream.ts';
 import { Permit } from '../protocol/rights.ts';
 import { Dialer } from './dialer.ts';
 import { GuestData } from './guest-data.ts';
+import type { GuestRevisions } from './guest-revisions.ts';
 import { GuestPresence } from './guest-presence.ts';
 import { PROBLEMS, statusOf, type GuestEnding } from './guest-status.ts';
 import { GuestTopics, MEMBER } from './guest-topics.ts';
@@ -47,6 +48,7 @@ export interface GuestSetup<V> extends ReadDeps<V> {
   readonly secret: string;
   readonly cache?: boolean;
   readonly cacheStore: CacheStore;
+  readonly revisions: GuestRevisions;
   /** The storage key of `secret`. It also identifies the guest in sign-out notices between tabs. */
   readonly secretKey: string;
   /** Removes `secret` and this tab's saved guest link from storage. */
@@ -102,6 +104,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       status: () => this.#status,
       roundTripMs: () => this.#roundTripMs(),
     });
+    this.#data.seenRevisions = () => setup.revisions;
     this.#data.waits.onChange = () => clock.soon(() => this.#onChange());
     this.#dialer = new Dialer({
       clock,
@@ -289,6 +292,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
     this.#sharedClock.ask();
     const rights = grantsOwnKeys ? terms : { ...terms, readOwn: [] };
+    this.#setup.revisions.onWelcome(history, origin);
     this.#data.onWelcome(new Permit(rights, this.#tab), history, early);
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
     for (const listener of this.#welcomeListeners) listener(isOtherOrigin);

@@ -161,6 +161,7 @@ export class GuestData<V> extends ReadableData<V> {
     if (isStartedAnew) this.forgetRevisions();
     else this.#feedAgain((fed) => !isServed(fed));
     this.#history = history;
+    this.checkResumedWatches();
   }
 
   onMessage(message: DataMessage): void {
@@ -170,9 +171,12 @@ export class GuestData<V> extends ReadableData<V> {
     if (fed !== undefined) fed.hasMovedOn = true;
     switch (message.type) {
       case 'result':
+        this.seenRevisions()?.note(message.items.reduce((last, { revision }) => Math.max(last, revision), 0));
         pending?.resolve(message);
         return;
       case 'watch':
+        // This also covers the revisions of views and actions.
+        this.seenRevisions()?.note(message.message.revision);
         fed?.port.onmessage?.call(fed.port as MessagePort, { data: message.message } as MessageEvent);
         return;
       case 'failed': {

@@ -57,6 +57,14 @@ export type DataLog = (
     | { readonly type: 'retry'; readonly of: 'transaction'; readonly count: number },
 ) => void;
 
+/** The browser's record of the revisions that the app may have saved. A revision does not name its history. */
+export interface SeenRevisions {
+  /** Called before a watch shows `revision` to the app. */
+  note(revision: number): void;
+  /** Whether the browser may have seen `revision` in a history other than the current one. */
+  isAmbiguous(revision: number): boolean;
+}
+
 export interface ReadDeps<V> {
   readonly codec: Codec<V>;
   /** The schemas with which the room opens. */
@@ -76,9 +84,12 @@ export abstract class ReadableData<V> {
   readonly openWrites: OpenWrites;
   /** Listeners to call after the schemas have been replaced. */
   readonly schemaListeners = new Set<() => void>();
+  seenRevisions: () => SeenRevisions | null = () => null;
   #schemas: Schemas | undefined;
   readonly #warned = new Set<string>();
   readonly #watches = new Set<Watch<unknown>>();
+  /** For each watch that relies on the app's `from`, the revision that the app claims to have seen. */
+  readonly #resumed = new Map<Watch<unknown>, number>();
 
   constructor(readonly deps: ReadDeps<V>) {
     this.progress = new TransferProgress(deps.platform.clock);
@@ -208,7 +219,22 @@ export abstract class ReadableData<V> {
       onMissed,
       batch ? asBatches(decode) : asChanges(scope, decode),
     );
-    return this.open(scope, unpack, signal);
+    const noteAndUnpack: Unpack<unknown> = (message) => {
+      this.seenRevisions()?.note(message.revision);
+      return unpack(message);
+    };
+    const { from, ...keys } = scope;
+    if (from === undefined || this.seenRevisions()?.isAmbiguous(from - 1) === true)
+      return this.open(keys, noteAndUnpack, signal);
+    const watch = this.open(scope, noteAndUnpack, signal);
+    if (this.#watches.has(watch)) this.#resumed.set(watch, from - 1);
+    return watch;
+  }
+
+  /** Restarts the watches whose `from` has turned out to be ambiguous since they began. */
+  checkResumedWatches(): void {
+    for (const [watch, revision] of this.#resumed)
+      if (this.seenRevisions()?.isAmbiguous(revision) === true) this.restart(watch);
   }
 
   /** Starts a watch. `unpack` converts the node's messages into the reader's values. */
@@ -216,6 +242,7 @@ export abstract class ReadableData<V> {
     const end = (): void => watch.end(null);
     const watch = new Watch(scope, unpack, () => {
       this.#watches.delete(watch);
+      this.#resumed.delete(watch);
       signal?.removeEventListener('abort', end);
     });
     signal?.addEventListener('abort', end);
@@ -233,6 +260,7 @@ export abstract class ReadableData<V> {
   /** Makes a watch start again with a full state, unless it has ended. */
   restart(watch: Watch<unknown>): void {
     if (!this.#watches.has(watch)) return;
+    this.#resumed.delete(watch);
     watch.forgetRevision();
     this.feed(watch);
   }

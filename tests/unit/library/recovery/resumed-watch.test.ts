@@ -3,6 +3,7 @@ import type { Cluster } from '../../../../src/library/index.ts';
 import { replicaOf } from '../../../support/resting-room.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
+import { createTwins } from '../../../support/twin-rooms.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
 
@@ -85,5 +86,79 @@ it(
       expectResume(host.cluster, raft.commitIndex, 'changes'),
       tabs.sleep(3000).then(() => write(host.cluster, 1)),
     ]);
+  }),
+);
+
+it.each(['its link', 'joinOtherSide'])('a watch starts over in a twin that the browser enters by %s', (way) =>
+  inTabs(async (tabs) => {
+    let shared = 0;
+    let saved = 0;
+    const { ada, bob } = await createTwins(
+      tabs,
+      async ({ cluster }) => (saved = await write(cluster, 5)),
+      async (room) => (shared = await write(room, 1)),
+    );
+    const later = await write(bob.cluster, 30);
+    await write(bob.cluster, 1);
+    tabs.invitation = (way === 'its link' ? bob : ada).cluster.invitation;
+    const { cluster } = await tabs.open(ada.tab);
+    if (way === 'joinOtherSide') {
+      await tabs.until(() => cluster.status.isForked);
+      await cluster.joinOtherSide({ dropWrites: true });
+    }
+    await expectResume(cluster, saved, 'state');
+    await cluster.ready();
+    await expectResume(cluster, saved, 'state');
+    for (const revision of [shared, later]) await expectResume(cluster, revision, 'changes');
+    await expectResume(bob.cluster, saved, 'changes');
+
+    const hasRecord = () => ada.tab.browser.localStorage.has('tabraft/histories/test');
+    await ada.tab.deleteCluster({ app: APP.app, invitation: ada.cluster.invitation });
+    await tabs.sleep(3000);
+    expect(hasRecord()).toBe(way === 'its link');
+  })(),
+);
+
+it(
+  'a guest’s watch starts over if its link now leads to a twin',
+  inTabs(async (tabs) => {
+    const tab = tabs.openTab();
+    let link = '';
+    let saved = 0;
+    const { bob } = await createTwins(
+      tabs,
+      async ({ cluster }) => {
+        saved = await write(cluster, 5);
+        const { guest } = await visit(tabs, link, tab);
+        await guest.entries({ prefix: 'order/' });
+        await guest.close();
+      },
+      async (room) => (link = await room.invite({ read: ['order/'] })),
+    );
+    const later = await write(bob.cluster, 30);
+    const { guest } = await visit(tabs, link, tab);
+    await expectResume(guest, saved, 'state');
+    await expectResume(guest, later - 1, 'changes');
+  }),
+);
+
+it(
+  'a watch starts over on the other side of a copied browser, also after a reload',
+  inTabs(async (tabs) => {
+    const [first] = await tabs.gather('a');
+    await tabs.sleep(1000);
+    const copy = tabs.openTab();
+    copy.browser.restore(first.tab.browser.backUp());
+    const saved = await write(first.cluster, 5);
+    first.tab.closeWithGoodbye();
+    const later = await write((await tabs.open(copy)).cluster, 30);
+    const moving = await tabs.open(first.tab);
+    await tabs.sleep(5000);
+    await moving.cluster.joinOtherSide({ dropWrites: true });
+    await expectResume(moving.cluster, saved, 'state');
+    first.tab.closeWithGoodbye();
+    const { cluster } = await tabs.open(first.tab);
+    await expectResume(cluster, saved, 'state');
+    await expectResume(cluster, later - 1, 'changes');
   }),
 );
