@@ -12,6 +12,7 @@ import { clusterIdsOf, revocationsOf } from '../member/known-revocations.ts';
 import { updatesOf } from '../member/known-updates.ts';
 import type { RoomTab } from '../member/room-tab.ts';
 import { Rollbacks } from '../rollbacks/rollbacks.ts';
+import { listRelatives } from './relatives.ts';
 
 /**
  * Reapplies the invitation revocations and guest removals that this browser has seen or saved in rollbacks, in case
@@ -23,7 +24,10 @@ export async function repeatRevocations<V>(tab: RoomTab<V>, run: AppHandle): Pro
   const { platform, app } = tab.setup;
   const { lineage } = run;
   const { clusterId } = run.replica.target;
-  const earlier = await clusterIdsOf(platform, app, [...lineage.ancestors(), ...lineage.allPredecessors]);
+  // An unreadable catalog must not keep revoked links working. `compareRelatives` reports that error.
+  const relatives = await listRelatives(tab, run).catch(() => []);
+  const rooms = [...lineage.ancestors(), ...lineage.allPredecessors, ...relatives];
+  const earlier = await clusterIdsOf(platform, app, rooms);
   await repeatSeen(tab, clusterId, earlier);
   // Each step must run even if the other fails, for example because the rollbacks are unreadable.
   const updates = updatesOf(platform.browserStorage, [clusterId, ...earlier]);

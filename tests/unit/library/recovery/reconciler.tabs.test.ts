@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { createTwins } from '../../../support/twin-rooms.ts';
 
 const GUEST = `guest-${'a'.repeat(22)}`;
 const RECONCILED = [
@@ -68,6 +69,46 @@ describe('opening a successor’s link', () => {
       await (await reload(tabs, ada, oldLink)).cluster.put('afterthought', '1');
       expect(await saved()).toEqual([expect.stringContaining('afterthought')]);
       expect(warningsOf(ada)).toHaveLength(2);
+    }),
+  );
+
+  it.each<[string, number, (tab: OpenTab) => void]>([
+    ['with all records', 1, () => undefined],
+    ['without localStorage', 1, ({ tab }) => tab.browser.localStorage.clear()],
+    ['without space for a rollback', 0, failRollbacks],
+  ])('compares a twin, but no unrelated room, %s', (_, rollbacks, lose) =>
+    inTabs(async (tabs) => {
+      const { ada, bob } = await createTwins(tabs, writeAndRevoke, async (room) => {
+        for (const name of ['leaked', 'shared', 'later']) await room.invite({ name, read: [''] });
+      });
+      const unrelated = await tabs
+        .openTab(ada.tab.browser)
+        .createCluster({ app: 'test', signaling: '/signaling' });
+      await unrelated.put('other', '1');
+      await unrelated.close();
+      lose(ada);
+      const { cluster } = await reload(tabs, ada, bob.cluster.invitation);
+      expect(await cluster.rollbacks()).toHaveLength(rollbacks);
+      expect(warningsOf(ada)).toEqual([expect.stringContaining(ada.cluster.roomId)]);
+      expect(await bob.cluster.invitations()).toMatchObject(RECONCILED);
+    })(),
+  );
+
+  it(
+    'compares an ancestor once the tab that has it open closes',
+    inTabs(async (tabs) => {
+      const { ada, oldLink, newLink } = await split(tabs);
+      const old = await reload(tabs, ada, oldLink);
+      tabs.invitation = newLink;
+      const entered = await tabs.open(tabs.openTab(ada.tab.browser));
+      await tabs.sleep(12_000);
+      expect(await entered.cluster.rollbacks()).toEqual([]);
+      await old.cluster.put('afterthought', '1');
+      await old.cluster.close();
+      await tabs.sleep(7000);
+      const [rollback = expect.unreachable()] = await entered.cluster.rollbacks();
+      expect(await tabs.time.holdFor(rollback.backup.text())).toContain('afterthought');
+      expect(warningsOf(entered)).toHaveLength(1);
     }),
   );
 

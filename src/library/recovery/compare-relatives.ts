@@ -1,11 +1,12 @@
+import { memberLock } from '../../node/platform/claim.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { ClusterKeys } from '../../tab/net/secret.ts';
 import type { DiscardTerms } from '../contract/discard-terms.ts';
 import type { AppHandle } from '../member/app-handle.ts';
-import { Redirects } from '../member/redirects.ts';
 import type { RoomTab } from '../member/room-tab.ts';
 import { readSeenWrite } from '../member/seen-writes.ts';
 import { MAX_ROLLBACKS, Rollbacks, type RollbackStore } from '../rollbacks/rollbacks.ts';
+import { listRelatives } from './relatives.ts';
 
 /**
  * The result of comparing an old replica with this room. `contained`: the room has all its writes. `saved`: the room
@@ -14,23 +15,24 @@ import { MAX_ROLLBACKS, Rollbacks, type RollbackStore } from '../rollbacks/rollb
 type Finding = 'contained' | 'saved' | 'unsaved';
 
 /**
- * Checks whether this browser's replicas of the room's ancestors have writes that the room lacks. If so, it warns and
- * tries to save a rollback. This is needed when a tab opens a successor directly instead of through a recovery call.
- * The user has not agreed to lose data, so no replica is hidden or deleted.
+ * Checks whether this browser's replicas of the room's ancestors and twins have writes that the room lacks. If so, it
+ * warns and tries to save a rollback. The user has not agreed to lose data, so no replica is hidden or deleted. Skips
+ * the rooms whose secrets are in `skipped`, and returns the Web Locks of the replicas that were in use.
  */
-export async function compareAncestors<V>(
+export async function compareRelatives<V>(
   tab: RoomTab<V>,
   run: AppHandle,
+  skipped: ReadonlySet<string>,
   warn: (text: string) => void,
-): Promise<void> {
+): Promise<string[]> {
   const { platform, app } = tab.setup;
-  const ancestors = run.lineage.ancestors();
-  if (ancestors.length === 0) return;
-  for (const { secret, successor } of await new Redirects(tab.catalog, platform.browserStorage).list()) {
+  const inUse: string[] = [];
+  for (const { secret, successor } of await listRelatives(tab, run)) {
     // Skip redirected rooms, because their replicas were already compared when the redirect was stored.
-    if (successor === undefined && ancestors.some((each) => each.secret === secret))
-      await compareRoom(tab, run, await platform.deriveKeys(secret, app), warn);
+    if (successor === undefined && !skipped.has(secret))
+      inUse.push(...(await compareRoom(tab, run, await platform.deriveKeys(secret, app), warn)));
   }
+  return inUse;
 }
 
 async function compareRoom<V>(
@@ -38,11 +40,14 @@ async function compareRoom<V>(
   run: AppHandle,
   { clusterId, roomId }: ClusterKeys,
   warn: (text: string) => void,
-): Promise<void> {
+): Promise<string[]> {
   const { browserStorage, rollbacks } = setup.platform;
   const { target } = run.replica;
-  const reported = new Set<Finding>();
-  for (const member of await run.node.storedMembers(clusterId)) {
+  const inUse: string[] = [];
+  const members = await run.node.storedMembers(clusterId);
+  // The worker of 0.7.0 cannot read other rooms, and lists its own room's members instead.
+  if (members.some((member) => member === run.memberId)) return [];
+  for (const member of members) {
     const key = STORAGE_KEYS.comparedMember.key(target.clusterId, member);
     const lastWrite = String(readSeenWrite(browserStorage, clusterId, member)?.index ?? 0);
     if (browserStorage.getItem(key) === lastWrite) continue;
@@ -51,16 +56,19 @@ async function compareRoom<V>(
     await data.withOwnTimeout((timeout) => data.items([], { timeout }, 'apart'));
     const survivor = await run.node.fingerprint();
     const finding = await compareReplica(run, member, { ...target, clusterId, roomId, survivor }, rollbacks);
-    if (finding === null) continue;
-    if (finding !== 'contained' && !reported.has(finding)) warn(warningOf(finding, roomId));
-    reported.add(finding);
+    if (finding === null) {
+      inUse.push(memberLock(clusterId, member));
+      continue;
+    }
+    if (finding !== 'contained') warn(warningOf(finding, roomId));
     if (finding !== 'unsaved') browserStorage.setItem(key, lastWrite);
   }
+  return inUse;
 }
 
 /**
  * Compares one old replica with the room, and tries to save a rollback if the room lacks its writes. Returns null if
- * another tab is running the replica, in which case that tab's status reports the successor.
+ * another tab is running or comparing the replica.
  */
 async function compareReplica(
   run: AppHandle,
@@ -78,8 +86,9 @@ async function compareReplica(
   // Save nothing if the rollback list is full. A new rollback would evict one that may be the only copy of its writes,
   // whereas this replica remains stored anyway.
   if (existing.length >= MAX_ROLLBACKS) return 'unsaved';
-  if ((await run.node.discardClosed(member, { ...terms, ownWrites: 'save' })) !== 'discarded')
-    return 'unsaved';
+  const saved = await run.node.discardClosed(member, { ...terms, ownWrites: 'save' });
+  if (saved === null) return null;
+  if (saved !== 'discarded') return 'unsaved';
   return new Rollbacks(store, terms.clusterId).carryTo(clusterId).then(
     () => 'saved',
     () => 'unsaved',
