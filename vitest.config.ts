@@ -1,8 +1,12 @@
 import { availableParallelism } from 'node:os';
+import { fileURLToPath } from 'node:url';
 import { playwright } from '@vitest/browser-playwright';
 import { defineConfig, type TestProjectConfiguration } from 'vitest/config';
+import type { BrowserInstanceOption } from 'vitest/node';
 import { BROWSER_ARGS, findBrowser } from './scripts/browser.mjs';
 import { GROUPS, patternsOf, type TestGroup } from './scripts/testing/groups.mjs';
+import { INDEXEDDB_TESTS, profileOf, usedBackEnds } from './tests/contracts/back-ends.ts';
+import { BACK_ENDS, featureOf, type BackEnd } from './tests/e2e/support/back-ends.ts';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
 import { bundledTests } from './tests/sim/support/bundled-tests.ts';
 import { pinFonts } from './tests/support/pin-fonts.ts';
@@ -34,6 +38,26 @@ function projectOf([name, group]: [string, TestGroup]): TestProjectConfiguration
       ...filesOf(name),
       setupFiles: ['tests/support/meter-vitest.ts', 'tests/support/equal-bytes.ts'],
     },
+  };
+}
+
+function launchOptionsWith(...more: string[]): { args: string[]; executablePath?: string } {
+  return { args: [...args, PAGE_JS_FLAGS, ...more], ...(executablePath !== undefined && { executablePath }) };
+}
+
+function instanceOf(backEnd: BackEnd): BrowserInstanceOption {
+  return {
+    browser: 'chromium',
+    name: `browser (${backEnd})`,
+    include: INDEXEDDB_TESTS,
+    setupFiles: [fileURLToPath(new URL('tests/contracts/back-end-setup.ts', import.meta.url))],
+    provide: { backEnd },
+    // Vitest uses a profile on disk only if the files run one at a time.
+    fileParallelism: false,
+    provider: playwright({
+      launchOptions: launchOptionsWith(`--enable-features=${featureOf(backEnd)}`),
+      persistentContext: profileOf(backEnd),
+    }),
   };
 }
 
@@ -89,13 +113,12 @@ export default defineConfig({
             enabled: true,
             headless: true,
             screenshotFailures: false,
-            provider: playwright({
-              launchOptions: {
-                args: [...args, PAGE_JS_FLAGS],
-                ...(executablePath === undefined ? {} : { executablePath }),
-              },
-            }),
-            instances: [{ browser: 'chromium' }],
+            provider: playwright({ launchOptions: launchOptionsWith() }),
+            commands: { usedBackEnds: (_, requested: BackEnd) => usedBackEnds(requested) },
+            instances: [
+              { browser: 'chromium', exclude: [...filesOf('browser').exclude, ...INDEXEDDB_TESTS] },
+              ...BACK_ENDS.map(instanceOf),
+            ],
           },
         },
       },

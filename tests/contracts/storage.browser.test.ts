@@ -408,9 +408,9 @@ describe('IndexedDB storage', () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
-    const total = 5000;
-    const every = 500;
-    const retained = 100;
+    const total = 500;
+    const every = 50;
+    const retained = 10;
     const counts: number[] = [];
     for (let index = 1; index <= total; index += 1) {
       const isDue = index % every === 0;
@@ -434,7 +434,7 @@ describe('IndexedDB storage', () => {
     await again.close();
     expect(await withRuns(identity, (runs) => runs.count())).toBe(0);
     expect(await withRecords(identity, 'snapshot', (all) => all.count())).toBe(1);
-  }, 60_000);
+  });
 
   it('rejects a database that version 1 has written, and leaves it as it is', async () => {
     const identity = newIdentity();

@@ -3,7 +3,8 @@ import { mkdir, readdir, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { chromium, type Page } from '@playwright/test';
 import { AppTab, gather, test } from '../support/app-site.ts';
-import { BACK_ENDS, launchWith } from '../support/back-ends.ts';
+import { BACK_ENDS } from '../support/back-ends.ts';
+import { launchWith } from '../support/launch.ts';
 import { expect } from '../support/fixtures.ts';
 
 /** Otherwise Chromium would evict the site from a disk this small. */

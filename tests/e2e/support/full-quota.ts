@@ -1,6 +1,7 @@
 import { chromium, type BrowserContext, type Page } from '@playwright/test';
 import { expect, openCluster, Tab } from './fixtures.ts';
-import { launchWith, type BackEnd } from './back-ends.ts';
+import type { BackEnd } from './back-ends.ts';
+import { launchWith } from './launch.ts';
 
 // Simulated tabs test the logic. This shows that Chromium gives back the space of deleted data, which only a profile on
 // disk can.

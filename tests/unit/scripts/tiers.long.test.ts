@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
 import { placeOf } from '../../../scripts/testing/groups.mjs';
+import { INDEXEDDB_TESTS } from '../../contracts/back-ends.ts';
 import { testFiles } from '../../support/test-files.ts';
 
 async function list(tier: string, ...args: string[]): Promise<string> {
@@ -31,7 +32,8 @@ test.each([
 ])(
   'with TEST_TIER=%j, the runners take each file of the tiers %j once, in its group',
   async (tier, tiers) => {
-    const expected = testFiles().flatMap((file) => {
+    // The IndexedDB tests run a second time, on the other back end.
+    const expected = [...testFiles(), ...INDEXEDDB_TESTS].flatMap((file) => {
       const place = placeOf(file);
       return place !== null && tiers.includes(place.tier) ? `${file} ${place.group}` : [];
     });
