@@ -83,7 +83,7 @@ function isInPlace({ source, target }: Addition): boolean {
   let from = source;
   let to = target;
   while (from.parent !== undefined && to.parent !== undefined) {
-    if (from.name !== to.name && !(from.parent.isArray && to.parent.isArray)) return false;
+    if (from.name !== to.name && !from.parent.isArray) return false;
     from = from.parent;
     to = to.parent;
   }

@@ -328,6 +328,16 @@ it('any number of objects keep their properties if a strict object rejects them 
   ]);
 });
 
+it('a write warns if clones with the same id may have swapped parents', async () => {
+  const people = z.array(z.object({ id: z.number(), name: z.string() }));
+  const { update, warnings } = await setUp(z.object({ a: people, b: people }), {
+    a: [{ id: 1, name: 'Ada', meal: 'vegan' }],
+    b: [{ id: 1, name: 'Bob', meal: 'fish' }],
+  });
+  await update(({ a, b }) => structuredClone({ a: b, b: a }));
+  expect(warnings).toEqual([expect.stringContaining('inherited')]);
+});
+
 it('the frozen result of an update stays frozen, and has no symbol', async () => {
   const { update, raw } = await setUp(z.object({ n: z.number() }), { n: 0, tag: 1 });
   const { value } = await update((old) => Object.freeze({ ...old, n: 1 }));
