@@ -1,4 +1,4 @@
-import { deflateSync, inflateSync } from 'fflate';
+import { deflateSync, Inflate, inflateSync } from 'fflate';
 import { DecodeError, Writer, type Reader } from './bytes.ts';
 
 /**
@@ -76,6 +76,24 @@ export function readCompressed(reader: Reader): Uint8Array<ArrayBuffer> {
     if (found !== expected) throw new DecodeError('compressed data has another length than it says');
   }
   return whole.subarray(0, length);
+}
+
+/** `readCompressedStart` inflates this many bytes at a time. */
+const PEEK_BYTES = 512;
+
+/** Decompresses only the start of the output of `compress`: usually a few hundred bytes. Throws `DecodeError`. */
+export function readCompressedStart(reader: Reader): Uint8Array {
+  readCompressedLength(reader);
+  const deflated = reader.bytes(MAX_DEFLATED_BYTES);
+  let start: Uint8Array = new Uint8Array();
+  const stream = new Inflate((bytes) => (start = bytes));
+  try {
+    for (let at = 0; at < deflated.length && start.length === 0; at += PEEK_BYTES)
+      stream.push(deflated.subarray(at, at + PEEK_BYTES));
+  } catch {
+    throw new DecodeError('compressed data is damaged');
+  }
+  return start;
 }
 
 /** Returns how many bytes of `out` were filled. */

@@ -1,5 +1,10 @@
 import { DecodeError, encoded, encodePooled, Reader } from '../common/bytes.ts';
-import { compress, readCompressed, readCompressedLength } from '../common/compression.ts';
+import {
+  compress,
+  readCompressed,
+  readCompressedLength,
+  readCompressedStart,
+} from '../common/compression.ts';
 import {
   COMPRESSION_VERSION,
   CLUSTER_VERSION,
@@ -105,6 +110,19 @@ export function compressEnvelope(bytes: Uint8Array, clusterVersion: number): Uin
 /** Whether an encoded envelope may be `ordered`. Compressed envelopes count, because their kind is not visible. */
 export function mayBeOrdered(bytes: Uint8Array): boolean {
   return bytes[0] === COMPRESSED || bytes[0] === ENVELOPE_KINDS.indexOf('ordered');
+}
+
+/** The session that an encoded envelope belongs to. Returns 0 if it has none, or cannot be decoded. */
+export function sessionOf(bytes: Uint8Array): number {
+  try {
+    const start = bytes[0] === COMPRESSED ? readCompressedStart(new Reader(bytes.subarray(1))) : bytes;
+    const reader = new Reader(start);
+    const kind = ENVELOPE_KINDS[reader.byte()];
+    return kind === 'session' || kind === 'ordered' ? reader.integer() : 0;
+  } catch (error) {
+    if (error instanceof DecodeError) return 0;
+    throw error;
+  }
 }
 
 /** The length of an encoded envelope before it was compressed. */

@@ -81,6 +81,10 @@ export class RoomHooks implements ExtensionHooks {
     return this.guard.own.takeNewWrite();
   }
 
+  isLocal(member: MemberId): boolean {
+    return this.departures.isSibling(member);
+  }
+
   intercept(message: Message): boolean {
     return this.#quiescence.receive(message);
   }

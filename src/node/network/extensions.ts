@@ -72,6 +72,8 @@ export interface ExtensionHooks {
    * must know the write's log position by the time it sees the write's effects.
    */
   takeNewWrite(): SeenWrite | null;
+  /** Whether the member is stored in this node's browser, so that messages to it do not use the uplink. */
+  isLocal(member: MemberId): boolean;
   /** Inspects each incoming message before the node does. Return true to consume the message. */
   intercept(message: Message): boolean;
   /** Called before the node handles a change of its links, or probes one. */

@@ -191,6 +191,8 @@ export class LinkTable<S = never> {
         self,
         clock: this.platform.clock,
         linkCount: () => Math.max(1, this.openCount),
+        totalBytesInFlight: () =>
+          [...this.#sessions.values()].reduce((sum, each) => sum + each.bytesInFlight, 0),
         stamps: this.createStamps(),
       },
       {

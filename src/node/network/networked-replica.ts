@@ -112,7 +112,10 @@ export class NetworkedReplica<S = never> {
     );
     const { core, pinger } = this;
     const flow = { ...core, clock, pinger, linkTo: (member: MemberId) => this.#links.linkTo(member) };
-    this.#admission = new WriteAdmission(flow);
+    this.#admission = new WriteAdmission({
+      ...flow,
+      isLocal: (member) => member === memberId || this.#hooks?.isLocal(member) === true,
+    });
     this.#transfers = new TransferMonitor({
       ...flow,
       admission: this.#admission,

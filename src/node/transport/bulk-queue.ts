@@ -22,6 +22,10 @@ export class BulkData {
   sentParts = 0;
   /** True once the data is in the ordered queue, where later messages wait for it. */
   isOrdered = false;
+  /** For a forwarded write, its session. */
+  session: number | null = null;
+  /** True if the data is sent in one frame, whatever the size of the window. */
+  isWhole = false;
 
   constructor(
     public bytes: Uint8Array,
@@ -49,6 +53,8 @@ export class BulkQueue {
   /** How many of the queued bytes the peer has acknowledged. If it sends no acks, how many the carrier has accepted. */
   deliveredBytes = 0;
   #sentBytes = 0;
+  /** The number of bytes that have left `#ordered` so far. */
+  drainedBytes = 0;
   readonly #ordered: BulkData[] = [];
   /** The preloads being sent, in round-robin order. */
   readonly #preloads = new Set<BulkData>();
@@ -89,6 +95,21 @@ export class BulkQueue {
   addInOrder(data: BulkData): void {
     data.isOrdered = true;
     this.#ordered.push(data);
+    this.backlogBytes += data.leftBytes;
+    this.#drain();
+  }
+
+  /** Whether messages are queued, and a write of this session may overtake them without breaking the session's order. */
+  mayOvertake(session: number): boolean {
+    return (
+      this.#ordered.length > 0 && this.#ordered.every((data) => data.isWhole || data.session !== session)
+    );
+  }
+
+  /** Queues a small message ahead of the others, but behind those that were added in the same way. */
+  addAhead(data: BulkData): void {
+    data.isWhole = true;
+    this.#ordered.splice(this.#ordered.findLastIndex(({ isWhole }) => isWhole) + 1, 0, data);
     this.backlogBytes += data.leftBytes;
     this.#drain();
   }
@@ -149,6 +170,7 @@ export class BulkQueue {
       if (message !== undefined && (preload === undefined || this.#turnBytes > 0)) {
         const bytes = this.#sendPart(message);
         this.backlogBytes -= bytes;
+        this.drainedBytes += bytes;
         this.#turnBytes -= bytes;
         if (message.leftBytes === 0) this.#ordered.shift();
       } else if (preload !== undefined) {
@@ -161,7 +183,9 @@ export class BulkQueue {
 
   /** Returns the size of the part. If the carrier is full, it returns 0, and pauses the queue. */
   #sendPart(data: BulkData): number {
-    const part = data.bytes.subarray(data.sentBytes, data.sentBytes + this.#partBytes);
+    const part = data.isWhole
+      ? data.bytes
+      : data.bytes.subarray(data.sentBytes, data.sentBytes + this.#partBytes);
     partWriter.clear();
     data.writeHeader(partWriter, data.sentParts, part.length === data.leftBytes);
     partWriter.raw(part);

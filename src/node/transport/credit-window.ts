@@ -27,6 +27,16 @@ const CAREFUL_GROWTH = { fromQueueMs: 40, share: 1 / 4 };
  * to drain the queue. Otherwise, the measured base (minimum) delay would include queuing and keep rising.
  */
 const SHRINK_SHARE = 1 / 3;
+/**
+ * While a node has more than `fromBytes` in flight, its windows tolerate only `queueMs` of queuing delay. Bytes in flight
+ * cannot be overtaken, so they block heartbeats and leases if the line suddenly slows down: for over three seconds at
+ * 1 Mbit/s. That risk is worth taking only if the line needs those bytes to stay busy.
+ */
+const LARGE_FLIGHT = { fromBytes: 384 * 1024, queueMs: 15 };
+/** A path is congested for `forMs` after an ack has shown a queuing delay above `fromQueueMs`. */
+const CONGESTION = { fromQueueMs: 40, forMs: 1000 };
+/** A path is stalled if no ack arrives for this long. */
+const STALL_MS = 2000;
 
 export interface WindowLimits {
   readonly minBytes: number;
@@ -36,6 +46,8 @@ export interface WindowLimits {
    * minimum window, which is needed when many paths share one uplink.
    */
   readonly initialBytes?: () => number;
+  /** The bytes in flight on all paths that share this path's uplink, including this one. */
+  readonly totalBytesInFlight?: () => number;
 }
 
 interface DueAck {
@@ -46,6 +58,8 @@ interface DueAck {
    * capacity.
    */
   readonly isBusy: boolean;
+  /** True if the path had been idle before the request, and the node had almost nothing in flight. */
+  readonly followsPause: boolean;
 }
 
 /**
@@ -54,7 +68,10 @@ interface DueAck {
  */
 export class CreditWindow {
   #limit: number;
-  #hasQueued = false;
+  /** The longest queuing delay since the window was last reset. */
+  #peakQueueMs = 0;
+  #congestedUntil = -Infinity;
+  #lastAckAt = -Infinity;
   #unacknowledgedBytes = 0;
   #unrequestedBytes = 0;
   readonly #dueAcks: DueAck[] = [];
@@ -77,7 +94,7 @@ export class CreditWindow {
   get limit(): number {
     if (this.#dueAcks.length === 0 && this.clock.now() - this.#confirmedAt > MEMORY_MS) {
       this.#setLimit(this.limits.initialBytes?.() ?? 0);
-      this.#hasQueued = false;
+      this.#peakQueueMs = 0;
       // Cap the count of bytes sent before the idle period. They arrived long ago, and must not fill the new window.
       this.#unrequestedBytes = Math.min(
         this.#unrequestedBytes,
@@ -94,6 +111,16 @@ export class CreditWindow {
 
   get unacknowledgedBytes(): number {
     return this.#unacknowledgedBytes;
+  }
+
+  get isCongested(): boolean {
+    return this.clock.now() < this.#congestedUntil;
+  }
+
+  /** True if an ack is overdue, for example because the receiver is frozen. */
+  get isStalled(): boolean {
+    const [due] = this.#dueAcks;
+    return due !== undefined && this.clock.now() - Math.max(due.requestedAt, this.#lastAckAt) > STALL_MS;
   }
 
   get hasCredit(): boolean {
@@ -118,9 +145,10 @@ export class CreditWindow {
     this.#unrequestedBytes += bytes;
     if (!requestsAck) return;
     const now = this.clock.now();
+    const followsPause = this.needsSample && this.#totalBytesInFlight <= this.limits.minBytes;
     this.#unacknowledgedBytes += this.#unrequestedBytes;
     const isBusy = this.#unacknowledgedBytes >= this.#limit / 2 || now - this.#requestedAt < BUSY_ACK_MS;
-    this.#dueAcks.push({ bytes: this.#unrequestedBytes, requestedAt: now, isBusy });
+    this.#dueAcks.push({ bytes: this.#unrequestedBytes, requestedAt: now, isBusy, followsPause });
     if (now - this.#requestedAt < MEMORY_MS / ACKS_PER_WINDOW) this.#confirmedAt = now;
     this.#unrequestedBytes = 0;
     this.#requestedAt = now;
@@ -137,13 +165,21 @@ export class CreditWindow {
     const isBusy = due.isBusy || this.#dueAcks[0]?.isBusy === true;
     this.#unacknowledgedBytes -= due.bytes;
     if (isBusy) this.#confirmedAt = now;
-    const queueMs = this.#measureQueueMs(receivedAt - due.requestedAt);
-    this.#hasQueued ||= queueMs > CAREFUL_GROWTH.fromQueueMs;
-    if (queueMs > this.#targetMs(now - due.requestedAt - queueMs)) {
+    const queueMs = this.#measureQueueMs(receivedAt - due.requestedAt, due.followsPause);
+    this.#lastAckAt = now;
+    if (queueMs > CONGESTION.fromQueueMs) this.#congestedUntil = now + CONGESTION.forMs;
+    this.#peakQueueMs = Math.max(this.#peakQueueMs, queueMs);
+    const isLarge = this.#totalBytesInFlight + due.bytes > LARGE_FLIGHT.fromBytes;
+    if (queueMs > (isLarge ? LARGE_FLIGHT.queueMs : this.#targetMs(now - due.requestedAt - queueMs))) {
       this.#setLimit(this.#limit - due.bytes * SHRINK_SHARE);
     } else if (isBusy) {
-      this.#setLimit(this.#limit + due.bytes * (this.#hasQueued ? CAREFUL_GROWTH.share : 1));
+      const isCareful = this.#peakQueueMs > (isLarge ? LARGE_FLIGHT.queueMs : CAREFUL_GROWTH.fromQueueMs);
+      this.#setLimit(this.#limit + due.bytes * (isCareful ? CAREFUL_GROWTH.share : 1));
     }
+  }
+
+  get #totalBytesInFlight(): number {
+    return this.limits.totalBytesInFlight?.() ?? 0;
   }
 
   #targetMs(roundTripMs: number): number {
@@ -151,9 +187,12 @@ export class CreditWindow {
     return Math.min(maxMs, Math.max(minMs, roundTripMs, maxMs * Math.sqrt(windowBytes / this.#limit)));
   }
 
-  #measureQueueMs(delayMs: number): number {
+  #measureQueueMs(delayMs: number, followsPause: boolean): number {
     const now = this.clock.now();
-    if (now - this.#base.since > MEMORY_MS)
+    // A standing queue would look like a longer route. So keep the old base delay until this node has sent too little to
+    // cause one. If the route has really changed, the window shrinks to its minimum first.
+    const mayExpire = followsPause || this.#limit <= this.limits.minBytes;
+    if (mayExpire && now - this.#base.since > MEMORY_MS)
       this.#base = { since: now, currentMs: Infinity, previousMs: this.#base.currentMs };
     this.#base.currentMs = Math.min(this.#base.currentMs, delayMs);
     return delayMs - Math.min(this.#base.currentMs, this.#base.previousMs);

@@ -3,6 +3,7 @@ import { DecodeError, encoded, lendEncoded, Reader } from '../../core/common/byt
 import type { MemberId } from '../../core/common/ids.ts';
 import type { Message } from '../../core/message.ts';
 import { readMemberId, writeMemberId } from '../../core/raft/entry-codec.ts';
+import { sessionOf } from '../../core/session/envelope.ts';
 import { isUrgent } from '../../core/session/proposal.ts';
 import { BulkData, BulkQueue, SMALL_FRAME_BYTES } from './bulk-queue.ts';
 import { CreditWindow, INITIAL_BURST_BYTES } from './credit-window.ts';
@@ -41,6 +42,8 @@ export interface MemberLinkOptions<S> {
   readonly clock: Pick<Clock, 'now' | 'after' | 'watchCounters'>;
   /** How many links share this node's uplink. Absent: one. */
   linkCount?(): number;
+  /** The sum of `bytesInFlight` over those links. */
+  totalBytesInFlight?(): number;
 }
 
 export interface MemberLinkHandlers<S> {
@@ -122,8 +125,13 @@ export class MemberLink<S = never> {
   setNewestVersion(theirs: number): void {
     this.#version = commonVersion(this.#versions, theirs);
     const initialBytes = (): number => INITIAL_BURST_BYTES / (this.options.linkCount?.() ?? 1);
+    const totalBytesInFlight = (): number => this.options.totalBytesInFlight?.() ?? 0;
     if (this.#version >= FLOW_CONTROL_VERSION)
-      this.#bulk.window ??= new CreditWindow(this.options.clock, { ...WINDOW, initialBytes });
+      this.#bulk.window ??= new CreditWindow(this.options.clock, {
+        ...WINDOW,
+        initialBytes,
+        totalBytesInFlight,
+      });
     this.#bulk.resume();
   }
 
@@ -162,6 +170,26 @@ export class MemberLink<S = never> {
     return this.#bulk.window?.limit ?? (this.#bulk.isPaused ? SMALL_FRAME_BYTES : Infinity);
   }
 
+  /** True if bulk data has recently waited in a queue on its way to the peer. */
+  get isCongested(): boolean {
+    return this.#bulk.window?.isCongested === true;
+  }
+
+  /** True if the peer has stopped acknowledging bulk data. */
+  get isStalled(): boolean {
+    return this.#bulk.window?.isStalled === true;
+  }
+
+  /** The bulk data that is on its way to the peer. Data that a stalled peer has not acknowledged does not count. */
+  get bytesInFlight(): number {
+    return this.isStalled ? 0 : (this.#bulk.window?.unacknowledgedBytes ?? 0);
+  }
+
+  /** How many bytes of its backlog the link has sent so far. */
+  get drainedBytes(): number {
+    return this.#bulk.drainedBytes;
+  }
+
   /** The size of the messages that wait to be sent. */
   get backlogBytes(): number {
     return this.#bulk.backlogBytes;
@@ -188,7 +216,7 @@ export class MemberLink<S = never> {
   /**
    * Sends or queues a message, and returns false if it was dropped. Entries, snapshots, forwarded writes and large
    * messages are queued in order. Other messages, such as heartbeats, votes, responses and lease renewals, bypass the
-   * queue.
+   * queue. A small forwarded write waits only for the writes of its own session.
    */
   send(message: Message, stamp: S | null = null): boolean {
     if (this.#member === null || this.#isClosed) return false;
@@ -236,6 +264,7 @@ export class MemberLink<S = never> {
     const version = this.#version;
     const number = (this.#nextMessage += 1);
     const lastKind = references === undefined ? FrameKind.last : FrameKind.lastWithReferences;
+    const session = forwardedSessionOf(message);
     lendEncoded(
       (writer) => {
         if (references !== undefined) REFERENCES.write(writer, references);
@@ -243,10 +272,17 @@ export class MemberLink<S = never> {
         writeMessage(writer, message, version >= COMPACT_VERSION);
       },
       (bytes) => {
+        if (session !== null && bytes.length <= SMALL_FRAME_BYTES && this.#bulk.mayOvertake(session)) {
+          this.#bulk.addAhead(
+            new BulkData(bytes.slice(), (writer) => beginFrame(writer, FrameKind.whole, version)),
+          );
+          return;
+        }
         const data = new BulkData(bytes, (writer, position, isLast) => {
           beginFrame(writer, isLast ? lastKind : FrameKind.part, version);
           writePartHeader(writer, number, position);
         });
+        data.session = session;
         this.#bulk.addInOrder(data);
         // The buffer is reused after this callback, so copy it if part of the message is still queued.
         if (data.leftBytes > 0) data.bytes = bytes.slice();
@@ -369,6 +405,11 @@ export class MemberLink<S = never> {
 function isBulk(message: Message): boolean {
   if (message.type === 'forwardRequest') return !isUrgent(message.operation);
   return message.type === 'appendRequest' || message.type === 'snapshotRequest';
+}
+
+function forwardedSessionOf(message: Message): number | null {
+  if (message.type !== 'forwardRequest' || message.operation.kind !== 'command') return null;
+  return sessionOf(message.operation.command);
 }
 
 function readHello(body: Uint8Array): Hello {

@@ -75,6 +75,10 @@ export class Departures {
     return this.#siblings.parted;
   }
 
+  isSibling(member: MemberId): boolean {
+    return this.#siblings.list?.stored.includes(member) === true;
+  }
+
   /**
    * Returns the round-trip time of writes. While the link to the leader has no measurement yet, the result never falls
    * below the previous one, so that the default timeouts derived from it do not become too short.

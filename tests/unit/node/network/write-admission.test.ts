@@ -22,6 +22,7 @@ it(
       clock: new ManualClock(),
       raft,
       pinger: { isReachable: () => false },
+      isLocal: () => false,
       linkTo: () => CONGESTED,
     });
     const write = { kind: 'command', command: new Uint8Array(1024 * 1024), repeatable: true } as const;
