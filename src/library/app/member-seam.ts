@@ -75,7 +75,8 @@ export function createMemberSeam<V>(
     // The executor runs actions as transactions. After a conflict, it takes a *claim*, which asks the other tabs to
     // hold back their writes.
     readSet: (copy, inFlight) => new ReadSet(copy, inFlight),
-    commit: (instructions, place) => data.commit(instructions, data.startOwnTimeout(), place),
+    commit: (instructions, place) =>
+      data.commit(instructions, data.startOwnTimeout(), place, { usesSideSession: true }),
     takeClaim: () => data.calls.claims.take(),
     /**
      * Sends the latest commit to the node of `page` immediately, because that page is waiting for it. Otherwise the

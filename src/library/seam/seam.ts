@@ -157,7 +157,10 @@ export interface MemberSeam extends CommonSeam {
 
   /** Creates a `ReadSet`, which collects a transaction's reads as commit conditions. */
   readSet(copy: Source, inFlight: Map<string, Write>): ReadSet;
-  /** Commits a transaction. If `place` is `first`, it does not wait for other transactions' claims on its keys. */
+  /**
+   * Commits a transaction, in order with the other commits through this method but not with the app's writes. If `place`
+   * is `first`, it does not wait for other transactions' claims on its keys.
+   */
   commit(instructions: readonly Instruction[], place: 'first' | 'last'): Promise<TransactionResult>;
   /** Takes a claim, which gives a transaction priority after a conflict. */
   takeClaim(): Claim;

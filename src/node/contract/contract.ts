@@ -244,6 +244,8 @@ export type OperationCall =
       readonly session: SessionPlace | null;
       /** True if the transaction sets an ephemeral key. */
       readonly needsOwner?: boolean;
+      /** True if the transaction belongs in `Replica.sideSession`. A worker of 0.7.0 uses its only session instead. */
+      readonly usesSideSession?: boolean;
       /** True if the transaction refers to a revision or a token. Only the page reads this field. */
       readonly comparesRevisions?: boolean;
     }

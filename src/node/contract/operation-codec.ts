@@ -34,7 +34,7 @@ export function writeCall(
   timeoutMs: number,
   idleMs = 0,
 ): void {
-  writer.integer(id);
+  writer.integer(call.method === 'transact' && call.usesSideSession === true ? id + SIDE_ID_OFFSET : id);
   writer.integer(Math.ceil(timeoutMs));
   writer.integer(Math.ceil(idleMs));
   writer.byte(METHODS.indexOf(call.method));
@@ -242,3 +242,8 @@ export const SEEN_ID = 0;
  * of those keys. A page of release 0.7.0 ignores it, because no pending call has this id.
  */
 export const OWNERS_ID = Number.MAX_SAFE_INTEGER;
+/**
+ * Added to a call's id to encode `usesSideSession`, because the layout of a call has no room for another field. The
+ * response has the same raised id.
+ */
+export const SIDE_ID_OFFSET = 2 ** 48;

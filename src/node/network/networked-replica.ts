@@ -118,6 +118,7 @@ export class NetworkedReplica<S = never> {
     });
     this.#transfers = new TransferMonitor({
       ...flow,
+      sessions: [core.session, core.sideSession],
       admission: this.#admission,
       onMemberProgress: (member, since) => this.#hooks?.onProgress(member, since) === true,
       onProgress: (since) => this.subscriptions.onProgress(since),
@@ -220,7 +221,7 @@ export class NetworkedReplica<S = never> {
   }
 
   status(): NodeStatus {
-    const { raft, driver } = this.core;
+    const { raft, driver, session, sideSession } = this.core;
     const { memberId } = this.parts;
     const members = allMembers(configurationInForce(raft).configuration);
     const fullMembers = this.#fullDisks.others.flatMap((id) => this.nameOf(id) ?? []);
@@ -253,7 +254,10 @@ export class NetworkedReplica<S = never> {
       canRestart: driver.canRestart && !removed,
       ...(this.#quota !== null && { room: this.#quota }),
       ...(fullMembers.length > 0 && { fullMembers }),
-      ...(this.instruments === null && { stateBytes: this.stateBytes, resent: this.core.session.resent }),
+      ...(this.instruments === null && {
+        stateBytes: this.stateBytes,
+        resent: session.resent + sideSession.resent,
+      }),
       level: versionInForce(raft),
       counters: Object.fromEntries(this.#counters),
     };

@@ -37,7 +37,7 @@ export interface MonitorDeps {
   readonly raft: Raft;
   readonly driver: Pick<Driver, 'noteDelivering'>;
   readonly pinger: Pick<Pinger, 'silentMs' | 'isReachable'>;
-  readonly session: Pick<NodeSession, 'resent' | 'respondedIndex' | 'sentBytes'>;
+  readonly sessions: readonly Pick<NodeSession, 'resent' | 'respondedIndex' | 'sentBytes'>[];
   readonly admission: { readonly hasOwnWrite: boolean };
   linkTo(member: MemberId): Link | undefined;
   /** Reports progress with one member to the node's extension. Returns true if the extension is waiting for it. */
@@ -93,12 +93,13 @@ export class TransferMonitor {
 
   /** Whether bytes have reached a follower, or have passed between this node and its leader, since the last report. */
   #takeProgress(member: MemberId, link: Link): boolean {
-    const { raft, pinger } = this.deps;
+    const { raft, pinger, admission } = this.deps;
     const { deliveredBytes, receivedBytes } = link;
     const before = this.#reported.get(link) ?? { deliveredBytes: 0, receivedBytes: 0 };
     this.#reported.set(link, { deliveredBytes, receivedBytes });
     const hasDelivered = deliveredBytes > before.deliveredBytes;
-    if (raft.leadership !== null) return hasDelivered;
+    // A leader that has stepped down keeps preloading its writes, because it may be re-elected.
+    if (raft.leadership !== null || admission.hasOwnWrite) return hasDelivered;
     if (member !== raft.leader) return false;
     // Only the leader sees the acks for a write that it is preloading. They use the same links as heartbeat responses,
     // so it steps down if they stop.
@@ -108,10 +109,12 @@ export class TransferMonitor {
 
   /** Records whether the transfer has started over. Returns the start time of the oldest call that it may extend. */
   #countAttempt(member: MemberId, link: Link): number {
-    const { raft, session, clock } = this.deps;
-    const { resent, respondedIndex } = session;
+    const { raft, sessions, clock } = this.deps;
+    const resent = sessions.reduce((sum, each) => sum + each.resent, 0);
+    const respondedIndex = Math.max(...sessions.map((each) => each.respondedIndex));
     const last = this.#attempts.get(member);
-    const hasResentBulk = last?.resent !== resent && session.sentBytes > SMALL_FRAME_BYTES;
+    const hasResentBulk =
+      last?.resent !== resent && sessions.some(({ sentBytes }) => sentBytes > SMALL_FRAME_BYTES);
     const isNew = !this.#usedLinks.has(link) || last?.term !== raft.term || hasResentBulk;
     const earlier = last?.respondedIndex === respondedIndex ? last.startedAt : [];
     const startedAt = isNew ? [clock.now(), ...earlier.slice(0, MAX_ATTEMPTS)] : earlier;

@@ -2,7 +2,7 @@ import type { Timeout } from '../../shared/base/deadline.ts';
 import { Reader } from '../../core/common/bytes.ts';
 import { createBatchWriter } from '../transport/batch-writer.ts';
 import type { OperationHandlers, OperationResponse, PageRequest } from '../contract/contract.ts';
-import { readCall, SEEN_ID, writeResponse, writeBug } from '../contract/operation-codec.ts';
+import { readCall, SEEN_ID, SIDE_ID_OFFSET, writeResponse, writeBug } from '../contract/operation-codec.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
 /**
@@ -37,7 +37,12 @@ export function serveOperations(
       const call = readCall(reader);
       try {
         if (call.method === 'transact') {
-          handlers.transact(respond, id, call, timeout);
+          handlers.transact(
+            respond,
+            id,
+            id > SIDE_ID_OFFSET ? { ...call, usesSideSession: true } : call,
+            timeout,
+          );
         } else {
           const done = respond.bind(null, id);
           // The cast is safe, because the handler is looked up by this call's own method.

@@ -19,7 +19,7 @@ export class PageWatchdog {
   #hasTimer = false;
 
   constructor(
-    private readonly replica: Pick<Replica, 'session' | 'driver'>,
+    private readonly replica: Pick<Replica, 'sideSession' | 'driver'>,
     private readonly clock: Clock,
   ) {}
 
@@ -41,6 +41,10 @@ export class PageWatchdog {
       return;
     }
     // Ignore the result, because the blocked page could not act on it.
-    this.replica.session.command(encodeTransaction(this.#instructions), COMMIT_TIMEOUT_MS, () => undefined);
+    this.replica.sideSession.command(
+      encodeTransaction(this.#instructions),
+      COMMIT_TIMEOUT_MS,
+      () => undefined,
+    );
   }
 }

@@ -27,6 +27,7 @@ export class PageWrite implements WriteCall, Command, HeldWrite {
   readonly needsOwner: boolean;
   /** The write's position in a client's session, or null to use the node's own session. */
   readonly #place: CallOf<'transact'>['session'];
+  readonly #usesSideSession: boolean;
   #onTraced: ((result: CommandResult) => void) | undefined;
 
   constructor(
@@ -39,13 +40,15 @@ export class PageWrite implements WriteCall, Command, HeldWrite {
     this.bytes = call.command;
     this.needsOwner = call.needsOwner === true;
     this.#place = call.session;
+    // A write that needs the lease must stay in order with the call that ends the lease.
+    this.#usesSideSession = call.usesSideSession === true && !this.needsOwner;
   }
 
   send(): void {
-    const { follow, applied, session, clients } = this.node;
+    const { follow, applied, session, sideSession, clients } = this.node;
     if (follow !== null)
       this.#onTraced = follow('transact', this.bytes, writeResultOf, (result) => applied.hold(this, result));
-    if (this.#place === null) session.add(this);
+    if (this.#place === null) (this.#usesSideSession ? sideSession : session).add(this);
     else clients.add(this.#place, this);
   }
 

@@ -15,7 +15,13 @@ import { Expiry } from '../session/expiry.ts';
 import { LOCK_RULES, type LockRules } from '../calls/held-locks.ts';
 import type { RegisterRouter } from '../driver/register-router.ts';
 import { ObserverProxy } from '../session/observer-proxy.ts';
-import { NodeSession, SESSION_LIMITS, type Request, type SessionLimits } from '../session/session.ts';
+import {
+  NodeSession,
+  SESSION_LIMITS,
+  type Request,
+  type SessionDeps,
+  type SessionLimits,
+} from '../session/session.ts';
 import type { StateMachine } from '../driver/state-machine.ts';
 import type { Storage, StoredState } from '../storage/common/storage.ts';
 import { createOwnCalls, type OwnCalls } from './own-calls.ts';
@@ -111,6 +117,11 @@ export interface Replica extends OwnCalls {
   readonly registers: RegisterRouter | null;
   /** Runs this node's own commands, each at most once and in the order of the calls. */
   readonly session: NodeSession;
+  /**
+   * Runs the commands that this tab commits on behalf of other tabs. They keep their own order, but do not wait for the
+   * commands of `session`, which may be large.
+   */
+  readonly sideSession: NodeSession;
   /** Runs the commands of clients that number their own commands. */
   readonly clients: ClientSessions;
   receive(message: Message): void;
@@ -182,7 +193,7 @@ export function createReplica(parts: NodeParts): Replica {
     (operation, timeout, onResult) => driver.request(operation, timeout, onResult),
     (message) => driver.send(message),
   );
-  const session = new NodeSession({
+  const sessionDeps: SessionDeps = {
     clock,
     request,
     limits: parts.limits ?? SESSION_LIMITS,
@@ -190,7 +201,8 @@ export function createReplica(parts: NodeParts): Replica {
     clusterVersion: () => machine.clusterVersion,
     takesBatches: () => takesBatches(raft),
     storedValue: (key) => values.get(key),
-  });
+  };
+  const session = new NodeSession(sessionDeps);
   const expiry = new Expiry(clock, raft, machine, request);
   const ownDeps = { clock, raft, values, machine, request, session, rules: parts.lockRules ?? LOCK_RULES };
   const { roundTripMs = () => 0, provenRoundTripMs = roundTripMs, renewsFromResponse = false } = parts;
@@ -208,6 +220,7 @@ export function createReplica(parts: NodeParts): Replica {
     machine,
     registers,
     session,
+    sideSession: new NodeSession(sessionDeps),
     clients: new ClientSessions(clock, request),
     receive: (message) => {
       if (isRegisterMessage(message)) registers?.receive(message);

@@ -26,6 +26,7 @@ import {
   readOwnedItems,
   readResponse,
   SEEN_ID,
+  SIDE_ID_OFFSET,
   writeCall,
 } from '../../node/contract/operation-codec.ts';
 import type { Clock } from '../../shared/base/clock.ts';
@@ -213,11 +214,14 @@ export class OperationCalls {
         this.#settle(owned.id, owned.response);
         continue;
       }
-      const response = readResponse(reader);
-      const pending = this.#pending.get(id);
-      if (pending !== undefined && this.#isRefusal(pending.call, response)) pending.refusal = response;
-      else this.#settle(id, response);
+      this.#onResponse(id > SIDE_ID_OFFSET ? id - SIDE_ID_OFFSET : id, readResponse(reader));
     }
+  }
+
+  #onResponse(id: number, response: OperationResponse | Error): void {
+    const pending = this.#pending.get(id);
+    if (pending !== undefined && this.#isRefusal(pending.call, response)) pending.refusal = response;
+    else this.#settle(id, response);
   }
 
   #isRefusal({ method }: OperationCall, response: OperationResponse | Error): response is Failure {

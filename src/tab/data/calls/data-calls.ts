@@ -45,6 +45,13 @@ const HELD: Failure = {
  */
 export type QueuePlace = 'last' | 'first' | 'apart';
 
+export interface WriteOptions {
+  /** The longest time that a claim may delay the write. The delay is also capped at half of the timeout. */
+  readonly maxHoldMs?: number;
+  /** If true, the write is ordered only among other such writes, so it does not wait for the app's large writes. */
+  readonly usesSideSession?: boolean;
+}
+
 /**
  * Sends the page's data calls to its node, in order. Calls are queued while the node restarts, and while an earlier
  * write is delayed by a claim.
@@ -111,7 +118,7 @@ export class DataCalls {
     timeout: Timeout,
     session: SessionPlace | null = null,
     place: QueuePlace = 'last',
-    maxHoldMs = Infinity,
+    { maxHoldMs = Infinity, usesSideSession = false }: WriteOptions = {},
   ): Promise<WriteResult> {
     // Owner 0 is a placeholder, which the node replaces with this tab's session. An update of an existing ephemeral key
     // needs no replacement, because it already names the key's owner.
@@ -121,6 +128,7 @@ export class DataCalls {
       command: encodeTransaction(instructions),
       session,
       needsOwner,
+      usesSideSession,
       comparesRevisions: instructions.some(({ op }) => OPS[op].effect === 'check-revision'),
     } as const;
     const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;

@@ -20,7 +20,7 @@ import type { Platform } from '../../supervisor/platform.ts';
 import type { OperationCalls } from '../../supervisor/operation-calls.ts';
 import type { Topics } from '../../supervisor/topics.ts';
 import { check, checkOptions, consistencyOf, type OwnReadOptions } from '../calls/call-options.ts';
-import { DataCalls, type QueuePlace } from '../calls/data-calls.ts';
+import { DataCalls, type QueuePlace, type WriteOptions } from '../calls/data-calls.ts';
 import type { OnGarbled } from '../../api/to-json.ts';
 import { instanceWarner, instructionsOf, instructionsOfChange } from './instructions.ts';
 import { PendingWrites, type PendingWrite } from './pending-writes.ts';
@@ -40,11 +40,9 @@ export interface DataDeps<V> extends ReadDeps<V> {
   readonly roundTripMs?: () => number;
 }
 
-interface CommitOptions {
+interface CommitOptions extends WriteOptions {
   /** The pending writes that represent this commit in predicting views. */
   readonly predictedAs?: readonly PendingWrite[];
-  /** The longest time that a claim may delay the write. The delay is also capped at half of the timeout. */
-  readonly maxHoldMs?: number;
 }
 
 /** The minimum timeout of the library's internal calls, in election timeouts. */
@@ -193,10 +191,10 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     instructions: readonly Instruction[],
     timeout: Timeout,
     place?: QueuePlace,
-    { predictedAs = [], maxHoldMs }: CommitOptions = {},
+    { predictedAs = [], ...options }: CommitOptions = {},
   ): Promise<TransactionResult> {
     const deadline = deadlineOf(timeout, this.deps.platform.clock.now());
-    const result = await this.calls.write(instructions, timeout, null, place, maxHoldMs);
+    const result = await this.calls.write(instructions, timeout, null, place, options);
     if (!this.views.isEmpty) await this.#untilShown(instructions, result, deadline, predictedAs);
     if (result.outcome === 'ok') return { applied: true, revision: result.index };
     if (result.code === 'assertion' && result.index !== undefined)

@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { withActions } from '../../../../src/library/actions/index.ts';
 import { createRoomWorker } from '../../../../src/library/worker/app-node.ts';
 import type { RoomWorkerPlatform } from '../../../../src/library/worker/platform/platform.ts';
 import { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
@@ -88,4 +89,16 @@ describe.skipIf(!hasReleases()).each(Object.entries(TABS))('if only the %s is of
       expect(cluster.status.message).toMatch(/space/);
     }),
   );
+});
+
+it.runIf(hasReleases())('a page executes actions through a worker of 0.7.0', async () => {
+  earlier = await loadRelease('0.7.0');
+  await inTabs(async (tabs) => {
+    const { cluster } = await tabs.open(TABS['worker']?.(tabs));
+    const { run } = withActions(cluster, { version: 1, actions: { answer: () => 42 } });
+    // The executor has only a few commits in flight, so it must receive their results to continue.
+    const from = tabs.time.now;
+    for (let count = 0; count < 20; count += 1) expect(await run('answer')).toBe(42);
+    expect(tabs.time.now - from).toBeLessThan(4000);
+  })();
 });

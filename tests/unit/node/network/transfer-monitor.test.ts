@@ -3,6 +3,8 @@ import { TransferMonitor } from '../../../../src/node/network/transfer-monitor.t
 import { CoreCluster, id } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
+type Session = Record<'resent' | 'respondedIndex' | 'sentBytes', number>;
+
 /** Monitors one of three voters, of which A leads. Only its link to `peer` has bulk data. */
 function monitor(self: string, peer: string) {
   const cluster = CoreCluster.of('ABC');
@@ -19,7 +21,10 @@ function monitor(self: string, peer: string) {
       deliveredBytes: 0,
       receivedBytes: 0,
     },
-    session: { resent: 0, respondedIndex: 0, sentBytes: 100_000 },
+    sessions: [
+      { resent: 0, respondedIndex: 0, sentBytes: 0 },
+      { resent: 0, respondedIndex: 0, sentBytes: 100_000 },
+    ] as [Session, Session],
     admission: { hasOwnWrite: false },
     isReachable: true,
   };
@@ -67,7 +72,7 @@ it('a leader’s calls wait for its own preloads only', () => {
 });
 
 it.each<[string, (node: MonitoredNode) => unknown]>([
-  ['a retransmission', (node) => (node.session.resent += 1)],
+  ['a retransmission', (node) => (node.sessions[1].resent += 1)],
   ['an election', (node) => (node.raft.term += 1)],
   ['a reconnection', (node) => (node.link = { ...node.link })],
 ])('a transfer that keeps starting over after %s extends each call four times', (_, restart) => {
@@ -78,6 +83,6 @@ it.each<[string, (node: MonitoredNode) => unknown]>([
   });
   expect(attempts).toEqual([true, true, true, true, false]);
   expect(isExtended(1000, node.clock.now())).toBe(true);
-  node.session.respondedIndex += 1;
+  node.sessions[1].respondedIndex += 1;
   expect(isExtended(1000)).toBe(true);
 });

@@ -3,6 +3,7 @@ import { transactionOf } from '../../../../support/large-transaction.ts';
 import { hasReleases } from '../../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab } from '../../../../support/release-tabs.ts';
 import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';
+import { expectPaced } from '../../../../support/sustained-writes.ts';
 
 // Release 0.7.0 added flow control, with frame version 4.
 it.runIf(hasReleases()).each([
@@ -23,5 +24,15 @@ it.runIf(hasReleases()).each([
     }
     for (const [at, { cluster }] of all.entries()) await cluster.transact(transactionOf(8, `row/${at}`));
     for (const { cluster } of all) expect(await cluster.entries({ prefix: 'row/' })).toHaveLength(40);
+  })();
+});
+
+it.runIf(hasReleases())('a sole voter paces its writes for a partner of 0.7.0', async () => {
+  const earlier = await loadRelease('0.7.0');
+  await inTabs(async (tabs) => {
+    const [writer] = await tabs.gather('a');
+    const partner = await tabs.open(new ReleaseTab(earlier, tabs));
+    await partner.cluster.ready();
+    await expectPaced(tabs, writer, [partner], 60_000, 15_000);
   })();
 });

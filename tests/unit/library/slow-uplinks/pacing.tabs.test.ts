@@ -1,0 +1,139 @@
+import { describe, expect, it } from 'vitest';
+import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
+import { bytesPerMs, Uplink } from '../../../../src/sim/platform/device/uplink.ts';
+import { transactionOf } from '../../../support/large-transaction.ts';
+import { hold } from '../../../support/resting-room.ts';
+import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
+import { DSL, fillRows, noise } from '../../../support/slow-room.ts';
+import { expectPaced, keepSaving, repeat, timed } from '../../../support/sustained-writes.ts';
+
+const UNEVEN = { networkMs: [5, 100], hasUnevenLinks: true } as const;
+const NEARBY = { networkMs: [15, 25] } as const;
+
+describe('sustained writes on a slow uplink', () => {
+  it.each([
+    ['ab', 60_000, 30_000, 1],
+    ['ab', 900, 6000, 1],
+    ['aaab', 60_000, 15_000, 1],
+    ['Kabcd', 5000, 20_000, 1],
+    ['abc', 5000, 50_000, 8],
+  ] as const)(
+    'leave room for the other members of %s, with values of %i bytes',
+    (letters, bytes, forMs, loops) =>
+      inTabs(async (tabs) => {
+        const [writer, ...others] = await tabs.gather(letters);
+        await expectPaced(tabs, writer, others, bytes, forMs, loops);
+      }, UNEVEN)(),
+  );
+
+  it(
+    'share the line with a partner’s download',
+    inTabs(async (tabs) => {
+      const [writer] = await tabs.gather('a');
+      await fillRows(writer.cluster, 20);
+      writer.tab.browser.uplink.limit = DSL;
+      const { cluster } = await tabs.open();
+      await tabs.sleep(2000);
+      const saving = keepSaving(tabs, writer, 20_000, 6000);
+      void saving.then(() => keepSaving(tabs, writer, 20_000, 20_000));
+      expect((await saving) / bytesPerMs(DSL.mbps)).toSatisfy((share: number) => share > 0.3 && share < 0.7);
+      await tabs.sleep(16_000);
+      expect(await timed(tabs, cluster.put('small', 'x'))).toBeLessThan(2000);
+    }, NEARBY),
+  );
+});
+
+describe('a sole voter', () => {
+  it(
+    'waits for a frozen partner only once',
+    inTabs(async (tabs) => {
+      const [writer, partner] = await tabs.gather('ab');
+      partner.tab.browser.sleep();
+      expect(await timed(tabs, writer.cluster.transact(transactionOf(8)))).toBeLessThan(2500);
+      expect(await timed(tabs, writer.cluster.transact(transactionOf(8)))).toBeLessThan(100);
+      partner.tab.browser.wake();
+      expect(await partner.cluster.entries({ prefix: 'row/' })).toHaveLength(8);
+    }),
+  );
+
+  it.each([20, 100])('at %i Mbit/s does not wait for a learner with a slow downlink', (mbps) =>
+    inTabs(async (tabs) => {
+      const [writer, , slow] = await tabs.gather('Kab');
+      const { uplink } = writer.tab.browser;
+      const downlink = Object.assign(new Uplink(tabs.time), { limit: DSL });
+      // Only the connections to the other learner carry data while this one is closed.
+      await slow.cluster.close();
+      const fast = new Set<object>();
+      const send = uplink.send.bind(uplink);
+      uplink.limit = { mbps, queueMs: 300 };
+      uplink.send = (connection, ...rest) => {
+        fast.add(connection);
+        send(connection, ...rest);
+      };
+      const aloneRate = await keepSaving(tabs, writer, 60_000, 20_000 / mbps);
+      uplink.send = (connection, bytes, onSent) =>
+        send(
+          connection,
+          bytes,
+          fast.has(connection) ? onSent : () => downlink.send(connection, bytes, onSent),
+        );
+      await tabs.open(slow.tab);
+      await tabs.sleep(30_000);
+      const { sentBytes } = downlink;
+      expect(await keepSaving(tabs, writer, 60_000, 2000)).toBeGreaterThan(Math.max(1000, aloneRate / 2));
+      expect(downlink.sentBytes - sentBytes).toBeGreaterThan(100_000);
+    }, NEARBY)(),
+  );
+});
+
+it.each(['ab', 'abc', 'Kab'] as const)(
+  'a write and the others’ locks in %s outlast a drop from 50 to 1 Mbit/s',
+  (letters) =>
+    inTabs(async (tabs) => {
+      const [writer, ...others] = await tabs.gather(letters);
+      const holders = await Promise.all(others.map((each, at) => hold(each, String(at))));
+      const { uplink } = writer.tab.browser;
+      uplink.limit = { ...DSL, mbps: 50 };
+      const writing = writer.cluster.transact(transactionOf(48));
+      await tabs.sleep(350);
+      uplink.limit = DSL;
+      await writing;
+      await tabs.sleep(10_000);
+      expect(holders.filter(({ isAborted }) => isAborted)).toEqual([]);
+    }, NEARBY)(),
+);
+
+describe.each([
+  ['a sole voter', 'ab', 0, 1],
+  ['the leader', 'abc', 0, 1],
+  ['a follower', 'abc', 1, 2],
+] as const)('if the executor is %s', (_, letters, executorAt, callerAt) => {
+  const options = {
+    version: 1,
+    actions: { note: (tx: ActionScope<string>) => tx.put('note', noise('note', 1500)) },
+  };
+  // Hexadecimal text is compressed to about half, which hides the session of its write.
+  const compressible = (at: number) => ({
+    then: [{ put: `row/${at}`, value: Buffer.from(noise(String(at), 40_000), 'base64url').toString('hex') }],
+  });
+
+  it.each([
+    ['one transaction', [transactionOf(16)]],
+    ['compressed transactions', Array.from({ length: 30 }, (_value, at) => compressible(at))],
+  ])('other tabs’ actions overtake its 1 MB in %s', (_name, transactions) =>
+    inTabs(async (tabs) => {
+      const all = (await tabs.gather(letters)) as [OpenTab, OpenTab, OpenTab];
+      const { tab, cluster } = all[executorAt];
+      await withActions(cluster, options).run('note');
+      const caller = withActions(all[callerAt].cluster, options);
+      tab.browser.uplink.limit = DSL;
+      const [writeMs, ...durations] = await Promise.all([
+        timed(tabs, Promise.all(transactions.map((each) => cluster.transact(each)))),
+        ...[70, 300].map((pauseMs) => repeat(tabs, 8000, pauseMs, () => caller.run('note'))),
+      ]);
+      expect(writeMs).toBeGreaterThan(7000);
+      expect(Math.max(...durations.flat())).toBeLessThan(3000);
+      expect(tab.worker?.replica?.sideSession.lastSequence).toBeGreaterThan(8);
+    }, NEARBY)(),
+  );
+});
