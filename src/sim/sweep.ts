@@ -23,7 +23,7 @@ import {
 import { drawFaults, isScripted, type SimAlgorithm, type TabAlgorithm } from './common/schedule.ts';
 import { profileOf, type SweepProfile } from './common/seed-profiles.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
-import { MUST_HAPPEN_ON_UPLINKS } from './scenarios/uplink/run.ts';
+import { mustHappenOnUplinks } from './scenarios/uplink/run.ts';
 import { MUST_HAPPEN_IN_WAITS } from './scenarios/waits/run.ts';
 
 /** Whether to continue. A promise lets the caller return to the event loop, which a run never does. */
@@ -136,7 +136,7 @@ function mustHappen({ algorithm, profile }: SweepOptions): readonly string[] {
   if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
   if (algorithm === 'waits') return MUST_HAPPEN_IN_WAITS;
   if (algorithm === 'rest') return MUST_HAPPEN_WHEN_IDLE;
-  if (algorithm === 'uplink') return MUST_HAPPEN_ON_UPLINKS;
+  if (algorithm === 'uplink') return mustHappenOnUplinks(profile);
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   const events = [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
   if (profile === 'released') return events;

@@ -2,6 +2,8 @@ import type { Cluster } from '../../../library/index.ts';
 import { createRandom, nextInteger } from '../../../core/common/random.ts';
 import { toBase64Url } from '../../../shared/base/base64url.ts';
 import { APP_DEFAULTS } from '../../../shared/config/node-config.ts';
+import { describeShape, drawShape, memberOptions, type RoomShape } from '../../common/room-shape.ts';
+import type { SeedOptions } from '../../invariants/result.ts';
 import type { UplinkLimit } from '../../platform/device/uplink.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
@@ -10,6 +12,8 @@ import { MEMBER_NAMES } from '../tabs/scenario-runner.ts';
 import { SeededRoom } from '../tabs/seeded-room.ts';
 
 export const OPTIONS = { app: 'uplink', signaling: '/signaling' } as const;
+/** The time limit of a run. */
+export const LIMIT_MS = 600_000;
 /** Typical uplinks for mobile data, DSL, LTE and cable. */
 const LINES: readonly UplinkLimit[] = [
   { mbps: 0.75, queueMs: 500 },
@@ -20,11 +24,20 @@ const LINES: readonly UplinkLimit[] = [
 /** The leader has placed the votes after this time. */
 const PLACEMENT_MS = 3000;
 const POLL_MS = 100;
+/** The longest one-way delay between two members. */
+const MAX_DELAY_MS = 100;
+/** Locks outlast a sudden slowdown only on shorter paths, which hold less data (docs/decisions/slow-networks.md). */
+const SLOWDOWN_DELAY_MS = 40;
+
+export const EPISODES = ['departure', 'slowdown', 'trickle', 'stuck-call'] as const;
+export type Episode = (typeof EPISODES)[number];
 
 export interface UplinkMember {
   readonly name: string;
   readonly tab: SimTab;
   readonly cluster: Cluster;
+  /** The member's position in the room's shape. */
+  readonly position: number;
 }
 
 /**
@@ -38,16 +51,24 @@ export class UplinkRoom extends SeededRoom {
   readonly line = this.pick(LINES);
   /** The members only hold locks, so the transfer starts in an idle room, whose heartbeats are rare. */
   readonly isIdle = this.chance(0.3);
+  /** Null in the `released` profile. */
+  readonly shape: RoomShape | null;
+  /** The special situation that this seed tests. If null, it tests an ordinary transfer. */
+  readonly episode: Episode | null;
   readonly #isRelayed = this.chance(0.4);
   readonly #size: number;
   #invitation: string | undefined;
 
-  constructor(seed: number, nodes: number | null, narrate?: (line: string) => void) {
-    super(seed ^ 0x0b1e);
+  constructor(options: SeedOptions) {
+    super(options.seed ^ 0x0b1e);
+    const { seed, nodes, narrate } = options;
+    this.shape = drawShape(options);
     const voters = nodes ?? 3;
-    this.#size = voters + this.pick([-1, 0, 0, 1]);
+    this.#size = this.shape?.browsers ?? Math.max(2, voters + this.pick([-1, 0, 0, 1]));
+    this.episode = this.shape !== null && this.#size > 1 && this.chance(0.35) ? this.pick(EPISODES) : null;
     // Sometimes compact the log early, so that a lagging member needs a snapshot.
     const compaction = this.chance(0.5) && { snapshotEntries: 200, retainedEntries: 100 };
+    const maxDelayMs = this.episode === 'slowdown' ? SLOWDOWN_DELAY_MS : MAX_DELAY_MS;
     this.network = new TabNetwork({
       seed,
       config: {
@@ -55,7 +76,7 @@ export class UplinkRoom extends SeededRoom {
         servers: Array.from(MEMBER_NAMES.slice(0, voters), (name) => ({ name })),
         limits: { ...APP_DEFAULTS.limits, ...compaction },
       },
-      networkMs: [5, this.draw([10, this.#isRelayed ? 50 : 100])],
+      networkMs: [5, this.draw([10, maxDelayMs / (this.#isRelayed ? 2 : 1)])],
       hasUnevenLinks: true,
       onReplica: (replica, _worker, clusterId, browser) => {
         this.referee.follow(replica, clusterId, browser);
@@ -69,6 +90,10 @@ export class UplinkRoom extends SeededRoom {
     return this.pick(this.members.filter(({ cluster }) => cluster.status.role === 'leader'));
   }
 
+  get hasSoleVoter(): boolean {
+    return this.leader.cluster.status.members.filter(({ kind }) => kind === 'voter').length === 1;
+  }
+
   get term(): number {
     return Math.max(...this.members.map(({ tab }) => tab.worker?.replica?.raft.term ?? 0));
   }
@@ -78,7 +103,8 @@ export class UplinkRoom extends SeededRoom {
       this.#isRelayed ? 'relayed' : 'direct',
       `${this.#size} members, ${this.line.mbps} Mbit/s`,
     );
-    while (this.members.length < Math.max(2, this.#size)) await (await this.join()).cluster.ready();
+    if (this.shape !== null) this.referee.note('shape', describeShape(this.shape));
+    while (this.members.length < this.#size) await (await this.join()).cluster.ready();
     await this.sleep(PLACEMENT_MS);
   }
 
@@ -95,9 +121,10 @@ export class UplinkRoom extends SeededRoom {
     return tab;
   }
 
-  async join(tab = this.openTab()): Promise<UplinkMember> {
-    const cluster = await tab.openCluster({ ...OPTIONS, invitation: this.#invitation });
-    const member = { name: MEMBER_NAMES.charAt(this.members.length), tab, cluster };
+  async join(tab = this.openTab(), position = this.members.length): Promise<UplinkMember> {
+    const own = this.shape && memberOptions(this.shape, position);
+    const cluster = await tab.openCluster({ ...OPTIONS, ...own, invitation: this.#invitation });
+    const member = { name: MEMBER_NAMES.charAt(position), tab, cluster, position };
     this.#invitation ??= cluster.invitation;
     this.members.push(member);
     cluster.addEventListener('change', () => {
@@ -107,11 +134,16 @@ export class UplinkRoom extends SeededRoom {
     return member;
   }
 
+  /** Stops tracking a member that has closed or left the room. */
+  forget(member: UplinkMember): void {
+    this.members.splice(this.members.indexOf(member), 1);
+  }
+
   /** Every member crashes, and starts again from what it has stored. */
   async restartAll(): Promise<void> {
-    const tabs = this.members.splice(0).map(({ tab }) => tab);
-    for (const tab of tabs) tab.crash();
-    for (const tab of tabs) await this.join(tab);
+    const members = this.members.splice(0);
+    for (const { tab } of members) tab.crash();
+    for (const { tab, position } of members) await this.join(tab, position);
   }
 
   async until(holds: () => boolean): Promise<void> {

@@ -1,53 +1,52 @@
 import { ClusterError } from '../../../library/index.ts';
+import type { SweepProfile } from '../../common/seed-profiles.ts';
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import { bytesPerMs } from '../../platform/device/uplink.ts';
 import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';
 import { AFTERMATH_MS } from '../../workload/referee.ts';
-import { Bystander } from './bystander.ts';
-import { UplinkRoom } from './room.ts';
-import { hasRows, TRANSFERS, type BulkTransfer } from './transfers.ts';
+import { startBystanders, type Bystander } from './bystander.ts';
+import { PLAY_EPISODE } from './episodes.ts';
+import { EPISODES, LIMIT_MS, UplinkRoom } from './room.ts';
+import { checkRows, TRANSFERS, type BulkTransfer, type Rows } from './transfers.ts';
 
-const LIMIT_MS = 600_000;
-/** The time for the members to take their locks, and for their bandwidth estimates to adapt to the slow uplinks. */
-const WARM_UP_MS = 10_000;
 /** How long to measure the background traffic, so that it can be excluded from the transfer's traffic. */
 const BASELINE_MS = 4000;
 /** The limits on a transfer, as multiples of its ideal duration on the uplink and of its payload size. */
 const MAX_TIME_RATIO = 2;
 const MAX_BYTES_RATIO = 1.4;
 const IDLE: IdleTab = { pageTimers: 3, listeners: 3, sockets: 1, workerTimers: 6 };
+const IDLE_WITH_ACTIONS: IdleTab = { ...IDLE, pageTimers: IDLE.pageTimers + 1 };
 
-const KINDS = Object.keys(TRANSFERS) as (keyof typeof TRANSFERS)[];
+type Kind = keyof typeof TRANSFERS;
+const KINDS = Object.keys(TRANSFERS) as Kind[];
+const RELEASED_KINDS = KINDS.filter((kind) => kind !== 'sustained');
+/** A room of one browser uses its uplink only when another one arrives. */
+const DOWNLOADS: readonly Kind[] = ['newcomer', 'returning-member'];
 const FAULTS = ['gap', 'reset', 'election'] as const;
 type Fault = (typeof FAULTS)[number];
 
-export const MUST_HAPPEN_ON_UPLINKS = [
-  ...KINDS,
-  ...FAULTS,
-  'direct',
-  'relayed',
-  'leader writes',
-  'follower writes',
-];
+export function mustHappenOnUplinks(profile: SweepProfile): string[] {
+  const kinds = profile === 'released' ? RELEASED_KINDS : [...KINDS, ...EPISODES];
+  return [...kinds, ...FAULTS, 'direct', 'relayed', 'leader writes', 'follower writes'];
+}
 
 /** Runs one bulk transfer over slow lines, while all members do their ordinary work. In some seeds, a fault interrupts it. */
-export async function runUplink({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
-  const room = new UplinkRoom(seed, nodes, narrate);
-  const { referee, members } = room;
-  const kind = room.pick(KINDS);
-  const fault = room.chance(0.3) ? room.pick(FAULTS) : null;
+export async function runUplink(options: SeedOptions): Promise<RunResult> {
+  const { seed, mutant } = options;
+  const room = new UplinkRoom(options);
+  const { referee, members, shape, episode } = room;
+  const kind = room.pick(kindsFor(room));
+  const fault = episode === null && room.chance(0.3) ? room.pick(FAULTS) : null;
+  const hasActions = shape !== null && episode === null && room.chance(0.5);
   const play = async (): Promise<void> => {
     await room.form();
-    const transfer = await TRANSFERS[kind](room);
-    const bystanders = members.map((member) => new Bystander(room, member));
-    await room.sleep(WARM_UP_MS);
-    room.limitUplinks();
-    referee.note(kind, `${transfer.payloadBytes} bytes`);
-    await (fault === null ? measure(room, transfer) : interrupt(room, transfer, fault, bystanders));
-    await Promise.all(bystanders.map((bystander) => bystander.stop()));
-    await checkIdleTabs(referee, room.network, members, IDLE);
+    if (episode !== null) referee.note(episode);
+    const rows = await (episode === null
+      ? playTransfer(room, kind, fault, hasActions)
+      : PLAY_EPISODE[episode](room));
+    await checkIdleTabs(referee, room.network, members, hasActions ? IDLE_WITH_ACTIONS : IDLE);
     await room.restartAll();
-    await checkRows(room, transfer);
+    await checkRows(room, rows);
   };
   await referee.play(play, mutant, LIMIT_MS);
   return referee.resultOf({
@@ -56,6 +55,27 @@ export async function runUplink({ seed, nodes, mutant, narrate }: SeedOptions): 
     committed: Math.max(...members.map(({ tab }) => tab.worker?.replica?.raft.commitIndex ?? 0)),
     faults: new Map(fault === null ? [] : [[fault, 1]]),
   });
+}
+
+function kindsFor({ shape }: UplinkRoom): readonly Kind[] {
+  if (shape === null) return RELEASED_KINDS;
+  return shape.browsers === 1 ? DOWNLOADS : KINDS;
+}
+
+async function playTransfer(
+  room: UplinkRoom,
+  kind: Kind,
+  fault: Fault | null,
+  hasActions: boolean,
+): Promise<Rows> {
+  const transfer: BulkTransfer = await TRANSFERS[kind](room);
+  const bystanders = await startBystanders(room, hasActions);
+  for (const each of bystanders) each.expectsPromptCalls = transfer.writers?.includes(each.member) !== true;
+  room.limitUplinks();
+  room.referee.note(kind, `${transfer.payloadBytes} bytes`);
+  await (fault === null ? measure(room, transfer) : interrupt(room, transfer, fault, bystanders));
+  await Promise.all(bystanders.map((bystander) => bystander.stop()));
+  return transfer.rows;
 }
 
 async function measure(room: UplinkRoom, transfer: BulkTransfer): Promise<void> {
@@ -67,7 +87,7 @@ async function measure(room: UplinkRoom, transfer: BulkTransfer): Promise<void> 
   await transfer
     .run()
     .catch((error: unknown) => referee.check(false, 'works', `the transfer: ${String(error)}`));
-  await checkRows(room, transfer);
+  await checkRows(room, transfer.rows);
   const timeRatio = (room.now - startedAt) / (uploadMs + payloadBytes / bytesPerMs(room.line.mbps));
   const ordinaryBytes = ordinaryBytesPerMs * (BASELINE_MS + room.now - startedAt);
   const bytesRatio = (uplink.sentBytes - ordinaryBytes) / payloadBytes;
@@ -99,14 +119,8 @@ async function interrupt(
   else if (fault === 'reset') room.network.links.reset(tab.page);
   else tab.worker?.replica?.driver.campaign();
   await Promise.all([running, room.sleep(AFTERMATH_MS)]);
-  await checkRows(room, transfer);
+  await checkRows(room, transfer.rows);
   await room.until(() => bystanders.every(({ holdsLock }) => holdsLock));
   for (const { member, lostLocks } of bystanders)
     referee.check(lostLocks <= 1, 'regained', `${member.name} loses its lock ${lostLocks} times`);
-}
-
-/** Checks that each member has all rows. It first makes a linearizable read in each, to wait for it to catch up. */
-async function checkRows({ members, referee }: UplinkRoom, { rows }: BulkTransfer): Promise<void> {
-  await Promise.all(members.map(({ cluster }) => cluster.get('row/0', { timeoutMs: LIMIT_MS })));
-  for (const member of members) referee.check(hasRows(member, rows), 'intact', `${member.name} lacks rows`);
 }

@@ -1,14 +1,17 @@
 import type { Cluster } from '../../../library/index.ts';
 import { bytesPerMs } from '../../platform/device/uplink.ts';
-import type { UplinkMember, UplinkRoom } from './room.ts';
+import { LIMIT_MS, type UplinkMember, type UplinkRoom } from './room.ts';
 
 /** The range of a transfer's ideal duration on the leader's uplink. It exceeds both a lease and the default timeout. */
 const LINE_MS = [12_000, 18_000] as const;
 /** The minimum number of progress updates during a long download. */
 const PROGRESS_STEPS = 3;
 const HISTORY_BYTES = 256 * 1024;
+/** For sustained writes, the time that the line needs for one value, and for all values in flight. */
+const VALUE_MS = [10, 50, 500];
+const IN_FLIGHT_MS = 1000;
 
-type Rows = readonly { readonly put: string; readonly value: string }[];
+export type Rows = readonly { readonly put: string; readonly value: string }[];
 
 export interface BulkTransfer {
   /** The rows that each member must have afterwards. */
@@ -17,6 +20,8 @@ export interface BulkTransfer {
   readonly payloadBytes: number;
   /** The time to upload the rows from the writer to the leader, before the leader can replicate them. */
   readonly uploadMs?: number;
+  /** The members whose own calls wait behind the transfer. */
+  readonly writers?: readonly UplinkMember[];
   run(): Promise<unknown>;
 }
 
@@ -38,6 +43,7 @@ export const TRANSFERS = {
     return {
       rows,
       payloadBytes: copies * bytesOf(rows),
+      writers: members,
       run: () => Promise.all(members.map(({ cluster }, at) => importRows(cluster, shareOf(at)))),
     };
   },
@@ -63,21 +69,28 @@ export const TRANSFERS = {
       run: async () => download(room, await room.join(tab), rows),
     };
   },
+  sustained: (room) => {
+    const valueBytes = Math.min(65_536, Math.floor(room.pick(VALUE_MS) * bytesPerMs(room.line.mbps)));
+    // A sole voter's writes need no round trip, so one loop is enough to exceed the line's rate.
+    const loops = room.hasSoleVoter ? 1 : Math.ceil((IN_FLIGHT_MS * bytesPerMs(room.line.mbps)) / valueBytes);
+    return byOneWriter(room, valueBytes, (cluster, rows) => importRows(cluster, rows, loops, 1), room.leader);
+  },
 } satisfies Record<string, (room: UplinkRoom) => BulkTransfer | Promise<BulkTransfer>>;
 
 function byOneWriter(
   room: UplinkRoom,
   valueBytes: number,
   write: (cluster: Cluster, rows: Rows) => Promise<unknown>,
-  { cluster, name } = room.pick(room.members),
+  writer = room.pick(room.members),
 ): BulkTransfer {
+  const { cluster, name } = writer;
   const copies = room.members.length - 1;
   const rows = drawRows(room, valueBytes, copies);
   room.referee.note(`${cluster.status.role} writes`, name);
-  return { rows, payloadBytes: copies * bytesOf(rows), run: () => write(cluster, rows) };
+  return { rows, payloadBytes: copies * bytesOf(rows), writers: [writer], run: () => write(cluster, rows) };
 }
 
-function drawRows(room: UplinkRoom, valueBytes: number, copies: number): Rows {
+export function drawRows(room: UplinkRoom, valueBytes: number, copies: number): Rows {
   const { transactionInstructions, valueBytes: maxValueBytes } = room.network.options.config.limits;
   const lineBytes = room.draw(LINE_MS) * bytesPerMs(room.line.mbps);
   const bytes = Math.min(lineBytes / copies, transactionInstructions * maxValueBytes);
@@ -97,20 +110,26 @@ function bytesOf(rows: Rows): number {
   return rows.reduce((sum, { put, value }) => sum + put.length + value.length, 0);
 }
 
-/** Keeps four transactions of 90 rows in flight. */
-async function importRows(cluster: Cluster, rows: Rows): Promise<void> {
+/** Writes the rows in concurrent loops, each of which awaits one transaction at a time. */
+async function importRows(cluster: Cluster, rows: Rows, loops = 4, perTransaction = 90): Promise<void> {
   const left = [...rows];
   const writeAll = async (): Promise<void> => {
-    while (left.length > 0) await cluster.transact({ then: left.splice(0, 90) });
+    while (left.length > 0) await cluster.transact({ then: left.splice(0, perTransaction) });
   };
-  await Promise.all(Array.from({ length: 4 }, writeAll));
+  await Promise.all(Array.from({ length: loops }, writeAll));
 }
 
 function putRows(cluster: Cluster, rows: Rows): Promise<unknown> {
   return Promise.all(rows.map(({ put, value }) => cluster.put(put, value)));
 }
 
-export function hasRows({ tab }: UplinkMember, rows: Rows): boolean {
+/** Checks that each member has all rows. It first makes a linearizable read in each, to wait for it to catch up. */
+export async function checkRows({ members, referee }: UplinkRoom, rows: Rows): Promise<void> {
+  await Promise.all(members.map(({ cluster }) => cluster.get('row/0', { timeoutMs: LIMIT_MS })));
+  for (const member of members) referee.check(hasRows(member, rows), 'intact', `${member.name} lacks rows`);
+}
+
+function hasRows({ tab }: UplinkMember, rows: Rows): boolean {
   const values = tab.worker?.replica?.values;
   return rows.findLast(({ put, value }) => values?.get(put) !== value) === undefined;
 }
