@@ -1,4 +1,5 @@
 import { ClusterError, type Cluster } from '../../library/index.ts';
+import type { Replica } from '../../node/replica/replica.ts';
 import { checkIdle, levelsIn, levelsOfReplica, type Level } from '../invariants/idle-levels.ts';
 import type { TabNetwork } from '../platform/network.ts';
 import type { SimTab } from '../platform/tab.ts';
@@ -97,6 +98,13 @@ function resourcesOfTab(
   const { page, workers, browser } = tab;
   const sockets = [...links.sockets].filter((socket) => socket.page === page && !socket.hasEnded).length;
   const connections = [...links.connections.values()].filter((connection) => connection.page === page);
+  // A cloned replica is deleted only once its original answers a ping. A node that has no link to the original, as
+  // between two learners, keeps the clone and one timer that monitors it.
+  const originals = all
+    .flatMap((other) => (other.tab.browser === browser ? [] : (other.tab.worker?.replica?.raft.id ?? [])))
+    .filter((id) => browser.storage.members.includes(id));
+  const keepsClone = (replica: Replica | null): boolean =>
+    originals.some((id) => replica?.raft.membership.linked.includes(id) === false);
   return [
     { what: 'timers of the page', now: page.timers, idle: idle.pageTimers + sockets },
     { what: 'listeners', now: tab.listeners, idle: idle.listeners + 2 * sockets },
@@ -107,7 +115,7 @@ function resourcesOfTab(
     ...workers.map(({ thread, replica }) => ({
       what: 'timers of a worker',
       now: thread.timers,
-      idle: idle.workerTimers - Number(replica?.driver.isQuiescent === true),
+      idle: idle.workerTimers - Number(replica?.driver.isQuiescent === true) + Number(keepsClone(replica)),
     })),
   ];
 }
