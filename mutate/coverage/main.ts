@@ -62,10 +62,12 @@ function rangesOf(name: string): SeedRange[] {
 }
 
 async function holds({ sweep }: typeof Simulator, range: SeedRange): Promise<boolean> {
-  const { algorithm, nodes, from, seeds } = range;
-  console.error(`--algorithm ${algorithm} --nodes ${nodes} --from ${from} --seeds ${seeds}`);
+  const { algorithm, profile, nodes, from, seeds } = range;
+  console.error(
+    `--algorithm ${algorithm} --profile ${profile} --nodes ${nodes} --from ${from} --seeds ${seeds}`,
+  );
   const wanted = { ...range, algorithm: algorithm === 'both' ? null : algorithm };
-  const { failure } = await sweep({ ...wanted, profile: 'shipped', mutant: null, onSeed: () => true });
+  const { failure } = await sweep({ ...wanted, mutant: null, onSeed: () => true });
   if (failure !== null) console.error(`Seed ${failure.seed} violates "${failure.violation?.invariant}".`);
   return failure === null;
 }

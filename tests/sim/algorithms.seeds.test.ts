@@ -3,17 +3,13 @@ import { describeSeeds, firstHalfOf } from './support/seeds.ts';
 
 describeSeeds(SEED_RANGES.filter(({ algorithm }) => algorithm !== 'days').map(firstHalfOf));
 
-// These seeds found bugs in the rooms of the `released` profile.
-describeSeeds(
-  [
-    // A second tab takes the place of the fifth browser in a full cluster.
-    { algorithm: 'tabs', nodes: 5, from: 418_338_213, seeds: 1 },
-    // A stand-in is the only node on the other side of a fork.
-    { algorithm: 'advice', nodes: 3, from: 9_400_913, seeds: 1 },
-    // A tab without a quorum finds two successors, and only one has its writes.
-    { algorithm: 'advice', nodes: 3, from: 59_410_506, seeds: 1 },
-    // Only a closed copy has the writes that a reverted voter has lost.
-    { algorithm: 'copies', nodes: 3, from: 418_338_917, seeds: 1 },
-  ],
-  'released',
-);
+describeSeeds([
+  // A second tab takes the place of the fifth browser in a full cluster.
+  { algorithm: 'tabs', profile: 'released', nodes: 5, from: 418_338_213, seeds: 1 },
+  // A stand-in is the only node on the other side of a fork.
+  { algorithm: 'advice', profile: 'released', nodes: 3, from: 9_400_913, seeds: 1 },
+  // A tab without a quorum finds two successors, and only one has its writes.
+  { algorithm: 'advice', profile: 'released', nodes: 3, from: 59_410_506, seeds: 1 },
+  // Only a closed copy has the writes that a reverted voter has lost.
+  { algorithm: 'copies', profile: 'released', nodes: 3, from: 418_338_917, seeds: 1 },
+]);

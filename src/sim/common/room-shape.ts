@@ -7,7 +7,7 @@ import type { VotingPolicy } from '../../core/session/voting.ts';
 export interface RoomShape extends VotingPolicy {
   /** The members' browsers, including the keepers. They join one after another, and the first creates the room. */
   readonly browsers: number;
-  /** How many of the browsers are keepers. They join last. */
+  /** How many of the browsers are keepers. */
   readonly keepers: number;
 }
 
@@ -52,11 +52,16 @@ export function plainShape(nodes: number | null): RoomShape {
   return { browsers: voters, keepers: 0, quorum: 'fixed', voters };
 }
 
-/** The options that the browser at position `at`, counted from 0, adds to `openCluster`. Later arrivals are not keepers. */
-export function memberOptions(
-  { browsers, keepers, quorum }: RoomShape,
-  at: number,
-): { readonly quorum: RoomShape['quorum']; readonly keeper: boolean } {
+export interface MemberOptions {
+  readonly quorum: RoomShape['quorum'];
+  readonly keeper: boolean;
+}
+
+/**
+ * The options that the browser at position `at`, counted from 0, adds to `openCluster`. The keepers are the shape's last
+ * browsers, so they take the votes over from the others.
+ */
+export function memberOptions({ browsers, keepers, quorum }: RoomShape, at: number): MemberOptions {
   return { quorum, keeper: at >= browsers - keepers && at < browsers };
 }
 
@@ -64,6 +69,11 @@ export function memberOptions(
 export function votingBrowsers({ browsers, keepers, voters }: RoomShape): number {
   const eligible = Math.min(voters, keepers > 0 ? keepers : browsers);
   return eligible % 2 === 1 ? eligible : eligible - 1;
+}
+
+/** Whether absent voters keep their votes. Keepers always do. */
+export function hasFixedQuorum({ quorum, keepers }: RoomShape): boolean {
+  return quorum === 'fixed' || keepers > 0;
 }
 
 /** Describes the shape for the trace. */

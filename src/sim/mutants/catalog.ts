@@ -34,7 +34,7 @@ export function algorithmOfMutant(mutant: Mutant): SimAlgorithm {
   return registerRules === undefined && storedRegisters === undefined ? 'raft' : 'abd';
 }
 
-/** Defaults to the `released` profile, whose seeds never change and so keep catching the same mutants. */
+/** Defaults to the `released` profile, so that new options and room shapes do not change which seeds catch a mutant. */
 export function profileOfMutant(mutant: Mutant): ProfileName {
   return mutant.profile ?? 'released';
 }

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import type { SweepProfile } from '../../../src/sim/common/seed-profiles.ts';
 import { run } from '../../../src/sim/run.ts';
 import { seedOptionsOf } from '../../../src/sim/sweep.ts';
 import type { SeedRange } from '../../../mutate/coverage/seed-ranges.ts';
@@ -10,10 +9,10 @@ export function firstHalfOf(range: SeedRange): SeedRange {
 }
 
 /** Each seed is a test of its own, so that mutation testing can choose the seeds that reach an edit. */
-export function describeSeeds(ranges: readonly SeedRange[], profile: SweepProfile = 'shipped'): void {
+export function describeSeeds(ranges: readonly SeedRange[]): void {
   describe.each(ranges)(
-    `the simulator with --algorithm $algorithm --profile ${profile} --nodes $nodes`,
-    ({ algorithm, nodes, from, seeds }) => {
+    'the simulator with --algorithm $algorithm --profile $profile --nodes $nodes',
+    ({ algorithm, profile, nodes, from, seeds }) => {
       it.each(Array.from({ length: seeds }, (_, at) => from + at))(
         'keeps every invariant with --from %i --seeds 1',
         async (seed) => {

@@ -1,3 +1,4 @@
+import { drawShape } from '../../common/room-shape.ts';
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import { checkIdleTabs } from '../../workload/idle-tabs.ts';
 import { isReady } from '../days/judge.ts';
@@ -30,8 +31,9 @@ export const MUST_HAPPEN_WITH_ADVICE = [
 ];
 
 /** Runs one seed in which outages, forks and deploys strike a room, and its users do what their status advises. */
-export async function runAdvice({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
-  const room = new DayRoom(seed, nodes, narrate, false, ROUND_TRIPS_MS);
+export async function runAdvice(options: SeedOptions): Promise<RunResult> {
+  const { seed, mutant } = options;
+  const room = new DayRoom(options, drawShape(options), false, ROUND_TRIPS_MS);
   const story = new AdviceStory(room);
   await room.referee.play(() => story.play(), mutant, LIMIT_MS);
   return room.referee.resultOf({
@@ -40,6 +42,12 @@ export async function runAdvice({ seed, nodes, mutant, narrate }: SeedOptions): 
     committed: room.acknowledged.size,
     faults: story.troubles.counts,
   });
+}
+
+function chooseReleasedPeople(room: DayRoom): void {
+  room.people.splice(room.pick([2, 3, 3, 4, 5]));
+  if (room.people.length === 1) room.addPerson('Bob');
+  if (room.chance(0.3)) room.keepers = room.some(room.people.slice(0, -1), room.pick([1, 1, 1, 3]));
 }
 
 class AdviceStory {
@@ -53,9 +61,7 @@ class AdviceStory {
     const owner = new Owner(room, this.#site);
     this.#users = new Users(room, this.#site, owner);
     this.troubles = new Troubles(room, this.#site, this.#users, owner);
-    room.people.splice(room.pick([2, 3, 3, 4, 5]));
-    if (room.people.length === 1) room.addPerson('Bob');
-    if (room.chance(0.3)) room.keepers = room.some(room.people.slice(0, -1), room.pick([1, 1, 1, 3]));
+    if (room.shape === null) chooseReleasedPeople(room);
     if (room.chance(0.3)) this.#site.version = 1;
     for (const { browser } of room.people) browser.hasServiceWorker = room.chance(0.3);
   }

@@ -19,8 +19,8 @@ export class KeeperVisit {
     const person = room.addPerson('Kiosk');
     // If there is another keeper, this browser has no vote to hand over.
     const others = room.chance(0.4) ? [room.addPerson('Server')] : [];
-    room.keepers = [...others, person];
-    for (const opener of [...room.keepers, person]) await this.#open(opener);
+    room.keepers = [...room.keepers, ...others, person];
+    for (const opener of [...others, person, person]) await this.#open(opener);
     const way = room.pick(WAYS);
     for (const visit of room.some(person.visits, way === 'browser killed' ? 2 : 1))
       room.close(visit, way === 'closed');
@@ -31,7 +31,7 @@ export class KeeperVisit {
     room.referee.check(result !== null && 'value' in result, 'handOver', `${last.name} failed to leave`);
     room.close(last);
     room.referee.note('keeper left', way);
-    room.keepers = others;
+    room.keepers = room.keepers.filter((keeper) => keeper !== person);
     const { name, cluster } = await this.#open(person);
     const { members, name: member } = cluster.status;
     const isKeeper = members.some((each) => each.isKeeper && each.name === member);

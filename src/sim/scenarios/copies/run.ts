@@ -1,4 +1,5 @@
 import { createRandom, mixSeed, nextFraction } from '../../../core/common/random.ts';
+import { drawShape } from '../../common/room-shape.ts';
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import type { SimProfile } from '../../platform/device/browser.ts';
 import { isReady } from '../days/judge.ts';
@@ -33,8 +34,9 @@ interface Backup {
 }
 
 /** Runs one seed in which a browser's storage returns to an earlier moment, or is copied to a second browser. */
-export async function runCopies({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
-  const room = new DayRoom(seed, nodes, narrate, false);
+export async function runCopies(options: SeedOptions): Promise<RunResult> {
+  const { seed, mutant } = options;
+  const room = new DayRoom(options, drawShape(options), false);
   const story = new CopyStory(room, nextFraction(createRandom(mixSeed(seed, 'haste'))) < 0.4);
   await room.referee.play(() => story.play(), mutant, LIMIT_MS);
   return room.referee.resultOf({
@@ -58,7 +60,7 @@ class CopyStory {
     this.#histories = new Histories(room);
     this.#life = new Life(room, this.#histories);
     // Histories diverge most often in small rooms, where one browser is a large share of the votes.
-    room.people.splice(room.pick([2, 2, 3, 3, 6]));
+    if (room.shape === null) room.people.splice(room.pick([2, 2, 3, 3, 6]));
     const { options } = room.network;
     const snapshots = { snapshotEntries: room.draw([5, 20]), retainedEntries: room.draw([0, 5]) };
     this.#life.hasEphemeralKeys = !room.chance(0.5);
@@ -80,7 +82,7 @@ class CopyStory {
     await life.openTab(creator);
     await life.open(room.people);
     await life.work(room.people, room.draw([5, 25]));
-    const owner = room.chance(0.6) ? creator : room.pick(room.people);
+    const owner = room.chance(0.6) ? (room.keepers[0] ?? creator) : room.pick(room.people);
     const backup = this.#backUp(owner);
     for (let left = room.draw([0, 2]); left > 0; left -= 1) await this.#goOn();
     if (this.isHasty) await life.writeAndClose();

@@ -1,7 +1,9 @@
 import { ClusterError, type Cluster, type Quorum } from '../../../library/index.ts';
 import { APP_DEFAULTS } from '../../../shared/config/node-config.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
+import { describeShape, type RoomShape } from '../../common/room-shape.ts';
 import { hasUnevenLinks } from '../../common/schedule.ts';
+import type { SeedOptions } from '../../invariants/result.ts';
 import { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
@@ -14,8 +16,8 @@ import { SeededRoom } from '../tabs/seeded-room.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];
-/** Most rooms have three people. That is the smallest room that tolerates the loss of any one of them. */
-const SIZES = [1, 2, 2, 3, 3, 3, 4, 4, 5, 6];
+/** The numbers of people in the `released` profile. */
+const RELEASED_SIZES = [1, 2, 2, 3, 3, 3, 4, 4, 5, 6];
 const ROUND_TRIPS_MS = [4, 20, 20, 60, 60, 200, 500, 1000];
 const POLL_MS = 50;
 /** How long a status may give `election` as an outage's cause, in multiples of the shortest election timeout. */
@@ -64,16 +66,17 @@ export class DayRoom extends SeededRoom {
 
   /** `trustsDisks`: no disk is restored or copied, so no node may raise an alarm. */
   constructor(
-    seed: number,
-    voters: number | null,
-    narrate?: (line: string) => void,
+    { seed, nodes: voters, narrate }: SeedOptions,
+    /** Null in the `released` profile, where the workload chooses the keepers and may drop some people. */
+    readonly shape: RoomShape | null,
     trustsDisks = true,
     roundTripsMs: readonly number[] = ROUND_TRIPS_MS,
   ) {
     super(seed ^ 0xda75);
-    const size = this.pick(SIZES);
+    const size = shape?.browsers ?? this.pick(RELEASED_SIZES);
     const hasFive = voters === null ? size >= 4 && this.chance(0.5) : voters === 5;
-    this.policy = { quorum: this.chance(0.4) ? 'dynamic' : 'fixed', voters: hasFive ? 5 : 3 };
+    const quorum = shape?.quorum ?? (this.chance(0.4) ? 'dynamic' : 'fixed');
+    this.policy = { quorum, voters: hasFive ? 5 : 3 };
     this.roundTripMs = this.pick(roundTripsMs);
     this.timeoutMs = Math.max(1000, 8 * this.roundTripMs);
     const diskMs: DurationRange = [1, this.draw([2, 30])];
@@ -94,6 +97,10 @@ export class DayRoom extends SeededRoom {
     });
     this.referee = new TabReferee(this.network.time, APP, narrate);
     for (const name of PEOPLE.slice(0, size)) this.addPerson(name);
+    if (shape !== null) {
+      this.referee.note('shape', describeShape({ ...shape, ...this.policy }));
+      this.chooseKeepers(shape.keepers);
+    }
     this.referee.note('room', `${size} people, ${JSON.stringify(this.policy)}, ${this.roundTripMs} ms`);
     this.referee.note('limits', JSON.stringify(this.network.options.limits));
   }
@@ -106,6 +113,12 @@ export class DayRoom extends SeededRoom {
     return this.roundTripMs > 200
       ? ['historyChanges']
       : ['historyChanges', 'sessionTtlMs', 'removeLearnerMs'];
+  }
+
+  /** Any person can be a keeper, including the creator. Keepers come and go like the others, so each fault hits them too. */
+  chooseKeepers(count: number): void {
+    this.keepers = this.some(this.people, count);
+    if (count > 0) this.referee.note('keepers', this.keepers.map(({ name }) => name).join(', '));
   }
 
   addPerson(name: string): DayPerson {

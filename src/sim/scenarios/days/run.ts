@@ -1,3 +1,4 @@
+import { drawShape } from '../../common/room-shape.ts';
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import { EVENT_KINDS, Events } from './events.ts';
 import { FRESH_START_KINDS, FreshStarts } from './fresh-starts.ts';
@@ -24,10 +25,11 @@ export const MUST_HAPPEN_IN_DAYS = [
 ];
 
 /** Runs one seed of several days: people come in the morning, go in the evening, and only some of them return. */
-export async function runDays({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
-  const room = new DayRoom(seed, nodes, narrate);
+export async function runDays(options: SeedOptions): Promise<RunResult> {
+  const { seed, mutant } = options;
+  const room = new DayRoom(options, drawShape(options));
   const { referee } = room;
-  if (hasKeepers(seed)) chooseKeepers(room);
+  if (room.shape === null && seed % 5 === 4) room.chooseKeepers(room.pick([1, 1, 2, 3, 3, 4]));
   const judge = new Judge(room);
   const events = new Events(room, judge);
   const play = seed % 2 === 1 && room.people.length > 1 ? playOutage : playDays;
@@ -40,16 +42,6 @@ export async function runDays({ seed, nodes, mutant, narrate }: SeedOptions): Pr
   });
 }
 
-function hasKeepers(seed: number): boolean {
-  return seed % 5 === 4;
-}
-
-/** Keepers come and go like the other people, so each fault hits them too. */
-function chooseKeepers(room: DayRoom): void {
-  room.keepers = room.some(room.people, room.pick([1, 1, 2, 3, 3, 4]));
-  room.referee.note('keepers', room.keepers.map(({ name }) => name).join(', '));
-}
-
 async function createRoom(room: DayRoom, judge: Judge): Promise<void> {
   const creator = room.pick(room.people.slice(0, 1));
   await room.open(creator, room.network.openTab(creator.browser));
@@ -60,7 +52,7 @@ async function createRoom(room: DayRoom, judge: Judge): Promise<void> {
 async function playOutage(room: DayRoom, judge: Judge, events: Events): Promise<void> {
   const freshStarts = new FreshStarts(room, judge, events);
   // Keep the room small, so that the old cluster soon regains its majority and forks.
-  room.people.splice(room.pick([2, 2, 2, 3, 4]));
+  if (room.shape === null) room.people.splice(room.pick([2, 2, 2, 3, 4]));
   await createRoom(room, judge);
   // Sometimes make the state large enough that copying it takes several chunks.
   const then = [1, 2, 3, 4].map((number) => ({ put: `bulk/${number}`, value: 'x'.repeat(60_000) }));

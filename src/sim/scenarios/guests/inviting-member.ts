@@ -2,6 +2,7 @@ import { withActions } from '../../../library/actions/index.ts';
 import { ClusterError, type Cluster, type Rights, type Channel } from '../../../library/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import { MemberPerson } from '../tabs/member.ts';
+import type { MemberOptions } from '../../common/room-shape.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { disturbPageMessages } from '../tabs/user.ts';
 import type { App } from '../../workload/app.ts';
@@ -37,12 +38,14 @@ export class InvitingMember extends MemberPerson {
     name: string,
     tab: SimTab,
     private readonly scenario: GuestScenario,
+    private readonly options: MemberOptions,
   ) {
     super(name, tab, scenario.referee);
   }
 
   open(): Promise<void> {
-    return this.openApp({ ...OPTIONS, invitation: this.scenario.invitation }, (app) => this.#start(app));
+    const { invitation } = this.scenario;
+    return this.openApp({ ...OPTIONS, ...this.options, invitation }, (app) => this.#start(app));
   }
 
   #start(app: App<Cluster>): void {

@@ -1,5 +1,6 @@
 import type { Cluster } from '../../../library/index.ts';
 import { drawOne } from '../../../core/common/random.ts';
+import { drawShape, plainShape } from '../../common/room-shape.ts';
 import { BlockedRoom, TIMER_BLOCKS } from '../../actions/blocked-room.ts';
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import {
@@ -84,14 +85,13 @@ class GuestRun {
   readonly #hosts: InvitingMember[] = [];
   readonly #visitors: Visitor[] = [];
   readonly #schedule: readonly ScheduledFault[];
-  readonly #voters: number;
 
   constructor(private readonly options: SeedOptions) {
     const { seed, nodes, narrate } = options;
-    this.#voters = nodes ?? 3;
+    const shape = drawShape(options) ?? plainShape(nodes);
     this.#schedule = options.faults ?? keptFaults(seed, 'guests', options.keep);
     this.#network = new TabNetwork({
-      ...drawNetwork(seed, this.#voters, false),
+      ...drawNetwork(seed, shape.voters, false),
       onReplica: (replica, _worker, clusterId, browser) => {
         referee.follow(replica, clusterId, browser);
         referee.oracle.follow(replica);
@@ -99,7 +99,7 @@ class GuestRun {
       },
     });
     const referee = new TabReferee(this.#network.time, 'sim', narrate);
-    this.runner = new ScenarioRunner(referee, this.#network, () => this.hosts);
+    this.runner = new ScenarioRunner(referee, this.#network, shape, () => this.hosts);
     const invitations = new InvitationModel(referee);
     const wiretap = new Wiretap(referee, invitations);
     const effects = new GuestEffects(referee, invitations);
@@ -117,8 +117,8 @@ class GuestRun {
       messageDelays: () => [0],
     };
     // In some runs, the first browser has a second member.
-    for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
-      this.#addHost(at < this.#voters ? undefined : this.#hosts[0]?.tab.browser);
+    for (let at = 0; at < shape.browsers + Number(seed % 3 === 0); at += 1)
+      this.#addHost(at < shape.browsers ? undefined : this.#hosts[0]?.tab.browser);
     this.scenario.trueTime.epochMs = this.#hosts[0]?.tab.browser.epochMs ?? 0;
   }
 
@@ -136,7 +136,7 @@ class GuestRun {
 
   async play(): Promise<void> {
     const { referee, invitations } = this.scenario;
-    await this.runner.form(this.#voters);
+    await this.runner.form();
     for (const rights of RIGHTS) await this.#asHost((host, app) => host.invite(app, rights));
     // One guest shares its browser with a member, or with another guest.
     for (let at = 0; at < FIRST_VISITORS && invitations.passes.length > 0; at += 1)
@@ -211,11 +211,9 @@ class GuestRun {
   }
 
   #addHost(browser?: SimBrowser): InvitingMember {
-    const host = new InvitingMember(
-      HOSTS.charAt(this.#hosts.length),
-      this.#network.openTab(browser),
-      this.scenario,
-    );
+    const name = HOSTS.charAt(this.#hosts.length);
+    const tab = this.#network.openTab(browser);
+    const host = new InvitingMember(name, tab, this.scenario, this.runner.optionsIn(tab.browser));
     this.#hosts.push(host);
     return host;
   }

@@ -181,7 +181,7 @@ export class IdleJudge {
 
   /** Checks the deadlines that apply to a tab without a majority, such as the one for reporting its outage. */
   #checkSilent(visit: IdleVisit, { hadAt, downAt }: Fate, running: readonly IdleVisit[]): void {
-    const { referee, now, shape } = this.room;
+    const { referee, now, hasKeepers } = this.room;
     const { name, cluster } = visit;
     // A follower that is cut off together with its leader starts to wait only once that leader has stepped down.
     const timeouts = running.some((other) => other !== visit && this.#reaches(visit, other)) ? 2 : 1;
@@ -205,7 +205,7 @@ export class IdleJudge {
     const restarts = hadAt < this.#returnedAt + FLAKY_MS ? this.elections : 0;
     const voteMs = VOTE_MS + (1 + restarts) * this.electionMs - ELECTION_MS;
     const spares = others.filter((other) => now - this.fateOf(other).lackedAt > voteMs);
-    if (silentMs > voteMs && !shape.includes('K'))
+    if (silentMs > voteMs && !hasKeepers)
       referee.check(
         !this.#keepsVote(visit, spares),
         'placement',

@@ -2,18 +2,22 @@ import { withActions, type ActionScope } from '../../../library/actions/index.ts
 import type { Guest } from '../../../library/guest.ts';
 import type { Cluster } from '../../../library/index.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
+import { describeShape, drawShape, type RoomShape } from '../../common/room-shape.ts';
+import type { SeedOptions } from '../../invariants/result.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { TabReferee } from '../../tab-checks/tab-referee.ts';
-import { drawNetwork } from '../tabs/scenario-runner.ts';
+import { drawNetwork, MEMBER_NAMES } from '../tabs/scenario-runner.ts';
 import { SeededRoom } from '../tabs/seeded-room.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const OPTIONS = { app: 'rest', signaling: '/signaling' } as const;
 export const PATIENT = { timeoutMs: 120_000 };
-/** The room layouts, by number of voters. Each letter is a tab, equal letters share a browser, and K is a keeper. */
-const SHAPES = {
+/** In a layout, each letter is a tab, and equal letters share a browser. These letters are keepers. */
+const KEEPERS = 'KLM';
+/** The layouts of the `released` profile, by number of voters. */
+const RELEASED_LAYOUTS = {
   3: ['AA', 'AAA', 'AB', 'AB', 'AAB', 'ABC', 'ABC', 'ABC', 'ABCA', 'ABCD', 'ABCD', 'ABCDE', 'AKB'],
   5: ['ABCDE', 'ABCDEF'],
 };
@@ -35,23 +39,26 @@ export class IdleRoom extends SeededRoom {
   readonly network: TabNetwork;
   readonly referee: TabReferee;
   readonly replicas: Replica[] = [];
-  readonly shape: string;
   readonly browsers = new Set<SimBrowser>();
   /** The tabs that have the room open. */
   visits: IdleVisit[] = [];
   guest: Guest | null = null;
   onReplica: (replica: Replica) => void = () => undefined;
   onVisit: (visit: IdleVisit) => void = () => undefined;
+  readonly #shape: RoomShape | null;
+  readonly #layout: string;
   readonly #extraMs: number;
   readonly #hasActions: boolean;
   #invitation = '';
   #openings = 0;
 
-  constructor(seed: number, nodes: number | null, narrate?: (line: string) => void) {
-    super(seed ^ 0x4e57);
+  constructor(options: SeedOptions) {
+    super(options.seed ^ 0x4e57);
+    const { seed, nodes, narrate } = options;
     const voters = (nodes ?? (seed % 7 === 0 ? 5 : 3)) === 5 ? 5 : 3;
     const { config } = drawNetwork(seed, voters, false, []);
-    this.shape = this.pick(SHAPES[voters]);
+    this.#shape = drawShape({ ...options, nodes: voters });
+    this.#layout = this.#shape === null ? this.pick(RELEASED_LAYOUTS[voters]) : this.#drawLayout(this.#shape);
     this.#extraMs = this.pick(ROUND_TRIPS_MS) / 2;
     this.#hasActions = seed % 4 === 0;
     this.network = new TabNetwork({
@@ -70,6 +77,22 @@ export class IdleRoom extends SeededRoom {
     });
     this.referee = new TabReferee(this.network.time, OPTIONS.app, narrate);
     const votes = new VoteChecks(this.referee);
+  }
+
+  /** A single browser always gets several tabs, because the faults aim at ping rounds, which a lone tab does not have. */
+  #drawLayout({ browsers, keepers }: RoomShape): string {
+    const letters = MEMBER_NAMES.slice(0, browsers - keepers) + KEEPERS.slice(0, keepers);
+    const extraTabs = this.pick(browsers === 1 ? [1, 2] : [0, 0, 0, 1]);
+    return letters + letters.charAt(this.draw([0, browsers - 1])).repeat(extraTabs);
+  }
+
+  get hasKeepers(): boolean {
+    return this.#layout.includes(KEEPERS.charAt(0));
+  }
+
+  /** Whether this is the profile's smallest layout in which a spare browser can replace a voter that hangs. */
+  get suitsRelapse(): boolean {
+    return this.#layout === (this.#shape === null ? 'ABCD' : 'ABCDE');
   }
 
   /** The longest round trip between two tabs. */
@@ -98,11 +121,12 @@ export class IdleRoom extends SeededRoom {
 
   async form(hasGuest: boolean): Promise<void> {
     const browsers = new Map<string, SimBrowser>();
-    this.referee.note('shape', `${this.shape} at ${2 * this.#extraMs} ms`);
-    for (const letter of this.shape) {
+    if (this.#shape !== null) this.referee.note('shape', describeShape(this.#shape));
+    this.referee.note('layout', `${this.#layout} at ${2 * this.#extraMs} ms`);
+    for (const letter of this.#layout) {
       const tab = this.openTab(browsers.get(letter));
       browsers.set(letter, tab.browser);
-      await (await this.open(tab, letter === 'K')).cluster.ready();
+      await (await this.open(tab, KEEPERS.includes(letter))).cluster.ready();
     }
     if (!hasGuest) return;
     const invitation = await this.pick(this.visits).cluster.invite({ read: [''], presence: ['people'] });
@@ -121,7 +145,8 @@ export class IdleRoom extends SeededRoom {
 
   async open(tab: SimTab, keeper = false): Promise<IdleVisit> {
     const name = `tab ${(this.#openings += 1)}`;
-    const cluster = await tab.openCluster({ ...OPTIONS, invitation: this.#invitation, keeper });
+    const quorum = this.#shape?.quorum ?? 'fixed';
+    const cluster = await tab.openCluster({ ...OPTIONS, invitation: this.#invitation, keeper, quorum });
     this.#invitation = cluster.invitation;
     const actions = this.#hasActions && withActions(cluster, { version: 1, actions: ACTIONS, ...PATIENT });
     const visit = { name, tab, cluster, act: actions ? () => actions.run('touch') : null };

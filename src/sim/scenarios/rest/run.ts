@@ -43,8 +43,9 @@ export const MUST_HAPPEN_WHEN_IDLE = [
  * Runs one seed of a room that is mostly idle. In each episode it becomes quiescent, a fault strikes at a chosen
  * moment, and it becomes quiescent again.
  */
-export async function runIdle({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
-  const room = new IdleRoom(seed, nodes, narrate);
+export async function runIdle(options: SeedOptions): Promise<RunResult> {
+  const { seed, mutant } = options;
+  const room = new IdleRoom(options);
   const run = new IdleRun(room);
   const detach = run.wiretap.attach();
   await room.referee.play(() => run.play(seed), mutant, LIMIT_MS);
@@ -79,7 +80,7 @@ class IdleRun {
     void this.judge.keepWatching();
     await this.#quiesce();
     if (seed % 3 === 0) await this.#depart();
-    if (seed % 3 === 1 && room.shape === 'ABCD') await this.#relapse();
+    if (seed % 3 === 1 && room.suitsRelapse) await this.#relapse();
     // Run only one episode in large rooms and rooms that never become quiescent, which are slow to simulate.
     const episodes = room.visits.length > 4 || this.#slowestMs > MAX_ROUND_TRIP_MS ? 1 : 2;
     for (let count = 0; count < episodes; count += 1) {
@@ -137,10 +138,10 @@ class IdleRun {
    */
   async #depart(): Promise<void> {
     const { room, judge } = this;
-    const { referee, shape, visits } = room;
+    const { referee, hasKeepers, visits } = room;
     const last = visits.at(-1);
     const isAlone = visits.filter(({ tab }) => tab.browser === last?.tab.browser).length === 1;
-    if (last === undefined || !isAlone || visits.length < 3 || shape.includes('K')) return;
+    if (last === undefined || !isAlone || visits.length < 3 || hasKeepers) return;
     const { name } = last.cluster.status;
     this.#inject(room.pick(['close', 'crash']), last, 0);
     await room.sleep(REMOVE_LEARNER_MS + ROUND_MS + GRACE_MS + judge.electionMs);

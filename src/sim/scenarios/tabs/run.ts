@@ -1,3 +1,10 @@
+import {
+  drawShape,
+  hasFixedQuorum,
+  plainShape,
+  votingBrowsers,
+  type RoomShape,
+} from '../../common/room-shape.ts';
 import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import type { ScheduledFault } from '../../common/fault-kinds.ts';
 import { keptFaults, hasActions } from '../../common/schedule.ts';
@@ -36,6 +43,18 @@ export async function runTabs(options: SeedOptions): Promise<RunResult> {
   return run.runner.resultOf(options.seed);
 }
 
+function releasedShape({ seed, nodes }: SeedOptions): RoomShape {
+  const shape = plainShape(nodes);
+  const browsers = seed % 6 === 1 ? 1 : shape.browsers;
+  return { ...shape, browsers, quorum: seed % 4 === 2 ? 'dynamic' : 'fixed' };
+}
+
+/** How many additional tabs the first browser has. The seeds with `close-for-good` faults need at least one. */
+function extraTabs(seed: number, { browsers, voters }: RoomShape): number {
+  if (seed % 6 === 1) return browsers === 1 ? voters - 1 : 1;
+  return Number(seed % 3 === 0);
+}
+
 class TabRun implements FaultTargets {
   readonly referee: TabReferee;
   readonly runner: ScenarioRunner;
@@ -43,23 +62,24 @@ class TabRun implements FaultTargets {
   readonly #everybody: User[] = [];
   readonly gathering: Gathering;
   readonly #votes: VoteChecks;
-  readonly #voters: number;
+  readonly #shape: RoomShape;
   readonly #schedule: readonly ScheduledFault[];
-  /** True if at least three browsers vote in a fixed quorum, and none of them calls `leave`. */
+  /** True if the room has several browsers and a fixed quorum, and no tab calls `leave`. */
   readonly #keepsVoters: boolean;
+  /** The only user whose storage may be cleared. If others lost their data too, the quorum could be lost permanently. */
+  #dispensable: User | undefined;
 
   constructor(options: SeedOptions) {
-    const { seed, nodes, narrate } = options;
+    const { seed, narrate } = options;
     const hasBulk = seed % 5 === 0;
-    const isOneBrowser = seed % 6 === 1;
-    const quorum = seed % 4 === 2 ? 'dynamic' : 'fixed';
-    this.#voters = nodes ?? 3;
+    const shape = drawShape(options) ?? releasedShape(options);
+    this.#shape = shape;
     this.#schedule = options.faults ?? keptFaults(seed, 'tabs', options.keep);
     const mayLeave = this.#schedule.some(({ kind }) => kind === 'leave' || kind === 'close-all');
-    const drawn = drawNetwork(seed, this.#voters, hasBulk);
+    const drawn = drawNetwork(seed, shape.voters, hasBulk);
     // With a lowered member limit, some browsers may get only observers, so the votes may not be spread over browsers.
-    const isSpread = !isOneBrowser && drawn.limits?.maxMembers === undefined;
-    this.#keepsVoters = quorum === 'fixed' && isSpread && !mayLeave && this.#voters >= 3;
+    const isSpread = shape.browsers > 1 && drawn.limits?.maxMembers === undefined;
+    this.#keepsVoters = hasFixedQuorum(shape) && isSpread && !mayLeave;
     this.network = new TabNetwork({
       ...drawn,
       onReplica: (replica, worker, clusterId, browser) => {
@@ -69,7 +89,7 @@ class TabRun implements FaultTargets {
       },
     });
     this.referee = new TabReferee(this.network.time, 'sim', narrate);
-    this.runner = new ScenarioRunner(this.referee, this.network, () => this.users);
+    this.runner = new ScenarioRunner(this.referee, this.network, shape, () => this.users);
     this.#votes = new VoteChecks(this.referee);
     this.network.taps.onPath = (path, former) => {
       if (path === 'server') this.referee.note('circuit opened');
@@ -82,15 +102,13 @@ class TabRun implements FaultTargets {
       tally: { certain: 0, possible: 0 },
       hasBulk,
       hasActions: hasActions(seed),
-      quorum,
       invitation: '',
       ledger: new Ledger(this.referee),
       version: 1,
       messageDelays: () => [0],
     };
-    // In some runs, the first browser has a second tab, or all tabs.
-    for (let at = 0; at < this.#voters + Number(seed % 3 === 0); at += 1)
-      this.#add(at < this.#voters && !isOneBrowser ? undefined : this.#everybody[0]?.tab.browser);
+    for (let at = 0; at < shape.browsers + extraTabs(seed, shape); at += 1)
+      this.#add(at < shape.browsers ? undefined : this.#everybody[0]?.tab.browser);
     this.gathering.trueTime.epochMs = this.#everybody[0]?.tab.browser.epochMs ?? 0;
   }
 
@@ -103,11 +121,9 @@ class TabRun implements FaultTargets {
   }
 
   #add(browser: SimBrowser | undefined): User {
-    const user = new User(
-      MEMBER_NAMES.charAt(this.#everybody.length),
-      this.network.openTab(browser),
-      this.gathering,
-    );
+    const name = MEMBER_NAMES.charAt(this.#everybody.length);
+    const tab = this.network.openTab(browser);
+    const user = new User(name, tab, this.gathering, this.runner.optionsIn(tab.browser));
     this.#everybody.push(user);
     return user;
   }
@@ -115,9 +131,12 @@ class TabRun implements FaultTargets {
   async play(): Promise<void> {
     const { referee } = this;
     const { runner } = this;
-    await runner.form(this.#voters);
+    await runner.form();
     const formedAt = Math.max(...this.users.map(({ tab }) => tab.worker?.replica?.raft.log.lastIndex ?? 0));
-    if (this.#keepsVoters) this.#votes.floor = { index: formedAt, voters: this.#voters };
+    if (this.#keepsVoters) {
+      this.#votes.floor = { index: formedAt, voters: votingBrowsers(this.#shape) };
+      this.#dispensable = this.#chooseDispensable();
+    }
     await runner.runFaults(this.#schedule, (fault, page) => this.#inject(fault, page));
     const isCurrent = ({ actions }: User): boolean =>
       actions === null || actions.version === this.gathering.version;
@@ -130,6 +149,14 @@ class TabRun implements FaultTargets {
     referee.check(requests.size === 0, 'freed', `requests remain for ${[...requests.keys()].join(', ')}`);
     const idle = { ...IDLE, pageTimers: IDLE.pageTimers + (this.gathering.hasActions ? 2 : 0) };
     await referee.time.run(checkIdleTabs(referee, this.network, healedTabsOf(this.users), idle));
+  }
+
+  /** Chooses a user whose browser has no majority, and if possible has a vote. */
+  #chooseDispensable(): User | undefined {
+    const voters = this.users.filter(({ app }) => app?.cluster.status.role !== 'learner');
+    const first = this.users[0]?.tab.browser;
+    if (voters.length > 1) return voters.find(({ tab }) => tab.browser !== first);
+    return this.users.find(({ tab }) => tab.browser !== voters[0]?.tab.browser);
   }
 
   /**
@@ -185,8 +212,7 @@ class TabRun implements FaultTargets {
     const drawn =
       (fault.pick >= 500 ? holder : undefined) ?? users[fault.pick % (users.length + 1)] ?? leader;
     const chosen = page === undefined ? drawn : users.find(({ tab }) => tab.page === page);
-    // Only one voter may lose its data, or the cluster would lose its quorum permanently.
-    const user = kind !== 'storage-cleared' ? chosen : this.#keepsVoters ? this.#everybody[1] : undefined;
+    const user = kind === 'storage-cleared' ? this.#dispensable : chosen;
     if (inject === undefined || user === undefined) return;
     if (user === holder && user.app !== null) user.app.busyUntil = referee.time.now + fault.forMs + 1500;
     this.runner.strike(fault, user, () => inject(user, fault, this));

@@ -1,9 +1,17 @@
 import { APP_DEFAULTS } from '../../../shared/config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../../core/common/random.ts';
+import {
+  describeShape,
+  memberOptions,
+  votingBrowsers,
+  type MemberOptions,
+  type RoomShape,
+} from '../../common/room-shape.ts';
 import type { ScheduledFault } from '../../common/fault-kinds.ts';
 import { FaultTimetable } from '../../common/fault-timetable.ts';
 import { hasUnevenLinks, TABS_BUSY_MS } from '../../common/schedule.ts';
 import type { RunResult } from '../../invariants/result.ts';
+import type { SimBrowser } from '../../platform/device/browser.ts';
 import type { SimNetworkOptions, TabNetwork } from '../../platform/network.ts';
 import { drawLimits, type DrawnLimits } from '../../workload/drawn-limits.ts';
 import { AFTERMATH_MS, type Referee } from '../../workload/referee.ts';
@@ -24,34 +32,51 @@ export class ScenarioRunner {
   /** How often each kind has struck. */
   readonly #faults = new Map<string, number>();
   readonly #timetable: FaultTimetable;
+  /** The members' browsers, in the order of their arrival. */
+  readonly #browsers: SimBrowser[] = [];
 
   constructor(
     private readonly referee: Referee,
     private readonly network: TabNetwork,
+    private readonly shape: RoomShape,
     /** The members that have not quit. */
     private readonly members: () => readonly MemberPerson[],
   ) {
     this.#timetable = new FaultTimetable(referee.time.scheduler);
     referee.limits = network.options.limits ?? {};
+    referee.note('shape', describeShape(shape));
     referee.note('limits', JSON.stringify(referee.limits));
   }
 
-  async form(voters: number): Promise<void> {
-    for (const member of this.members()) await this.referee.time.run(member.open());
-    const votersOf = ({ app }: MemberPerson): number =>
-      app?.cluster.status.members.filter(({ kind }) => kind === 'voter').length ?? 0;
-    await this.#expect('the cluster does not form', () =>
-      this.members().every((member) => votersOf(member) === this.#possibleVoters(voters)),
-    );
+  /** The options of a member in this browser. A new browser takes the next position in the room's shape. */
+  optionsIn(browser: SimBrowser): MemberOptions {
+    if (!this.#browsers.includes(browser)) this.#browsers.push(browser);
+    return memberOptions(this.shape, this.#browsers.indexOf(browser));
   }
 
-  /**
-   * Returns the number of voters to expect. At the member limit, one browser's second tab may displace the fifth
-   * browser, and four browsers get only three votes.
-   */
-  #possibleVoters(wanted: number): number {
-    const admitted = this.members().filter(({ app }) => app?.cluster.status.role !== 'observer');
-    return new Set(admitted.map(({ tab }) => tab.browser)).size === 4 ? 3 : wanted;
+  async form(): Promise<void> {
+    for (const member of this.members()) await this.referee.time.run(member.open());
+    await this.#expect('the cluster does not form', () => this.#areVotesPlaced());
+  }
+
+  /** Whether each member sees the expected voters. Tabs beyond the member limit are observers, and get no vote. */
+  #areVotesPlaced(): boolean {
+    const admitted = this.members()
+      .filter(({ app }) => app?.cluster.status.role !== 'observer')
+      .map(({ tab }) => tab.browser);
+    const keepers = admitted.filter((browser) => this.optionsIn(browser).keeper);
+    const hasKeepers = keepers.length > 0;
+    const expected = this.#votersAmong(hasKeepers ? keepers : admitted);
+    return this.members().every(({ app }) => {
+      const voters = app?.cluster.status.members.filter(({ kind }) => kind === 'voter') ?? [];
+      return voters.length === expected && voters.every(({ isKeeper }) => isKeeper === hasKeepers);
+    });
+  }
+
+  /** The number of voters, given the browser of each eligible tab. With fewer than three browsers, each tab may vote. */
+  #votersAmong(tabs: readonly SimBrowser[]): number {
+    const { size } = new Set(tabs);
+    return votingBrowsers({ ...this.shape, keepers: 0, browsers: size < 3 ? tabs.length : size });
   }
 
   /** Lets the clients work until all faults have ended. `inject` chooses whom a fault hits, and calls `strike`. */

@@ -1,3 +1,4 @@
+import type { MemberOptions } from '../../common/room-shape.ts';
 import { ActionClient, type Deploy } from '../../actions/action-client.ts';
 import { partsOf } from '../../workload/tab-parts.ts';
 import { readClock } from '../../workload/clock-client.ts';
@@ -13,7 +14,7 @@ import type { SimTab } from '../../platform/tab.ts';
 import type { Referee } from '../../workload/referee.ts';
 import { ReportClient } from '../../workload/report-client.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
-import type { Cluster, Quorum } from '../../../library/index.ts';
+import type { Cluster } from '../../../library/index.ts';
 
 /** The state shared by all users of a run. */
 export interface Gathering extends Deploy {
@@ -23,7 +24,6 @@ export interface Gathering extends Deploy {
   readonly tally: Tally;
   readonly hasBulk: boolean;
   readonly hasActions: boolean;
-  readonly quorum: Quorum;
   invitation: string;
   /** Returns one extra delay per copy of a message between pages. An empty list drops the message. */
   messageDelays: () => readonly number[];
@@ -40,15 +40,16 @@ export class User extends MemberPerson {
     name: string,
     tab: SimTab,
     private readonly gathering: Gathering,
+    private readonly options: MemberOptions,
   ) {
     super(name, tab, gathering.referee);
   }
 
   open(): Promise<void> {
-    const { invitation, quorum } = this.gathering;
+    const { invitation } = this.gathering;
     this.reports = new ReportClient();
     const { logger } = this.reports;
-    return this.openApp({ app: 'sim', signaling: '/signaling', invitation, quorum, logger }, (app) =>
+    return this.openApp({ app: 'sim', signaling: '/signaling', invitation, logger, ...this.options }, (app) =>
       this.#start(app),
     );
   }

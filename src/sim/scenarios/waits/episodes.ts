@@ -16,6 +16,8 @@ type Kind = (typeof EPISODE_KINDS)[number];
 
 /** The extra round-trip times that a latency step chooses from. Each step may raise or lower the latency. */
 const EXTRA_ROUND_TRIPS_MS = [0, 0, 300, 1200, 2400, 4000, 5700];
+/** How long the only voter stays away while the others make calls. All have begun by the lower bound. */
+const OUTAGE_MS = [3001, 20_000] as const;
 const HOUR_MS = 3_600_000;
 /** After this time, the tabs have measured the round trips, and have placed the votes and the guests. */
 const REST: Limit = { floorMs: 10_000, roundTrips: 12 };
@@ -26,6 +28,8 @@ export class Episodes {
   readonly #stopwatch: Stopwatch;
   /** The previous episode's kind, which one episode in three repeats. */
   #lastKind: Kind | null = null;
+  /** The calls that were made while the room's only voter was away. */
+  readonly #waitingCalls: Promise<unknown>[] = [];
 
   constructor(private readonly room: WaitRoom) {
     this.#stopwatch = new Stopwatch(room);
@@ -67,22 +71,21 @@ export class Episodes {
       return this.#reopen(person);
     },
     crash: async (person) => {
+      this.#onDeparture(person);
       person.tab.crash();
-      person.opening = null;
       this.#stopwatch.onFault(this.#stopwatch.msOf(SILENCE));
-      await this.#callEverywhere();
+      await this.#callInAbsence();
       await this.#reopen(person);
     },
     lid: async (person) => {
       const { opening, tab } = person;
+      this.#onDeparture(person);
       tab.browser.sleep();
-      person.opening = null;
       this.#stopwatch.onFault(this.#stopwatch.msOf(SILENCE));
       await this.#passTime();
       person.opening = opening;
       tab.browser.wake();
-      this.#stopwatch.onFault();
-      await this.#callEverywhere(person);
+      await this.#onReturn(person);
     },
     absence: async (person) => {
       this.#close(person);
@@ -90,9 +93,8 @@ export class Episodes {
       await this.#reopen(person);
     },
     departure: async (person) => {
-      // Only a spare member may leave, so that the later faults still find a majority.
-      const mayLeave = this.room.members.length % 2 === 0;
-      await this.#stopwatch.time(person, mayLeave ? this.room.pick(['close', 'leave']) : 'close');
+      const { room } = this;
+      await this.#stopwatch.time(person, room.allowsLeave ? room.pick(['close', 'leave']) : 'close');
       this.#close(person);
       await this.#reopen(person);
     },
@@ -114,32 +116,57 @@ export class Episodes {
     for (const { tab } of room.people) tab.browser.epochMs += hours * HOUR_MS;
     room.referee.note('hours pass', String(hours));
     this.#stopwatch.onFault();
-    await this.#callEverywhere();
+    await this.#callInAbsence();
   }
 
   #close(person: WaitingPerson): void {
+    this.#onDeparture(person);
     person.tab.closeWithGoodbye();
-    person.opening = null;
     this.#stopwatch.onFault();
   }
 
   async #reopen(person: WaitingPerson): Promise<void> {
     await this.room.open(person);
-    this.#stopwatch.onFault();
-    await this.#callEverywhere(person);
+    await this.#onReturn(person);
   }
 
-  /** Each open tab makes two calls, one after the other. The `hasty` one begins at once. */
-  #callEverywhere(hasty?: WaitingPerson): Promise<unknown> {
+  #onDeparture(person: WaitingPerson): void {
+    this.#stopwatch.isVoterAway = this.room.dependsOn(person);
+    person.opening = null;
+  }
+
+  /** The remaining tabs make calls. If the only voter is away, those can finish only after its return. */
+  async #callInAbsence(): Promise<void> {
     const { room } = this;
-    const callIn = async (person: WaitingPerson): Promise<void> => {
-      const kinds = (Object.keys(ROUND_TRIPS[person.role]) as CallKind[]).filter(
-        (kind) => kind !== 'close' && kind !== 'leave',
-      );
-      if (person !== hasty) await room.sleep(room.pick([0, room.draw([0, 3000])]));
-      await this.#stopwatch.time(person, room.pick(kinds));
-      await this.#stopwatch.time(person, room.pick(kinds));
-    };
-    return Promise.all(room.people.map(callIn));
+    const calls = this.#callEverywhere();
+    if (this.#stopwatch.isVoterAway) {
+      room.referee.note('sole voter away');
+      this.#waitingCalls.push(calls);
+      await room.sleep(room.draw(OUTAGE_MS));
+    } else await calls;
+  }
+
+  async #onReturn(person: WaitingPerson): Promise<void> {
+    this.#stopwatch.isVoterAway = false;
+    this.#stopwatch.onFault();
+    // The limits assume that a tab makes one call at a time.
+    const waiting = this.#waitingCalls.splice(0);
+    if (waiting.length > 0) await Promise.all([...waiting, this.#callIn(person, true)]);
+    else await this.#callEverywhere(person);
+  }
+
+  #callEverywhere(hasty?: WaitingPerson): Promise<unknown> {
+    return Promise.all(this.room.people.map((person) => this.#callIn(person, person === hasty)));
+  }
+
+  /** Makes two calls, one after the other, if the tab is open. A hasty person begins at once. */
+  async #callIn(person: WaitingPerson, isHasty: boolean): Promise<void> {
+    const { room } = this;
+    const kinds = (Object.keys(ROUND_TRIPS[person.role]) as CallKind[]).filter(
+      (kind) => kind !== 'close' && kind !== 'leave',
+    );
+    if (!isHasty) await room.sleep(room.pick([0, room.draw([0, 3000])]));
+    await this.#stopwatch.time(person, room.pick(kinds));
+    await this.#stopwatch.time(person, room.pick(kinds));
   }
 }

@@ -1,6 +1,7 @@
 import { withActions, type Actions, type ActionScope } from '../../../library/actions/index.ts';
 import type { Guest } from '../../../library/guest.ts';
 import type { Cluster } from '../../../library/index.ts';
+import type { MemberOptions } from '../../common/room-shape.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import type { CallKind } from './limits.ts';
 
@@ -24,6 +25,12 @@ export interface Opening {
   readonly calls: Partial<Readonly<Record<CallKind, Call>>>;
 }
 
+export function isSoleVoter({ cluster: { status } }: Opening): boolean {
+  if (!('members' in status)) return false;
+  const voters = status.members.filter(({ kind }) => kind === 'voter');
+  return voters.length === 1 && voters[0]?.name === status.name;
+}
+
 function actionsOf(cluster: Cluster | Guest): Actions<typeof ACTIONS, string> {
   return withActions(cluster, { version: 1, actions: ACTIONS, ...PATIENT });
 }
@@ -33,8 +40,9 @@ export async function openMember(
   tab: SimTab,
   name: string,
   invitation: string | undefined,
+  options: MemberOptions,
 ): Promise<Opening & { cluster: Cluster }> {
-  const cluster = await tab.openCluster({ ...OPTIONS, invitation });
+  const cluster = await tab.openCluster({ ...OPTIONS, ...options, invitation });
   const { run } = actionsOf(cluster);
   let timers = 0;
   const calls: Record<CallKind<'member'>, Call> = {

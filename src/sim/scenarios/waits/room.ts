@@ -1,11 +1,21 @@
 import type { Replica } from '../../../node/replica/replica.ts';
+import {
+  describeShape,
+  drawShape,
+  hasFixedQuorum,
+  memberOptions,
+  plainShape,
+  votingBrowsers,
+  type RoomShape,
+} from '../../common/room-shape.ts';
+import type { SeedOptions } from '../../invariants/result.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import type { SimTab } from '../../platform/tab.ts';
 import { drawNetwork } from '../tabs/scenario-runner.ts';
 import { SeededRoom } from '../tabs/seeded-room.ts';
 import { TabReferee } from '../../tab-checks/tab-referee.ts';
 import type { CallerRole } from './limits.ts';
-import { openGuest, openMember, RIGHTS, type Opening } from './opening.ts';
+import { isSoleVoter, openGuest, openMember, RIGHTS, type Opening } from './opening.ts';
 
 const GUESTS = 2;
 /** Lowering these limits must not make any call fail or take longer. */
@@ -25,12 +35,16 @@ export class WaitRoom extends SeededRoom {
   readonly referee: TabReferee;
   readonly people: WaitingPerson[];
   readonly replicas: Replica[] = [];
+  readonly #shape: RoomShape;
   readonly #links: Partial<Record<CallerRole, string>> = {};
   #openings = 0;
 
-  constructor(seed: number, nodes: number | null, narrate?: (line: string) => void) {
-    super(seed ^ 0x3a17);
-    const voters = nodes ?? 3;
+  constructor(options: SeedOptions) {
+    super(options.seed ^ 0x3a17);
+    const { seed, nodes, narrate } = options;
+    const plain = plainShape(nodes);
+    this.#shape = drawShape(options) ?? { ...plain, browsers: plain.browsers + (seed % 2) };
+    const { browsers, voters } = this.#shape;
     this.network = new TabNetwork({
       ...drawNetwork(seed, voters, false, LIMITS),
       onReplica: (replica, _worker, clusterId, browser) => {
@@ -40,6 +54,7 @@ export class WaitRoom extends SeededRoom {
       },
     });
     this.referee = new TabReferee(this.network.time, 'waits', narrate);
+    this.referee.note('shape', describeShape(this.#shape));
     const personAt = (role: CallerRole, at: number): WaitingPerson => ({
       name: `${role} ${at + 1}`,
       role,
@@ -47,7 +62,7 @@ export class WaitRoom extends SeededRoom {
       opening: null,
     });
     this.people = [
-      ...Array.from({ length: voters + (seed % 2) }, (_, at) => personAt('member', at)),
+      ...Array.from({ length: browsers }, (_, at) => personAt('member', at)),
       ...Array.from({ length: GUESTS }, (_, at) => personAt('guest', at)),
     ];
   }
@@ -66,6 +81,22 @@ export class WaitRoom extends SeededRoom {
 
   get term(): number {
     return Math.max(...this.replicas.map(({ raft }) => raft.term));
+  }
+
+  /** Whether the room must be able to write without any one of its browsers, throughout the run. */
+  get #toleratesAbsence(): boolean {
+    return hasFixedQuorum(this.#shape) && votingBrowsers(this.#shape) > 1;
+  }
+
+  /** Whether a member may call `leave`. In a room that must tolerate an absence, that requires a spare browser. */
+  get allowsLeave(): boolean {
+    const { browsers, keepers, voters } = this.#shape;
+    return this.#toleratesAbsence ? keepers === 0 && browsers > voters : browsers > 1;
+  }
+
+  /** Whether the manual lets the room stop while this person is away. */
+  dependsOn({ opening }: WaitingPerson): boolean {
+    return !this.#toleratesAbsence && opening !== null && isSoleVoter(opening);
   }
 
   /** The first member creates the cluster, and invites the guests. */
@@ -87,9 +118,11 @@ export class WaitRoom extends SeededRoom {
     return opening;
   }
 
-  async #open({ tab, role }: WaitingPerson, name: string): Promise<Opening> {
+  async #open(person: WaitingPerson, name: string): Promise<Opening> {
+    const { tab, role } = person;
     if (role === 'guest') return openGuest(tab, name, this.#links.guest ?? '');
-    const opening = await openMember(tab, name, this.#links.member);
+    const options = memberOptions(this.#shape, this.people.indexOf(person));
+    const opening = await openMember(tab, name, this.#links.member, options);
     this.#links.member ??= opening.cluster.invitation;
     this.#links.guest ??= await opening.cluster.invite(RIGHTS);
     return opening;

@@ -17,8 +17,9 @@ export const MUST_HAPPEN_IN_WAITS = [
 ];
 
 /** Runs one seed of timed calls. Each episode has one fault, calls in all tabs, and a recovery period. */
-export async function runWaits({ seed, nodes, mutant, narrate }: SeedOptions): Promise<RunResult> {
-  const room = new WaitRoom(seed, nodes, narrate);
+export async function runWaits(options: SeedOptions): Promise<RunResult> {
+  const { seed, mutant } = options;
+  const room = new WaitRoom(options);
   const { referee } = room;
   const episodes = new Episodes(room);
   const playAll = async (): Promise<void> => {

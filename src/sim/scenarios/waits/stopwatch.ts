@@ -1,11 +1,13 @@
 import { FLOOR_MS, RECOVERY, ROUND_TRIPS, type CallKind, type Limit } from './limits.ts';
-import type { Opening } from './opening.ts';
+import { isSoleVoter, type Opening } from './opening.ts';
 import type { WaitingPerson, WaitRoom } from './room.ts';
 
 const POLL_MS = 50;
 
 /** Makes calls, and checks that each finishes in time and that the status explains any long wait. */
 export class Stopwatch {
+  /** The room's only voter is away. Calls have no time limit meanwhile, but the status must explain their wait. */
+  isVoterAway = false;
   /** When the last fault ends. */
   #calmAt = 0;
   /** The Raft term before the last fault, or null once the cluster has recovered. */
@@ -49,6 +51,7 @@ export class Stopwatch {
       .finally(() => (state.hasEnded = true));
     while (!state.hasEnded) {
       const { phase, message } = opening.cluster.status;
+      if (this.isVoterAway) this.onFault();
       // A tab may need a moment to notice that a fault has ended its connections.
       state.isConnecting =
         !isConnected(opening) && (state.isConnecting || time.now < this.#calmAt + FLOOR_MS);
@@ -75,7 +78,8 @@ export class Stopwatch {
   }
 }
 
-function isConnected({ cluster: { status } }: Opening): boolean {
+function isConnected(opening: Opening): boolean {
+  const { status } = opening.cluster;
   if (!('members' in status)) return status.path !== null;
-  return status.members.filter(({ reachable }) => reachable).length > 1;
+  return isSoleVoter(opening) || status.members.filter(({ reachable }) => reachable).length > 1;
 }
