@@ -13,8 +13,8 @@ export const uplink: Benchmark = {
   isLong: true,
   findMissing,
   note: `Each device is a Chromium in its own network namespace, behind a line with a rate, a queue and a delay, but no random loss.
-Each of three members holds a lock and writes twice a second. A transfer ends when every member has the data. The payload is the
-values that the leader must send: one copy per follower, or one for a newcomer. The bytes sent are all IP packets of its device.`,
+Each member holds a lock and writes twice a second. A transfer ends when every member has the data. The payload is the
+values that the leader must send: one copy per other member, or one for a newcomer. The bytes sent are all IP packets of its device.`,
   run: async ({ isQuick, testbed, tell }) => {
     const figures: Measured[] = [];
     for (const workload of isQuick ? [QUICK] : WORKLOADS)
@@ -49,6 +49,12 @@ function figuresOf(name: string, workload: Workload, result: TransferResult): Me
       baseline: { what: 'the payload', values: [payloadBytes / 1e6] },
       // After an election, another device may have sent the rest.
       ...(result.failures.elections === 0 && { target: { bound: 'at most', limit: 1.4 } }),
+    },
+    {
+      figure: `${name}: slowest small write of the others`,
+      unit: 's',
+      values: [result.slowestWriteMs / 1000],
+      target: { bound: 'at most', limit: 2, of: 'value' },
     },
     ...Object.entries(result.failures).map(([failure, count]): Measured => ({
       figure: `${name}: ${failure}`,

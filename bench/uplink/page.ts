@@ -13,6 +13,7 @@ export interface Observed {
   readonly outages: number;
   readonly smallWrites: number;
   readonly failedWrites: number;
+  readonly slowestWriteMs: number;
 }
 
 declare global {
@@ -27,11 +28,12 @@ export class UplinkApp {
     private readonly term: () => number,
   ) {}
 
-  /** Whether the room has three voters, and this tab reaches the others over `path`. */
-  async isSettled(path: string): Promise<boolean> {
+  /** Whether the room has placed its votes, and this tab reaches the others over `path`. */
+  async isSettled(path: string, members: number): Promise<boolean> {
     const { links } = await this.room.diagnose();
     const voters = this.room.status.members.filter(({ kind }) => kind === 'voter');
-    return voters.length === 3 && links.length >= 2 && links.every((link) => link.path === path);
+    if (voters.length !== (members < 3 ? 1 : 3)) return false;
+    return links.length >= members - 1 && links.every((link) => link.path === path);
   }
 
   /** Uses the default timeout, as the manual advises. */
@@ -70,13 +72,15 @@ export class UplinkApp {
       wasReady = phase === 'ready';
     });
     let failedWrites = 0;
-    const writes: Promise<unknown>[] = [];
+    const writes: Promise<number>[] = [];
     const timer = setInterval(() => {
-      writes.push(room.put(`note/${room.self.id}`, String(writes.length)).catch(() => (failedWrites += 1)));
+      const calledAt = performance.now();
+      const write = room.put(`note/${room.self.id}`, String(writes.length)).catch(() => (failedWrites += 1));
+      writes.push(write.then(() => performance.now() - calledAt));
     }, SMALL_WRITE_INTERVAL_MS);
     return async () => {
       clearInterval(timer);
-      await Promise.all(writes);
+      const slowestWriteMs = Math.max(...(await Promise.all(writes)));
       const lostLocks = Number(lock.signal.aborted);
       return {
         newTerms: this.term() - firstTerm,
@@ -84,6 +88,7 @@ export class UplinkApp {
         outages,
         smallWrites: writes.length,
         failedWrites,
+        slowestWriteMs,
       };
     };
   }

@@ -27,12 +27,14 @@ export interface TransferResult {
   /** The router's longest pause, which shows whether a busy machine distorted the run. */
   readonly stallMs: number;
   readonly smallWrites: number;
+  /** The slowest small write, except for the uploader's, which wait behind its upload. */
+  readonly slowestWriteMs: number;
   readonly failures: Record<'elections' | 'lost locks' | 'false outages' | 'failed small writes', number>;
 }
 
-/** Forms a room on fast lines, slows them down, and runs the workload while all three members work. */
+/** Forms a room on fast lines, slows them down, and runs the workload while all members work. */
 export async function measureTransfer(
-  { line, actor, data }: Workload,
+  { members: size, line, actor, data }: Workload,
   route: Route,
   addDevice: () => Promise<Device>,
 ): Promise<TransferResult> {
@@ -41,8 +43,8 @@ export async function measureTransfer(
   const invitation = await creator.app.evaluate(({ room }) => room.invitation);
   if (newcomer !== null) await fillWithHistory(creator, data);
   const members = [creator];
-  while (members.length < 3) members.push(await open(await addDevice(), invitation));
-  for (const member of members) await untilSettled(member, route);
+  while (members.length < size) members.push(await open(await addDevice(), invitation));
+  for (const member of members) await untilSettled(member, route, size);
 
   for (const { host } of members) host.line = line;
   if (newcomer !== null) newcomer.host.line = line;
@@ -52,15 +54,24 @@ export async function measureTransfer(
   await pause(WARM_UP_MS);
 
   const { uplink } = (await withRole(members, 'leader')).host;
+  const uploader = newcomer === null ? await withRole(members, actor) : null;
   const bytesBefore = uplink.offeredBytes;
   const startedAt = performance.now();
-  if (newcomer === null) await upload(await withRole(members, actor), data);
-  else members.push(await open(newcomer, invitation));
+  if (uploader !== null) await upload(uploader, data);
+  if (newcomer !== null) members.push(await open(newcomer, invitation));
   await Promise.all(members.map(({ app }) => app.evaluate((tab, what) => tab.received(what), data)));
   const elapsedMs = performance.now() - startedAt;
   const sentBytes = uplink.offeredBytes - bytesBefore;
   const observed = await Promise.all(work.map((handle) => handle.evaluate((stop) => stop())));
-  return { elapsedMs, sentBytes, stallMs: Math.round(stalls.max / 1e6), ...totalsOf(observed) };
+  const bystanders = observed.filter((_, at) => members[at] !== uploader);
+  const slowestWriteMs = Math.max(...bystanders.map((each) => each.slowestWriteMs));
+  return {
+    elapsedMs,
+    sentBytes,
+    slowestWriteMs,
+    stallMs: Math.round(stalls.max / 1e6),
+    ...totalsOf(observed),
+  };
 }
 
 function totalsOf(observed: readonly Observed[]): Pick<TransferResult, 'smallWrites' | 'failures'> {
@@ -92,13 +103,11 @@ async function fillWithHistory(member: Member, data: Upload): Promise<void> {
   for (const valueBytes of [4, 4, 4, 4, data.valueBytes]) await upload(member, { ...data, valueBytes });
 }
 
-async function untilSettled({ app }: Member, route: Route): Promise<void> {
+async function untilSettled({ app }: Member, route: Route, size: number): Promise<void> {
   const deadline = performance.now() + SETTLE_TIMEOUT_MS;
-  while (
-    !(await app.evaluate((tab, path) => tab.isSettled(path), route === 'direct' ? 'direct' : 'server'))
-  ) {
-    if (performance.now() > deadline)
-      throw new Error(`The room did not get three voters with ${route} links.`);
+  const expected = [route === 'direct' ? 'direct' : 'server', size] as const;
+  while (!(await app.evaluate((tab, [path, members]) => tab.isSettled(path, members), expected))) {
+    if (performance.now() > deadline) throw new Error(`The room did not settle with ${route} links.`);
     await pause(POLL_MS);
   }
 }

@@ -7,9 +7,11 @@ export interface Upload {
   readonly inFlight: number;
 }
 
-/** One large transfer in a room of three. */
+/** One large transfer. */
 export interface Workload {
   readonly name: string;
+  /** The browsers in the room before the transfer. Two browsers have a single voter. */
+  readonly members: 2 | 3;
   /** Each device has such a line. */
   readonly line: Line;
   /** A leader or follower writes the data. A newcomer joins a room that already has it. */
@@ -19,6 +21,7 @@ export interface Workload {
 
 export const IMPORT: Workload = {
   name: '1 MB import on DSL',
+  members: 3,
   line: DSL,
   actor: 'follower',
   data: { values: 1080, valueBytes: 1000, perTransaction: 90, inFlight: 4 },
@@ -28,19 +31,28 @@ export const WORKLOADS: readonly Workload[] = [
   IMPORT,
   {
     name: 'joining a 3 MB room on DSL',
+    members: 3,
     line: DSL,
     actor: 'newcomer',
     data: { values: 300, valueBytes: 10_000, perTransaction: 1, inFlight: 10 },
   },
   {
     name: 'largest transaction at 3 Mbit/s',
+    members: 3,
     line: LTE,
     actor: 'leader',
     data: { values: 128, valueBytes: 65_536, perTransaction: 128, inFlight: 1 },
   },
+  {
+    name: '2 MB between two browsers on DSL',
+    members: 2,
+    line: DSL,
+    actor: 'leader',
+    data: { values: 34, valueBytes: 60_000, perTransaction: 1, inFlight: 1 },
+  },
 ];
 
-/** The bytes of values that the leader must send: one copy to a newcomer, or one to each follower. */
-export function payloadBytesOf({ actor, data }: Workload): number {
-  return data.values * data.valueBytes * (actor === 'newcomer' ? 1 : 2);
+/** The bytes of values that the leader must send: one copy to a newcomer, or one to each other member. */
+export function payloadBytesOf({ members, actor, data }: Workload): number {
+  return data.values * data.valueBytes * (actor === 'newcomer' ? 1 : members - 1);
 }
