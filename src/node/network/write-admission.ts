@@ -168,7 +168,14 @@ export class WriteAdmission {
     if (bytes > MAX_COMMAND_BYTES || isSpaceScarce(this.deps.raft)) return true;
     const fits = (link: Link): boolean => hasRoom(link, this.#admittedBytes + bytes);
     // Always preload if another session's write is queued too, because that write takes part of each link's bandwidth.
-    return this.#queues.size === 1 && isQuorumReady(this.deps, fits) && this.#fitsUplink(bytes);
+    if (this.#queues.size > 1 || !isQuorumReady(this.deps, fits)) return false;
+    // Also preload if the write would make a congested link fall behind. Another link may only seem fast because it
+    // has been idle, and the preload reveals that before the write blocks the log.
+    for (const member of this.deps.raft.membership.linked) {
+      const link = this.deps.linkTo(member);
+      if (link?.isCongested === true && hasRoom(link, 0) && !fits(link)) return false;
+    }
+    return this.#fitsUplink(bytes);
   }
 
   /** Also counts the entries that the core has not passed to a link yet, because it sends them to learners in batches. */
