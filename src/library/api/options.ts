@@ -29,6 +29,8 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * member's link in `invitation` takes precedence, unless it came from `takeLink` and this tab has opened it before.
    */
   readonly roomId?: string | null | undefined;
+  /** If false, a browser with no link and no stored cluster throws `bad-invitation` instead of creating one. */
+  readonly create?: boolean | undefined;
   /**
    * STUN and TURN servers, for connections between networks. By default, the signaling server supplies them. If you
    * pass a function, it is called again before new connections, at most every 30 seconds, because TURN credentials may
@@ -80,7 +82,7 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
 
 export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extends Omit<
   ClusterOptions<V, S>,
-  'invitation' | 'roomId'
+  'invitation' | 'roomId' | 'create'
 > {
   /** The result of `export`, or a file that holds it. The new cluster starts with its keys. */
   readonly from?: Blob | undefined;
@@ -92,6 +94,7 @@ export interface ParsedOptions<V> {
   /** The cluster secret from the `invitation` option, or null if no member link was given. */
   readonly secret: string | null;
   readonly roomId?: string;
+  readonly create?: boolean;
   /** If null, the signaling server supplies the ICE servers. */
   readonly iceServers: RTCIceServer[] | AskForIceServers | null;
   readonly relay?: boolean;
@@ -124,7 +127,7 @@ const COMMON = [
  * app can pass the same object to all three.
  */
 const NAMES = {
-  openCluster: ['app', 'signaling', 'invitation', 'roomId', ...COMMON],
+  openCluster: ['app', 'signaling', 'invitation', 'roomId', 'create', ...COMMON],
   createCluster: ['app', 'signaling', 'from', ...COMMON],
 };
 export type OpeningCall = keyof typeof NAMES;
@@ -159,7 +162,7 @@ function parseWith<V>(
   const problem = checkNames(options, NAMES[call === 'createCluster' ? call : 'openCluster'], 'option');
   if (problem !== null) throw new TypeError(`${call}: ${problem}`);
   const given = options as Partial<Record<string, unknown>>;
-  const { app, signaling, invitation, iceServers, relay, worker, storage } = given;
+  const { app, signaling, invitation, create, iceServers, relay, worker, storage } = given;
   const { codec, quorum, voters, keeper, cache, schemas, from, logger } = given;
   const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
   // Null may come from an empty file input. Reject it, or the user would mistake an empty cluster for a restored one.
@@ -171,6 +174,7 @@ function parseWith<V>(
     signalingUrl: parseSignaling(signaling, base),
     secret: secretOf(invitation, roomId !== ''),
     ...(roomId !== '' && { roomId }),
+    ...(create !== undefined && create !== null && { create: parseBoolean('create', create) }),
     iceServers: parseIceServers(iceServers),
     ...(relay !== undefined && relay !== null && { relay: parseBoolean('relay', relay) }),
     worker: parseWorker(worker),

@@ -9,8 +9,9 @@ import { PendingRooms } from '../member/pending-rooms.ts';
 import { setCopyFlags } from './copy-flags.ts';
 
 const UNKNOWN_ROOM = 'This browser does not have this room. Ask a member for the room’s link.';
+const NO_ROOM = 'This browser has no room yet. Ask a member for a link.';
 
-type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId'>;
+type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId' | 'create'>;
 
 /**
  * Chooses which room of an app a tab opens, and remembers it across reloads. The tab stores only the room's id, so a
@@ -28,12 +29,16 @@ export class TabRoom {
 
   /**
    * Returns the secret of the room to open. The link takes precedence, then `roomId`, then the tab's last room. If this
-   * returns null, the caller opens the browser's last room or creates one. Throws for an unknown `roomId`.
+   * returns null, the caller opens the browser's last room or creates one. Throws for an unknown `roomId`, and if
+   * `create` is false and there is no room.
    */
-  async choose({ secret, roomId }: RoomRequest): Promise<string | null> {
+  async choose({ secret, roomId, create = true }: RoomRequest): Promise<string | null> {
     const { tabStorage } = this.platform;
     await new PendingRooms(this.platform, this.app).finish();
-    if (roomId === undefined) return secret ?? this.#findSecret(tabStorage.getItem(this.#key));
+    if (roomId === undefined) {
+      const chosen = secret ?? (await this.#findSecret(tabStorage.getItem(this.#key)));
+      return chosen !== null || create ? chosen : this.#lastOfBrowser();
+    }
     if (secret !== null) {
       // `roomId` overrides a link that this tab has already opened, because `takeLink` keeps returning that link after
       // the app switches rooms. If both refer to the same room, use the link's secret, because the catalog may not list
@@ -90,6 +95,15 @@ export class TabRoom {
     for (const entry of known)
       if (lastSuccessor(known, entry.secret) === secret)
         forgetTakenLink(this.platform.tabStorage, entry.secret);
+  }
+
+  /** Returns the secret of the browser's last room, or throws. It waits for a tab that is creating the first room. */
+  async #lastOfBrowser(): Promise<string> {
+    const secret = await this.platform
+      .openCatalog(this.app)
+      .withMostRecent((known) => Promise.resolve(known));
+    if (secret === null) throw badInvitation(NO_ROOM);
+    return secret;
   }
 
   /**

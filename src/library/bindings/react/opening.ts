@@ -66,8 +66,9 @@ export function useOpening(
       release();
       forgetClosed();
     };
-    // Depend on the `identity` string, because inline options are a new object on every render.
-  }, [identity]);
+    // Depend on the `identity` string, because inline options are a new object on every render. A change of `create`
+    // retries a failed opening, and keeps an open cluster.
+  }, [identity, options?.create]);
   // Hold the cluster open with an insertion effect. A hidden `<Activity>` cleans up all other effects, but its children
   // stay mounted and keep using the cluster.
   const { cluster, hold } = state;

@@ -31,7 +31,10 @@ function useSchemas(client: object | undefined, schemas: Schemas | undefined): v
 }
 
 export interface ProviderSettings {
-  /** Creates a new cluster instead of opening the one that `options.invitation` names. */
+  /**
+   * If true, creates a new cluster instead of opening the one that `options.invitation` names. To prevent a browser
+   * without a link from creating one, set `options.create` to false.
+   */
   readonly create?: boolean;
   /** Called with the member link of the newly created cluster. */
   readonly onCreate?: (invitation: string) => void;

@@ -120,16 +120,16 @@ async function closeWhenSaved(client: Client<unknown>): Promise<void> {
 }
 
 export function openMember(library: Library, options: AnyOptions, isNew: boolean): Promise<Cluster<unknown>> {
-  const { invitation, roomId, from } = options;
+  const { invitation, roomId, create, from } = options;
   const call = library[isNew ? 'createCluster' : 'openCluster'] as (
     given: object,
   ) => Promise<Cluster<unknown>>;
-  return call({ ...commonOf(options), ...(isNew ? { from } : { invitation, roomId }) });
+  return call({ ...commonOf(options), ...(isNew ? { from } : { invitation, roomId, create }) });
 }
 
 /** The options shared by `openCluster`, `createCluster` and `openGuest`. */
 export function commonOf(options: AnyOptions): object {
   return Object.fromEntries(
-    Object.entries(options).filter(([name]) => !['invitation', 'roomId', 'from'].includes(name)),
+    Object.entries(options).filter(([name]) => !['invitation', 'roomId', 'create', 'from'].includes(name)),
   );
 }

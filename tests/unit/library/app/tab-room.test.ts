@@ -263,3 +263,23 @@ it('an id that two rooms have opens neither', async () => {
   const chosen = new TabRoom(platform, 'test').choose({ secret: null, roomId: '00000000' });
   await expect(chosen).rejects.toMatchObject(UNKNOWN);
 });
+
+it(
+  'create: false stores nothing for a stranger, and admits invited and returning members',
+  inTabs(async (tabs) => {
+    const tab = tabs.openTab();
+    const { localStorage, selfIds } = tab.browser;
+    const create = false;
+    for (const invitation of ['', '#/route'])
+      await expect(roomAfterReload(tab, { create, invitation })).rejects.toMatchObject({
+        code: 'bad-invitation',
+      });
+    expect([await tab.listClusters(OPTIONS), localStorage.size, selfIds.size]).toEqual([[], 0, 0]);
+    await expect(roomAfterReload(tab, { create: 'no' as never })).rejects.toThrow('create: expected true');
+
+    const { invitation, roomId } = await tabs.openTab().openCluster(OPTIONS);
+    await (await tab.openCluster({ ...OPTIONS, create, invitation })).put('key', 'value');
+    expect(await roomAfterReload(tab, { create })).toBe(roomId);
+    expect(await roomAfterReload(tabs.openTab(tab.browser), { create })).toBe(roomId);
+  }),
+);

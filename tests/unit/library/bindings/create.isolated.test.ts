@@ -78,3 +78,27 @@ test('a provider creates a cluster from a backup, and opens it later with the sa
   expect(invitation).not.toBe(source.invitation);
   expect(await child().cluster.get('key')).toMatchObject({ value: 'value' });
 });
+
+test.each<BoundProviderProps>([{ create: true }, { options: { create: true } }])(
+  'a provider with the option create: false shows its error until it gets %j',
+  async (creating) => {
+    const network = createNetwork();
+    const tab = network.openTab();
+    tab.makeCurrent();
+    const { ClusterProvider } = createHooks({ options: { ...options, create: false } });
+    const { Probe, last } = probe(() => useCluster<string>());
+    const screen = createScreen();
+    const errors: Error[] = [];
+    const roomsWith = async (props: BoundProviderProps) => {
+      screen(h(ClusterProvider, { ...props, errorFallback: (error) => errors.push(error) }, h(Probe)));
+      for (let step = 0; step < 3; step += 1) {
+        await network.sleep(1000);
+        await new Promise(setImmediate);
+      }
+      return tab.listClusters(options);
+    };
+    expect(await roomsWith({})).toEqual([]);
+    expect(errors.at(-1)).toMatchObject({ code: 'bad-invitation' });
+    expect(await roomsWith(creating)).toMatchObject([{ roomId: last().roomId }]);
+  },
+);
