@@ -34,15 +34,20 @@ function textOf(field: unknown): string {
   return String(field).slice(0, MAX_TEXT_LENGTH);
 }
 
-/**
- * Errors from the library and the JavaScript engine may quote keys and values that a guest must not read, so guests
- * receive only the messages of the app's own errors.
- */
-export function errorForGuest(thrown: unknown, action: string): unknown {
-  const builtIn = [ClusterError, TypeError, RangeError, SyntaxError, ReferenceError, DOMException];
-  if (!builtIn.some((kind) => thrown instanceof kind)) return thrown;
+/** Whether the library or the JavaScript engine may have thrown this. Other errors are the app's answers to callers. */
+export function isUnexpected(thrown: unknown): boolean {
+  const builtIn = [ClusterError, TypeError, RangeError, SyntaxError, ReferenceError, URIError, DOMException];
+  return builtIn.some((kind) => thrown instanceof kind);
+}
+
+/** Logs the original error, because the copy that the caller receives has neither its stack nor its cause. */
+export function logUnexpected(thrown: unknown, action: string): void {
   // eslint-disable-next-line no-console -- the library's log must not contain an app's texts
-  console.error(`tabraft: the action "${action}" of a guest has failed.`, thrown);
+  console.error(`tabraft: the action "${action}" has thrown an exception.`, thrown);
+}
+
+/** Replaces the message of an unexpected error, which may quote keys and values that a guest must not read. */
+export function errorForGuest(thrown: unknown, action: string): StoredError {
   return {
     ...storedError(thrown),
     message: `The action "${action}" has failed. A member’s console says why.`,

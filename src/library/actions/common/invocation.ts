@@ -31,7 +31,7 @@ export function functionOf({ options }: ActionContext, action: string): ActionFu
 export async function argumentsOf(
   { options }: ActionContext,
   { action, args }: Invocation,
-  rethrow: (thrown: unknown) => never,
+  rethrow?: (thrown: unknown) => never,
 ): Promise<unknown[]> {
   const given = JSON.parse(args) as unknown[];
   const allSchemas: Readonly<Record<string, readonly Schema[] | undefined>> = options.args ?? {};

@@ -3,7 +3,7 @@
 import type { Invocation, Source, StoredError, Write } from '../../addon.ts';
 import { openActionScope, type OpenActionScope, type RunFacts } from './action-scope.ts';
 import type { ActionContext } from './context.ts';
-import { errorForGuest, failed, invalid, storedError } from './errors.ts';
+import { errorForGuest, failed, invalid, isUnexpected, logUnexpected, storedError } from './errors.ts';
 import { argumentsOf, functionOf, jsonOf } from './invocation.ts';
 import type { NumberWatcher } from './watched-reads.ts';
 
@@ -59,8 +59,15 @@ export function invoke(
       finish({ kind: 'late', error: storedError(error) });
     }
 
-    const isForGuest = (): boolean => goesToGuest(facts) && isVoid?.() !== true;
-    run(context, invocation, scope, isForGuest).then(finish, (thrown: unknown) =>
+    function rethrow(thrown: unknown): never {
+      // The executor repeats a prediction or a void run, so their errors are discarded.
+      if (facts.isPrediction || isVoid?.() === true || !isUnexpected(thrown)) throw thrown;
+      logUnexpected(thrown, invocation.action);
+      const error: unknown = goesToGuest(facts) ? errorForGuest(thrown, invocation.action) : thrown;
+      throw error;
+    }
+
+    run(context, invocation, scope, rethrow).then(finish, (thrown: unknown) =>
       finish({ kind: 'threw', error: storedError(thrown) }),
     );
   });
@@ -70,13 +77,10 @@ async function run(
   context: ActionContext,
   invocation: Invocation,
   { tx, writes, timers, finish }: OpenActionScope,
-  isForGuest: () => boolean,
+  rethrow: (thrown: unknown) => never,
 ): Promise<InvokeResult> {
   const { action } = invocation;
   const body = functionOf(context, action);
-  const rethrow = (thrown: unknown): never => {
-    throw isForGuest() ? errorForGuest(thrown, action) : thrown;
-  };
   const args = await argumentsOf(context, invocation, rethrow);
   try {
     const value = copyOfResult(context, action, await body(tx, ...args));
@@ -85,16 +89,16 @@ async function run(
       throw invalid(`The action "${action}"`, `expected at most ${MAX_CHANGES} changes`);
     // Validate the arguments of new timers now, so that a timer that could never run is not stored. The synchronous
     // `tx.schedule` cannot do this, because schemas may be asynchronous.
-    for (const timer of [...timers.values()]) await argumentsOf(context, timer, rethrow);
+    for (const timer of [...timers.values()]) await argumentsOf(context, timer);
     return { kind: 'returned', value, writes: [...writes.values()] };
   } catch (thrown) {
     return rethrow(thrown);
   }
 }
 
-/** Whether a guest receives the run's error. Timer errors go to the members, and prediction errors are discarded. */
-function goesToGuest({ invitation, timer, isPrediction }: RunFacts): boolean {
-  return invitation !== null && timer === null && !isPrediction;
+/** Whether a guest receives the run's error. Timer errors go to the members. */
+function goesToGuest({ invitation, timer }: RunFacts): boolean {
+  return invitation !== null && timer === null;
 }
 
 /** Copies the result, because the action could keep a reference and mutate it before the commit. */
