@@ -7,6 +7,16 @@ import { hintsOf, urlOf, type BuiltFile, type BuiltFiles, type HintTag } from '.
 
 export type { BuiltFile, BuiltFiles, HintTag };
 
+/** The global that `src/library/open/hot-updates.ts` reads. The plugin finds the library's modules by this name. */
+const HOT_UPDATES = 'tabraft/hot-updates';
+/** This is appended to the library, not added to the HTML, which frameworks with server rendering do not give to Vite. */
+const COUNT_HOT_UPDATES = `
+if (import.meta.hot) {
+  const count = Symbol.for('${HOT_UPDATES}');
+  globalThis[count] ??= 0;
+  import.meta.hot.on('vite:beforeUpdate', () => (globalThis[count] += 1));
+}`;
+
 export interface PluginOptions {
   /**
    * Options for the signaling server, which by default listens at `/signaling` and `<base>/signaling`. Set to false if
@@ -49,9 +59,11 @@ export interface TabraftPlugin {
   config(): { optimizeDeps: { exclude: string[] }; resolve: { dedupe: string[] } };
   configResolved(config: {
     readonly base: string;
+    readonly command?: string;
     readonly experimental?: object;
     readonly server?: { readonly fs: { readonly allow: string[] } };
   }): void;
+  transform(code: string): { code: string; map: null } | null;
   transformIndexHtml(html: string, page: VitePage): HintTag[];
   configureServer(server: ViteServer): void;
   configurePreviewServer(server: ViteServer): void;
@@ -60,11 +72,12 @@ export interface TabraftPlugin {
 /**
  * Creates the Vite plugin. It excludes the library from pre-bundling, which would separate it from its worker, and adds
  * a signaling server to `vite dev` and `vite preview`. In builds, it adds tags that preload a member's files or open a
- * guest's socket early.
+ * guest's socket early. In `vite dev`, it tells the library about hot updates.
  */
 export default function tabraft({ signaling = {}, hints = true }: PluginOptions = {}): TabraftPlugin {
   /** The base URL for preload hints. Null if hints are disabled, or the app builds its URLs with `renderBuiltUrl`. */
   let hintsBase: string | null = null;
+  let isServing = false;
   const attach = ({ httpServer: server, config }: ViteServer, hosts: ViteHosts = {}): void => {
     if (signaling === false) return;
     if (server === null) {
@@ -89,12 +102,15 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
       // Deduplicate React if this package is linked from another folder. Hooks from a second copy of React would fail.
       resolve: { dedupe: workerFiles().every((file) => file.includes('/node_modules/')) ? [] : ['react'] },
     }),
-    configResolved: ({ base, experimental = {}, server }) => {
+    configResolved: ({ base, command, experimental = {}, server }) => {
+      isServing = command === 'serve';
       // Allow the worker's files, because outside the workspace Vite serves only imported files. They are appended
       // here, because a list returned from `config` would replace Vite's default.
       server?.fs.allow.push(...workerFiles());
       hintsBase = hints && !Reflect.get(experimental, 'renderBuiltUrl') ? base : null;
     },
+    transform: (code) =>
+      isServing && code.includes(HOT_UPDATES) ? { code: code + COUNT_HOT_UPDATES, map: null } : null,
     transformIndexHtml: (_html, { path, bundle, chunk }) => {
       const base = hintsBase;
       if (base === null || bundle === undefined || chunk === undefined) return [];

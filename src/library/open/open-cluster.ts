@@ -15,6 +15,7 @@ import { guestNetworkOf } from '../guests/network/guest-network.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 import { openNetwork, tell, warn } from './open-network.ts';
 import { parseOptions, type OpeningCall, type ParsedOptions } from '../api/options.ts';
+import { openOrReload } from './hot-updates.ts';
 import { keeperHook, type RoomOpening } from './keeper-hook.ts';
 import { testHook } from './test-hook.ts';
 import type { Cluster } from '../api/types.ts';
@@ -54,7 +55,7 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
     AppCluster.open(hook?.adjust(chosen, options) ?? chosen);
   const opening: RoomOpening<V> = {
     secret,
-    asAsked: () => start(setup),
+    asAsked: () => openOrReload(parsed.app, setup.secret, () => start(setup)),
     asKeeper: () => start({ ...setup, keeper: true }),
     restore: (from) =>
       start({ ...setup, from, secret: platform.createSecret(), bootstrap: true, guestNetwork: undefined }),

@@ -10,6 +10,7 @@ import { forgetTakenLink, linkUseOf, onLinkOpened } from '../api/taken-link.ts';
 import { hasServiceWorker, onPageEvent } from '../../tab/browser/page.ts';
 import { browserWeb } from '../../tab/browser/web.ts';
 import { badInvitation, ClusterError } from '../../tab/api/cluster-error.ts';
+import { openOrReload } from './hot-updates.ts';
 import { openNetwork, warn } from './open-network.ts';
 import { parseGuestOptions } from '../api/options.ts';
 import { testHook } from './test-hook.ts';
@@ -19,9 +20,9 @@ import { checkX25519 } from '../guests/network/guest-keys.ts';
 import { guestSideOf } from '../guests/network/guest-network.ts';
 import type { Guest } from '../api/guest-types.ts';
 import { CacheStore } from '../guests/cache/cache-store.ts';
-import { AppGuest } from '../guests/client/app-guest.ts';
 import { GuestRevisions } from '../guests/client/guest-revisions.ts';
 import { SeenHistories } from '../common/seen-histories.ts';
+import { AppGuest, type GuestSetup } from '../guests/client/app-guest.ts';
 import { PAGE_LIMITS } from '../../tab/supervisor/page-limits.ts';
 
 /** An in-memory fallback for `localStorage`, so that a page's guests share their id even if storage is blocked. */
@@ -74,7 +75,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     warn: (text) => warn(parsed, text),
   });
   const historiesKey = STORAGE_KEYS.guestHistories.key(address);
-  const guest = new AppGuest<V>({
+  const setup: GuestSetup<V> = {
     ...parsed,
     config: APP_DEFAULTS,
     platform,
@@ -94,7 +95,10 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
       forgetTakenLink(platform.tabStorage, address);
     },
     search: (onChange) => network.search(address, { ...paths, app: parsed.app }, onChange),
+  };
+  return openOrReload(parsed.app, token, () => {
+    const guest = new AppGuest(setup);
+    hook?.adjustGuest?.(guest, options);
+    return Promise.resolve(guest);
   });
-  hook?.adjustGuest?.(guest, options);
-  return guest;
 }

@@ -231,3 +231,57 @@ test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) =
   }
   await server.close();
 });
+
+test('a hot update reloads a member or guest only if it opens the room again', async ({ context }) => {
+  const root = await placeExample(installed.fromTarball);
+  const save = (name: string, code: string) => writeFile(join(root, name), code);
+  const saveRules = (answer: string) =>
+    save('rules.js', `export const actions = { rule: () => '${answer}' };`);
+  // Like a Vue or Svelte component, this module accepts its own updates.
+  const saveComponent = (label: string) =>
+    save(
+      'main.js',
+      `import './style.css';
+      import { rules, room } from './room.js';
+      import.meta.hot.accept();
+      const run = (window.runs = (window.runs ?? 0) + 1);
+      document.body.innerHTML = '<a></a><button>${label} ' + run + '</button><p></p>';
+      document.querySelector('button').onclick = async () =>
+        document.querySelector('p').append(await rules.run('rule'), ' ', room.status.members?.length ?? 'guest');
+      document.querySelector('a').append((await room.invite?.({ name: 'all', actions: ['rule'] })) ?? '');`,
+    );
+  await saveRules('old');
+  await saveComponent('First');
+  await save(
+    'room.js',
+    `import { isGuestLink, openCluster, takeLink } from 'tabraft';
+    import { withActions } from 'tabraft/actions';
+    import { openGuest } from 'tabraft/guest';
+    import { actions } from './rules.js';
+    const invitation = takeLink();
+    export const room = await (isGuestLink(invitation) ? openGuest : openCluster)({ app: 'hot', invitation });
+    export const rules = withActions(room, { version: 1, actions });`,
+  );
+  const server = await (await vite8.createServer({ ...QUIET, root })).listen();
+  const member = await context.newPage();
+  await member.goto(urlOf(server));
+  const guest = await context.newPage();
+  await guest.goto(urlOf(server) + (await member.getByText('#g=').innerText()));
+  const expectLabel = async (text: string) => {
+    for (const page of [member, guest]) await expect(page.getByRole('button')).toHaveText(text);
+  };
+  await expectLabel('First 1');
+
+  await saveComponent('Second');
+  await expectLabel('Second 2');
+  await save('style.css', 'button { order: 7 }');
+  await expect(member.getByRole('button')).toHaveCSS('order', '7');
+  await expectLabel('Second 2');
+
+  await saveRules('new');
+  await expectLabel('Second 1');
+  for (const page of [member, guest]) await page.getByRole('button').click();
+  await expect(member.getByRole('paragraph')).toHaveText('new 1');
+  await expect(guest.getByRole('paragraph')).toHaveText('new guest');
+  await server.close();
+});
