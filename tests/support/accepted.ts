@@ -2,7 +2,7 @@ import { expect, vi } from 'vitest';
 
 /** Whether a call succeeds. The only other outcome that passes is `invalid`. */
 export async function isAccepted(call: () => unknown): Promise<boolean> {
-  // A member logs each action of a guest that fails.
+  // The executor logs each action that throws `invalid`.
   const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   try {
     await call();

@@ -4,7 +4,8 @@ import { SEAM, SEAM_ADDITIONS, type Seam } from '../addon.ts';
 import type { Guest } from '../guest.ts';
 import type { Cluster, Schemas } from '../index.ts';
 import type { AnyActionsOptions, MemberContext } from './common/context.ts';
-import type { ActionMap, Actions, ActionsOptions, WithArguments } from './common/types.ts';
+import type { OptionsProblem, Unless } from './common/type-checks.ts';
+import type { ActionMap, Actions, ActionsOptions, NamedActionScope, WithArguments } from './common/types.ts';
 import { GuestRuntime } from './guest-runtime.ts';
 import { MemberRuntime } from './member-runtime.ts';
 import { problemOf } from './options.ts';
@@ -27,14 +28,31 @@ type Opening = MemberContext['cluster'] & { readonly [SEAM]: Seam; [INSTALLED]?:
  * Adds actions to a cluster or a guest. Call it in every tab, as soon as the cluster is open. A later call replaces the
  * options, and returns the same object. Throws a `TypeError` for invalid options.
  */
-export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G>(
+export function withActions<
+  V,
+  S extends Schemas,
+  A extends ActionMap<V, S, NamedActionScope<V, S, N>>,
+  const G,
+  N extends string = string,
+>(
+  this: Unless<OptionsProblem<A, G, N>>,
   cluster: Cluster<V, S> | Guest<V, S>,
-  options: ActionsOptions<A> & { readonly args: G & NoInfer<Record<Exclude<keyof G, keyof A>, never>> },
+  options: ActionsOptions<A> & {
+    readonly actions: Partial<Record<N, unknown>>;
+    readonly args: G & NoInfer<Record<Exclude<keyof G, keyof A>, never>>;
+  },
 ): Actions<WithArguments<A, G>, V, S>;
 /** Adds actions to a cluster or a guest. Without `args`, argument types are inferred from the action functions. */
-export function withActions<V, S extends Schemas, A extends ActionMap<V, S>>(
+export function withActions<
+  V,
+  S extends Schemas,
+  A extends ActionMap<V, S, NamedActionScope<V, S, N>>,
+  const G = unknown,
+  N extends string = string,
+>(
+  this: Unless<OptionsProblem<A, G, N>>,
   cluster: Cluster<V, S> | Guest<V, S>,
-  options: ActionsOptions<A>,
+  options: ActionsOptions<A> & { readonly actions: Partial<Record<N, unknown>>; readonly args?: G },
 ): Actions<A, V, S>;
 export function withActions(cluster: unknown, options: AnyActionsOptions): unknown {
   if (!isOpening(cluster)) throw new TypeError('withActions: expected an open cluster of the same release');
@@ -69,3 +87,4 @@ function install(cluster: Opening, options: AnyActionsOptions): Installed {
 }
 
 export type * from './common/types.ts';
+export type * from './common/type-checks.ts';

@@ -13,10 +13,11 @@ import type {
   PredictingView,
   TransactionScope,
 } from '../../index.ts';
+import type { UnknownAction, Unless } from './type-checks.ts';
 
-export interface Timer {
+export interface Timer<N extends string = string> {
   /** The name of the action to run. */
-  readonly action: string;
+  readonly action: N;
   readonly args?: readonly unknown[];
   /** The time at which to run the action, on the same clock as the cluster's `now()`. */
   readonly at: number;
@@ -47,10 +48,16 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   readonly isPrediction: boolean;
 }
 
+/** An `ActionScope` whose `schedule` rejects a name that is not in `N`. Inline actions get this type. */
+export interface NamedActionScope<V, S extends Schemas, N extends string> extends ActionScope<V, S> {
+  /** Sets a timer, replacing any existing timer with the same id. */
+  schedule<T extends string>(this: Unless<UnknownAction<T, N>>, id: string, timer: Timer<T>): void;
+}
+
 /** An app's actions by name. */
-export type ActionMap<V = Json, S extends Schemas = NoSchemas> = Readonly<
+export type ActionMap<V = Json, S extends Schemas = NoSchemas, Scope = ActionScope<V, S>> = Readonly<
   // eslint-disable-next-line @typescript-eslint/no-explicit-any -- with `never`, a parameter with a default value would have no values
-  Record<string, (tx: ActionScope<V, S>, ...args: any[]) => unknown>
+  Record<string, (tx: Scope, ...args: any[]) => unknown>
 >;
 
 /** The arguments of an action, without `tx`. */
