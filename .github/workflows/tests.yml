@@ -22,7 +22,7 @@ jobs:
     steps:
       - name: Install what the checkout and Node need
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git libatomic1 procps
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           # The tests build earlier releases from their commits.
           fetch-depth: 0
@@ -32,17 +32,17 @@ jobs:
       - name: Give root its home directory
         run: chown root "$HOME"
       # The gate finds both versions on PATH.
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: '20.19'
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
           node-version: '26'
       - if: github.event_name == 'push' || github.event_name == 'pull_request'
         run: .ci/run
       - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         run: .ci/run --all
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         if: always()
         with:
           name: logs
@@ -57,8 +57,8 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
         with:
           node-version: '24'
       - run: npm test
