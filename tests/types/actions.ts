@@ -65,6 +65,10 @@ export function acceptsWorkingPrograms(untyped: ActionMap): void {
   withActions(room, { version, actions: { bid }, args: { bid: [z.any()] } });
   withActions(room, { version, actions: { bid }, args: { bid: [z.string().transform(Number)] } });
   withActions(room, { version, actions: untyped });
+  withActions(room, {
+    version,
+    actions: { ...untyped, start: (tx) => tx.schedule('t', { action: 'close', at: 1 }) },
+  });
 }
 
 export async function acceptsGenericCode<A extends ActionMap, T>(options: ActionsOptions<A>, value: T) {

@@ -14,6 +14,25 @@ export type Unless<Problem> = {
 
 export type UnknownAction<T extends string, N> = [T & N] extends [never] ? `There is no action ${T}` : never;
 
+/**
+ * Reports an unknown name only if it is one typo away from a name in `N`. Any other name may exist at run time, because
+ * an object's type omits the actions that were spread into it from an `ActionMap`.
+ */
+export type MisspelledAction<T extends string, N extends string> = [Shortened<T> & Shortened<N>] extends [
+  never,
+]
+  ? never
+  : UnknownAction<T, N>;
+
+/** A name, and each string that lacks one of its characters. */
+export type Shortened<
+  Rest extends string,
+  Start extends string = '',
+  Found = Rest,
+> = Rest extends `${infer Next}${infer Tail}`
+  ? Shortened<Tail, `${Start}${Next}`, Found | `${Start}${Tail}`>
+  : Found;
+
 /** The kinds of values in `T`. Only kinds are compared, because a schema may be looser or stricter than its parameter. */
 export type KindsOf<T> =
   | {

@@ -13,7 +13,7 @@ import type {
   PredictingView,
   TransactionScope,
 } from '../../index.ts';
-import type { UnknownAction, Unless } from './type-checks.ts';
+import type { MisspelledAction, Unless } from './type-checks.ts';
 
 export interface Timer<N extends string = string> {
   /** The name of the action to run. */
@@ -48,10 +48,10 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   readonly isPrediction: boolean;
 }
 
-/** An `ActionScope` whose `schedule` rejects a name that is not in `N`. Inline actions get this type. */
+/** An `ActionScope` whose `schedule` rejects a misspelling of a name in `N`. Inline actions get this type. */
 export interface NamedActionScope<V, S extends Schemas, N extends string> extends ActionScope<V, S> {
   /** Sets a timer, replacing any existing timer with the same id. */
-  schedule<T extends string>(this: Unless<UnknownAction<T, N>>, id: string, timer: Timer<T>): void;
+  schedule<T extends string>(this: Unless<MisspelledAction<T, N>>, id: string, timer: Timer<T>): void;
 }
 
 /** An app's actions by name. */
