@@ -40,15 +40,10 @@ export {
   type KeyRange,
 } from '../core/kv/range.ts';
 export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
-export { byKey, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
+export { byKey, inRangeOrder, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
 export { scopeId, type KeyScope } from '../node/contract/key-scope.ts';
 export type { ScopeIndex } from '../node/contract/scope-index.ts';
 export type { Claim } from '../tab/data/calls/claims.ts';
 export type { Mirror, MirrorTable } from './data/views/mirror.ts';
 export type { ReadSet } from './data/transactions/read-set.ts';
-export {
-  inRangeOrder,
-  type WriteOverlay,
-  type Source,
-  type Write,
-} from './data/transactions/write-overlay.ts';
+export type { WriteOverlay, Source, Write } from './data/transactions/write-overlay.ts';

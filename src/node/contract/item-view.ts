@@ -1,5 +1,6 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
 import type { Item } from '../../core/kv/item.ts';
+import type { KeyRange } from '../../core/kv/range.ts';
 
 /** A key as pages see it. */
 export interface ItemView {
@@ -32,6 +33,11 @@ export function isSameItem(one: ItemView, other: ItemView): boolean {
 
 export function byKey(items: readonly ItemView[]): Map<string, ItemView> {
   return new Map(items.map((item) => [item.key, item]));
+}
+
+/** Sorts the items of a range, and applies its limit. */
+export function inRangeOrder(items: ItemView[], { isReversed, limit }: KeyRange): ItemView[] {
+  return items.sort((a, b) => (a.key < b.key === isReversed ? 1 : -1)).slice(0, limit);
 }
 
 /** Returns a transaction condition that `key` still has its revision in `items`, or is still absent. */

@@ -1,6 +1,6 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { isWithin, type KeyRange } from '../../../core/kv/range.ts';
-import type { ItemView } from '../../../node/contract/item-view.ts';
+import { inRangeOrder, type ItemView } from '../../../node/contract/item-view.ts';
 
 /** The data source for a transaction's reads. */
 export interface Source {
@@ -34,11 +34,6 @@ export class WriteOverlay implements Source {
     const kept = (await this.below.range({ ...range, limit })).filter(({ key }) => !written.has(key));
     return inRangeOrder([...kept, ...own.flatMap(itemsOf)], range);
   }
-}
-
-/** Sorts the items of a range, and applies its limit. */
-export function inRangeOrder(items: ItemView[], { isReversed, limit }: KeyRange): ItemView[] {
-  return items.sort((a, b) => (a.key < b.key === isReversed ? 1 : -1)).slice(0, limit);
 }
 
 function itemsOf({ key, val }: Write): ItemView[] {

@@ -1,8 +1,7 @@
 import { isInside, isWithin, type Bounds, type KeyRange } from '../../../core/kv/range.ts';
-import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
+import { byKey, inRangeOrder, type ItemView } from '../../../node/contract/item-view.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { extentOf, hasLimit } from '../../../node/contract/windows.ts';
-import { inRangeOrder } from '../transactions/write-overlay.ts';
 import { looksSame, PredictedItems, type Predict } from './predicted-items.ts';
 import type { ViewScope } from './view-scope.ts';
 
