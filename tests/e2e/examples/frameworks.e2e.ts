@@ -211,9 +211,9 @@ test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) =
     const cluster = await openCluster({ app: 'recipes' });
     document.body.innerHTML = '<div id="vue"></div><div id="svelte"></div><lit-seats></lit-seats><button>Buy</button>';
     document.querySelector('button').onclick = () => cluster.update('seat/1', (guests = '') => guests + 'Ada');
-    mount(Seats, { target: document.querySelector('#svelte'), props: { room: cluster } });
+    mount(Seats, { target: document.querySelector('#svelte'), props: { room: cluster, prefix: 'seat/' } });
     const setup = () => {
-      const seats = useLive(cluster, 'seat/');
+      const seats = useLive(() => cluster.live({ prefix: 'seat/' }));
       return () => seats.value.entries.map(({ value }) => h('p', value));
     };
     createApp({ setup }).mount('#vue');
