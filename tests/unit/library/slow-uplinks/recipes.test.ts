@@ -4,6 +4,7 @@ import { withActions } from '../../../../src/library/actions/index.ts';
 import type { Cluster } from '../../../../src/library/index.ts';
 import { blobOf, filesOf, summaryOf } from '../../../support/file-recipe.ts';
 import { play } from '../../../support/play-block.ts';
+import { openShop } from '../../../support/shop-recipe.ts';
 import { fillRows, inSlowRoom, MOBILE, noise } from '../../../support/slow-room.ts';
 
 const blocks = (await codeBlocksOf('docs/recipes.md')).filter(({ code }) => /\broom(\.\w| =)/.test(code));
@@ -21,6 +22,7 @@ it('this file covers each recipe that uses a room', () => {
     'Move to another domain',
     'An ordered list',
     'Store a file',
+    'A shop with one main device',
   ]);
 });
 
@@ -102,6 +104,23 @@ describe.each(['direct', 'relayed'] as const)('with the leader on the mobile lin
       const order = JSON.parse((await leader.cluster.get('list/order'))?.value ?? '') as string[];
       expect([order.length, order[0]]).toEqual([1600, idOf(6)]);
       expect(new Set(order.slice(-6))).toEqual(new Set([0, 1, 2].flatMap((at) => [`new-${at}`, idOf(at)])));
+    }),
+  );
+
+  it(
+    'a staff device joins a shop of 500 KB while its main device saves a backup',
+    inSlowRoom(line, async (room) => {
+      for (const { tab } of room.members) tab.close();
+      const tab = room.openTab();
+      tab.browser.localStorage.set('role', 'main');
+      const main = await openShop(tab);
+      await fillRows(main.cluster, 10);
+      await room.slowDown([tab]);
+      await room.expectCalm(async () => {
+        const staff = await openShop(room.openTab(), main.cluster.invitation);
+        const [rows] = await Promise.all([staff.cluster.entries({ prefix: 'row/' }), main.runIntervals()]);
+        expect([rows.length, main.downloads.length, main.messages]).toEqual([10, 2, []]);
+      }, [main]);
     }),
   );
 
