@@ -2,13 +2,13 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { MUTANTS } from '../../src/sim/mutants/catalog.ts';
-import { STEP_MUTANTS, UNREADABLE_MUTANT } from '../support/interrupted/mutants.ts';
+import { STEP_MUTANTS, UNREADABLE_MUTANT, UNRECEIVED_MUTANT } from '../support/interrupted/mutants.ts';
 import { KEEPER_MUTANTS } from '../support/keeper/mutants.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const DECISIONS = join(ROOT, 'docs', 'decisions');
 const MUTANT_NAMES = [
-  ...[...MUTANTS, ...STEP_MUTANTS, UNREADABLE_MUTANT].map(({ name }) => name),
+  ...[...MUTANTS, ...STEP_MUTANTS, UNREADABLE_MUTANT, UNRECEIVED_MUTANT].map(({ name }) => name),
   ...Object.keys(KEEPER_MUTANTS),
 ];
 

@@ -88,16 +88,6 @@ export const STEP_MUTANTS: readonly StepMutant[] = [
     patchTabs: trustRedirects,
   },
   {
-    name: 'ignores-unreceived-write',
-    bug: 'a tab changes sides although its replica has yet to receive a write that was acknowledged to it',
-    breaks: UNREACHABLE,
-    caughtBy: { operation: 'joinOtherSide()', tabs: 1, fault: 'the return of the majority', seed: 3 },
-    patchTabs: patch(AppliedWrites.prototype, 'respondToAll', (respondToAll, writes) => () => {
-      respondToAll();
-      writes.acknowledgedIndex = 0;
-    }),
-  },
-  {
     name: 'erases-shared-rollback',
     bug: 'deleting an abandoned room erases the rollback of the surviving one',
     breaks: UNREACHABLE,
@@ -114,5 +104,16 @@ export const UNREADABLE_MUTANT: TabMutant = {
   patchTabs: patch(StoredCopies.prototype, 'readIfIntact', (read) => async (member) => {
     const copy = await read(member);
     return copy === 'unreadable' ? 'deleted' : copy;
+  }),
+};
+
+/** No sweep withholds a log entry, so this mutant has a test of its own. */
+export const UNRECEIVED_MUTANT: TabMutant = {
+  name: 'ignores-unreceived-write',
+  bug: 'a tab changes sides although its replica has yet to receive a write that was acknowledged to it',
+  breaks: UNREACHABLE,
+  patchTabs: patch(AppliedWrites.prototype, 'respondToAll', (respondToAll, writes) => () => {
+    respondToAll();
+    writes.acknowledgedIndex = 0;
   }),
 };

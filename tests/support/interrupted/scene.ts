@@ -33,8 +33,8 @@ export class Scene {
   /** The link of the first room. */
   link = '';
 
-  constructor(hasSecondTab: boolean, seed?: number) {
-    this.tabs = new SimTabs(seed === undefined ? {} : { seed });
+  constructor(hasSecondTab: boolean) {
+    this.tabs = new SimTabs({});
     this.tab = this.tabs.openTab();
     this.browser = this.tab.browser;
     this.steps = new StorageSteps(this.browser);

@@ -13,14 +13,12 @@ export interface Sweep {
   readonly operation: OperationName;
   readonly tabs: 1 | 2;
   readonly fault: Fault;
-  /** Selects the latencies, for a mutant that needs a certain order of messages. */
-  readonly seed?: number;
 }
 
 /** Injects a fault at each storage step of an operation in simulated tabs. */
-export function sweep({ operation, tabs, fault, seed }: Sweep): Promise<Interruptions> {
+export function sweep({ operation, tabs, fault }: Sweep): Promise<Interruptions> {
   return interruptEveryStep([fault], async (attempt) => {
-    const scene = new Scene(tabs === 2, seed);
+    const scene = new Scene(tabs === 2);
     const { time } = scene.tabs;
     const chosen: Operation = OPERATIONS[operation];
     await time.run(chosen.prepare(scene));

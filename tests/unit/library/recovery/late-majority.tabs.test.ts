@@ -2,6 +2,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ReplicaSweep } from '../../../../src/library/recovery/replica-sweep.ts';
 import { Rollbacks } from '../../../../src/library/rollbacks/rollbacks.ts';
+import { RoomHooks } from '../../../../src/library/worker/room-hooks.ts';
+import { AppliedWrites } from '../../../../src/node/calls/applied-writes.ts';
+import { UNRECEIVED_MUTANT } from '../../../support/interrupted/mutants.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 /** Opens the link in a new tab of the browser, and tells whether its data or a rollback has the key. */
@@ -71,6 +74,56 @@ it(
     for (const { tab } of [ada, mover, stayer]) tab.closeWithGoodbye();
     expect(await reaches(tabs, bob, link, 'late')).toBe(true);
   }),
+);
+
+it.each([
+  ['joinOtherSide() keeps', false],
+  [`the mutant ${UNRECEIVED_MUTANT.name} hides`, true],
+])('%s an acknowledged write whose entry has not reached the tab', (_, isMutant) =>
+  inTabs(async (tabs) => {
+    if (isMutant) onTestFinished(UNRECEIVED_MUTANT.patchTabs());
+    // Only two browsers are open at a time, so that Ada stays the only voter and commits without Bob.
+    const [ada, bob] = await tabs.gather('ab');
+    const link = bob.cluster.invitation;
+    bob.tab.closeWithGoodbye();
+    const cleo = await tabs.open();
+    await cleo.cluster.ready();
+    await tabs.sleep(1000);
+    cleo.tab.closeWithGoodbye();
+    ada.tab.closeWithGoodbye();
+    const creator = await tabs.open(cleo.tab);
+    await tabs.until(() => creator.cluster.status.advice === 'start-anew');
+    await creator.cluster.startAnew();
+    const { cluster } = await tabs.open(bob.tab);
+    await tabs.until(() => cluster.status.advice === 'join-other-side');
+
+    // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its object below
+    const { intercept } = RoomHooks.prototype;
+    onTestFinished(() => void vi.restoreAllMocks());
+    vi.spyOn(RoomHooks.prototype, 'intercept').mockImplementation(function (this: RoomHooks, message) {
+      const hasWrite =
+        'entries' in message &&
+        message.entries.some(
+          ({ payload }) => payload.kind === 'command' && Buffer.from(payload.command).includes('late-write'),
+        );
+      return hasWrite || intercept.call(this, message);
+    });
+    let writing: Promise<unknown> | undefined;
+    vi.spyOn(ReplicaSweep.prototype, 'examine').mockImplementationOnce(async () => {
+      await tabs.open(ada.tab);
+      await cluster.ready();
+      const hold = vi.spyOn(AppliedWrites.prototype, 'hold');
+      writing = cluster.put('late-write', '1', { timeoutMs: 60_000 });
+      await tabs.until(() => hold.mock.calls.length > 0);
+      ada.tab.closeWithGoodbye();
+    });
+    await cluster.joinOtherSide().catch(() => undefined);
+    expect(await writing).toHaveProperty('revision');
+    vi.restoreAllMocks();
+    bob.tab.closeWithGoodbye();
+    await tabs.open(ada.tab);
+    expect(await reaches(tabs, bob, link, 'late-write')).toBe(!isMutant);
+  })(),
 );
 
 it(
