@@ -15,6 +15,8 @@ const BUSY_ACK_MS = 50;
 /** Measurements become stale after this time, because routes and line rates change. */
 const MEMORY_MS = 5000;
 const ACKS_PER_WINDOW = 4;
+/** Even a large window requests an ack after this many bytes, so that a sudden slowdown does not look like a stall. */
+const MAX_ACK_BYTES = 60 * 1024;
 /** The minimum size of a message part. Smaller parts would consist largely of headers. */
 const MIN_PART_BYTES = 1024;
 /**
@@ -137,7 +139,7 @@ export class CreditWindow {
 
   /** Whether the sender must request an ack if it sends this many bytes next. */
   needsAck(bytes: number): boolean {
-    return this.#unrequestedBytes + bytes >= this.partBytes;
+    return this.#unrequestedBytes + bytes >= Math.min(this.partBytes, MAX_ACK_BYTES);
   }
 
   /** Records a sent frame. If it requests an ack, that ack covers all bytes sent since the previous request. */

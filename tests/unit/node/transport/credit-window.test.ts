@@ -87,3 +87,24 @@ it('a sender requests an ack for each quarter of its window', () => {
   window.onSent(2048, true);
   expect([window.needsAck(2047), window.needsAck(2048)]).toEqual([false, true]);
 });
+
+it('a large window requests an ack for each full frame', () => {
+  const window = new CreditWindow(new ManualClock(), { minBytes: 500_000 });
+  expect([window.needsAck(30_000), window.needsAck(65_000)]).toEqual([false, true]);
+});
+
+it('a path is stalled only while an ack is due and none has arrived for two seconds', () => {
+  const clock = new ManualClock();
+  const window = new CreditWindow(clock, { minBytes: 8192 });
+  const isStalledAfter = (ms: number): boolean => {
+    clock.advance(ms);
+    return window.isStalled;
+  };
+  window.onSent(2048, true);
+  window.onSent(2048, true);
+  expect([isStalledAfter(2000), isStalledAfter(1)]).toEqual([false, true]);
+  window.onAck();
+  expect([isStalledAfter(2000), isStalledAfter(1)]).toEqual([false, true]);
+  window.onAck();
+  expect(isStalledAfter(10_000)).toBe(false);
+});
