@@ -1,12 +1,10 @@
 import type { GuestNetwork, GuestSide, Wire } from '../../library/platform.ts';
 import { createRandom, mixSeed, type Random } from '../../core/common/random.ts';
+import { delayOf, ReliableLane } from '../../instruments/proxy/reliable-lane.ts';
 import { judge } from '../../instruments/proxy/rules.ts';
 import { keepsSequence } from '../../shared/config/fault-rule.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import { NO_FAULTS, WIRE_MESSAGE, type FaultView, type Uplink } from '../contract/contract.ts';
-
-/** A dropped or held message is retransmitted after this delay, as on any reliable connection. */
-const RETRY_MS = 200;
 
 /** Applies the fault rules to the messages that one page receives on wires between guests and members. */
 export class WireFaults {
@@ -76,15 +74,8 @@ export class WireFaults {
     if (from === undefined || to === undefined) return null;
     if (from === to) return 0;
     const verdict = judge(rules, { from, to, type: WIRE_MESSAGE }, this.#random, ({ id }) => this.onHit(id));
-    if (verdict.action === 'disturb') return verdict.delayMs ?? 0;
-    return verdict.action === 'pass' ? 0 : null;
+    return delayOf(verdict);
   }
-}
-
-interface Arrival {
-  /** The received message, or null to signal that the wire has closed. */
-  readonly text: string | null;
-  state: 'lost' | 'late' | 'due';
 }
 
 /**
@@ -98,20 +89,20 @@ class FaultyWire implements Wire {
   onDisturbed: () => void = () => undefined;
   onClose: () => void = () => undefined;
   #peer: string | null = null;
-  #arrivals: Arrival[] = [];
-  #isRetrying = false;
+  readonly #arrivals: ReliableLane;
 
   constructor(
     private readonly wire: Wire,
     page: string,
-    private readonly clock: Clock,
-    private readonly delayOfText: (sender: string) => number | null,
+    clock: Clock,
+    delayOfText: (sender: string) => number | null,
   ) {
+    this.#arrivals = new ReliableLane(clock, () => (this.#peer === null ? 0 : delayOfText(this.#peer)));
     wire.onText = (text) => {
       if (this.#peer === null) this.#peer = text;
-      else this.#add(text);
+      else this.#arrivals.add(() => this.onText(text));
     };
-    wire.onClose = () => this.#add(null);
+    wire.onClose = () => this.#arrivals.add(() => this.onClose());
     wire.onPath = () => this.onPath();
     wire.onEarlyData = () => this.onEarlyData();
     wire.onDisturbed = () => this.onDisturbed();
@@ -135,46 +126,7 @@ class FaultyWire implements Wire {
   }
 
   close(): void {
-    this.#arrivals = [];
+    this.#arrivals.clear();
     this.wire.close();
-  }
-
-  #add(text: string | null): void {
-    const arrival: Arrival = { text, state: 'lost' };
-    this.#arrivals.push(arrival);
-    this.#try(arrival);
-  }
-
-  #try(arrival: Arrival): void {
-    const { clock } = this;
-    const delayMs = this.#peer === null ? 0 : this.delayOfText(this.#peer);
-    if (delayMs === null) {
-      this.#retryLater();
-      return;
-    }
-    arrival.state = 'late';
-    const arrive = (): void => {
-      arrival.state = 'due';
-      this.#deliver();
-    };
-    if (delayMs === 0) arrive();
-    else clock.after(delayMs, arrive);
-  }
-
-  #retryLater(): void {
-    if (this.#isRetrying) return;
-    this.#isRetrying = true;
-    this.clock.after(RETRY_MS, () => {
-      this.#isRetrying = false;
-      for (const arrival of this.#arrivals.filter(({ state }) => state === 'lost')) this.#try(arrival);
-    });
-  }
-
-  #deliver(): void {
-    for (let next = this.#arrivals[0]; next?.state === 'due'; next = this.#arrivals[0]) {
-      this.#arrivals.shift();
-      if (next.text === null) this.onClose();
-      else this.onText(next.text);
-    }
   }
 }
