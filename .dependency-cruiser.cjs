@@ -29,11 +29,12 @@ const seam = (name, users, comment) => ({
  */
 const LAYERS = {
   signaling: 'protocol requests options redis server site',
-  src: 'core shared node tab instruments library sim test-kits lab cli',
+  src: 'core shared node tab instruments library sim test-kits lab devtools cli',
   'src/cli': 'common drive keeper keeper-commands commands',
   'src/cli/commands': 'home',
   'src/cli/keeper': 'browser page',
   'src/core': 'common kv raft abd session',
+  'src/devtools': 'room faults keys panel',
   'src/instruments': 'proxy trace check',
   'src/instruments/check': 'history formats search store traces',
   'src/instruments/trace': 'events log merging recording story',
@@ -176,6 +177,19 @@ module.exports = {
       ['^src/(core|shared|node|instruments|sim)/', '^src/tab/index\\.ts$', PROTOCOL],
       'The lab runs a plain cluster, without rooms.',
     ),
+    only(
+      'devtools',
+      [
+        CORE,
+        BASE,
+        FAULT_RULE,
+        '^src/node/contract/',
+        '^src/instruments/proxy/',
+        '^src/library/',
+        '^src/lab/common/(look|texts)/',
+      ],
+      'It runs in an app’s page, so it takes only the fault proxy and the lab’s look.',
+    ),
     {
       name: 'only-workers-open-replicas',
       comment: 'A page only finds and deletes the OPFS files of a room.',
@@ -199,10 +213,11 @@ module.exports = {
     },
     seam(
       'addon',
-      '^src/(library/actions|sim|test-kits)/',
-      'The simulator and the test kits also know the keys of actions.',
+      '^src/(library/actions|sim|test-kits|devtools)/',
+      'The simulator, the test kits and the devtools also know the keys of actions.',
     ),
     seam('platform', '^src/(sim|test-kits)/', 'Only they replace the browser.'),
+    seam('inspect', '^src/devtools/', 'Only the devtools reach into a room that is already open.'),
     seam('keep', '^src/cli/keeper/', 'Only the command makes a keeper of a page that has not asked for it.'),
     ...Object.entries(LAYERS).flatMap(([folder, children]) => layered(folder, children.split(' '))),
     {

@@ -32,6 +32,7 @@ const TYPED = {
   index: 'src/library/index.ts',
   guest: 'src/library/guest.ts',
   actions: 'src/library/actions/index.ts',
+  devtools: 'src/devtools/index.ts',
   react: 'src/library/bindings/react.ts',
   'guest-react': 'src/library/bindings/guest-react.ts',
   signaling: MODULES.signaling,

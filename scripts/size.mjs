@@ -22,6 +22,7 @@ const BUDGET_KB = {
   'OPFS on demand': 12,
   actions: 18,
   guest: 41,
+  devtools: 28,
 };
 const ROOT = join(import.meta.dirname, '..');
 
@@ -30,7 +31,7 @@ const HELP = `Usage: npm run size [-- --json]
 Measures the lab's page and the library, minified and gzipped, and fails if a part exceeds its budget.
 The page's size includes everything that it loads at startup: its scripts, their static imports and its worker.
 The library and its worker share a budget of ${BUDGET_KB['library and worker']} KB. The OPFS module, which loads on demand,
-tabraft/actions and tabraft/guest are listed separately.
+tabraft/actions, tabraft/guest and tabraft/devtools are listed separately.
 
   --json   print JSON: parts with their limits, and files with their sizes, in bytes
   --help   print this text`;
@@ -81,7 +82,7 @@ function measure(outDir) {
 }
 
 function measureLibrary(outDir) {
-  return ['index.js', 'worker.js', 'worker-opfs.js', 'actions.js', 'guest.js'].map((file) =>
+  return ['index.js', 'worker.js', 'worker-opfs.js', 'actions.js', 'guest.js', 'devtools.js'].map((file) =>
     sizeOf(`lib/${file}`, readFileSync(join(outDir, file))),
   );
 }
@@ -113,7 +114,7 @@ function report(pageFiles, libraryFiles) {
   const sum = (list) => list.reduce((total, { gzip }) => total + gzip, 0);
   const worker = sum(pageFiles.filter(({ file }) => isWorker(file)));
   const both = sum(pageFiles);
-  const [library, libraryWorker, opfs, actions, guest] = libraryFiles.map(({ gzip }) => gzip);
+  const [library, libraryWorker, opfs, actions, guest, devtools] = libraryFiles.map(({ gzip }) => gzip);
   const sizes = {
     page: both - worker,
     worker,
@@ -123,6 +124,7 @@ function report(pageFiles, libraryFiles) {
     'OPFS on demand': opfs,
     actions,
     guest,
+    devtools,
   };
   const shared = BUDGET_KB['library and worker'] * KB;
   const limits = { library: shared - libraryWorker, 'library worker': shared - library };

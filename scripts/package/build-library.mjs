@@ -31,6 +31,18 @@ const FILES = [
   { file: 'worker.js', source: 'src/library/worker/worker.ts', minify: true },
   // The worker loads this file only for a member that is stored in OPFS.
   { file: 'worker-opfs.js', source: 'src/node/platform/opfs-file.ts', minify: true },
+  {
+    file: 'devtools.js',
+    source: 'src/devtools/index.ts',
+    minify: false,
+    options: {
+      // Lit's build for Node also runs in browsers, but can be imported without a DOM.
+      platform: 'neutral',
+      resolve: { conditionNames: ['node', 'import', 'default'] },
+      // This omits LitElement and its DOM shims, which define globals.
+      treeshake: { moduleSideEffects: false },
+    },
+  },
 ];
 
 /**
@@ -39,7 +51,7 @@ const FILES = [
  */
 export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = [] } = {}) {
   const packages = new Set(alsoBuiltIn.filter((id) => id.includes('node_modules')).map(packageOf));
-  for (const { file, source, minify } of FILES) {
+  for (const { file, source, minify, options } of FILES) {
     const bundle = await rolldown({
       input: join(ROOT, source),
       platform: 'browser',
@@ -50,6 +62,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
       optimization: { inlineConst: true },
       // The page imports some constants from the node's modules, and must not get their tables with them.
       treeshake: { moduleSideEffects: (id) => id.includes('node_modules') },
+      ...options,
     });
     const { output } = await bundle.write({
       file: join(outDir, file),

@@ -8,6 +8,7 @@ import { ROOT } from '../setup/setup.mjs';
 const SECONDARY_FOLDERS = [
   'cli/keeper',
   'cli/keeper-commands',
+  'devtools',
   'lab/consistency',
   'lab/simulated',
   'library',

@@ -63,6 +63,7 @@ test('the package has the users’ pages, and each of their links leads to a fil
 test('the code blocks for apps have the right types', async () => {
   const typed = pages.filter((page) => ![...PLAIN_PAGES, LAB_PAGE, TUTORIAL].includes(page));
   const given = `declare const room: import('tabraft').Cluster, banner: HTMLElement, text: string;
+    interface ImportMeta { env: { DEV: boolean } }
     declare function render(what: unknown): void;
     declare function showLink(link: string): void;
     declare function cleanUp(): Promise<void>;`;

@@ -25,7 +25,7 @@ window.write = async (options) => {
   return (await cluster.get('key')).value;
 };`;
 const QUIET = { configFile: false, logLevel: 'error' } as const;
-const BROWSER_ENTRIES = ['', '/guest', '/actions', '/react', '/guest/react'];
+const BROWSER_ENTRIES = ['', '/guest', '/actions', '/react', '/guest/react', '/devtools'];
 
 let installation: string;
 

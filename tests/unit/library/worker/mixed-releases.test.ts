@@ -1,5 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { withActions } from '../../../../src/library/actions/index.ts';
+import { TabFaults } from '../../../../src/devtools/faults/tab-faults.ts';
+import { targetOf } from '../../../../src/devtools/room/target.ts';
 import { createRoomWorker } from '../../../../src/library/worker/app-node.ts';
 import type { RoomWorkerPlatform } from '../../../../src/library/worker/platform/platform.ts';
 import { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
@@ -102,3 +104,18 @@ it.runIf(hasReleases())('a page executes actions through a worker of 0.7.0', asy
     expect(tabs.time.now - from).toBeLessThan(4000);
   })();
 });
+
+it.skipIf(!hasReleases())(
+  'the devtools notice that a worker of 0.7.0 ignores their faults',
+  async () => {
+    earlier = await loadRelease('0.7.0');
+    await inTabs(async (tabs) => {
+      const { cluster, tab } = await tabs.open(TABS['worker']?.(tabs));
+      const faults = new TabFaults(targetOf(cluster), tab.page, () => undefined);
+      faults.set({ delayMs: 200 });
+      await cluster.put('key', 'value');
+      expect(faults.isConfirmed).toBe(false);
+    })();
+  },
+  60_000,
+);

@@ -1,0 +1,39 @@
+import { INVITATIONS_PREFIX, NAMES_PREFIX } from '../../core/kv/reserved.ts';
+import { deletionOf, FAILURES_KEY, TIMERS_PREFIX } from '../../library/actions/common/stored-state.ts';
+import { HIDES_KEYS, VERSION_KEY, type Instruction } from '../../library/addon.ts';
+import type { MemberTarget } from './target.ts';
+import { failureOf, type WriteFailure } from './write-outcome.ts';
+
+export type ResetResult = { readonly outcome: 'ok' } | WriteFailure;
+
+/**
+ * A reset is one log entry, so it is atomic, and an offline member applies it when it catches up.
+ *
+ * It keeps the receipts of actions, without which a pending call could run twice. It also keeps the keys with which
+ * members listen for guests, so that a guest learns that its link has ended instead of waiting for a host forever.
+ */
+const RESET: readonly Instruction[] = [
+  HIDES_KEYS,
+  { op: 'DELETE_PREFIX', key: TIMERS_PREFIX },
+  { op: 'DELETE_PREFIX', key: INVITATIONS_PREFIX },
+  { op: 'DELETE_PREFIX', key: NAMES_PREFIX },
+  deletionOf(FAILURES_KEY),
+  deletionOf(VERSION_KEY),
+  { op: 'DELETE_PREFIX', key: '' },
+];
+
+const FORKED = 'The room is forked, so a reset would not reach all devices. Resolve the fork first.';
+
+/** Deletes the room's keys, timers, invitations and actions version on all devices. */
+export async function resetRoom({ room, seam, data }: MemberTarget): Promise<ResetResult> {
+  if (room.status.isForked) return { outcome: 'failed', reason: FORKED };
+  try {
+    // Confirm the majority first. A reset that starts during an outage then fails, and cannot take effect later.
+    await seam.read([VERSION_KEY], {});
+    // Deleting a large room can take longer than the timeout of an ordinary write.
+    await data.commit(RESET, data.startTimeout({}, data.longTimeoutMs));
+    return { outcome: 'ok' };
+  } catch (error) {
+    return failureOf(error);
+  }
+}

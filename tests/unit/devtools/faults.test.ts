@@ -1,0 +1,93 @@
+import { expect, it } from 'vitest';
+import { TabFaults } from '../../../src/devtools/faults/tab-faults.ts';
+import { targetOf } from '../../../src/devtools/room/target.ts';
+import { visit } from '../../support/sim-guests.ts';
+import { inTabs, type SimTabs } from '../../support/sim-tabs.ts';
+
+function faultsOf(room: unknown): TabFaults {
+  const target = targetOf(room);
+  return new TabFaults(target, target.seam.clock, () => undefined);
+}
+
+async function virtualMs({ time: { scheduler } }: SimTabs, call: Promise<unknown>): Promise<number> {
+  const startedAt = scheduler.now;
+  await call;
+  return scheduler.now - startedAt;
+}
+
+it.each(['ABC', 'AAA'] as const)(
+  'an offline leader among %s exchanges nothing, even after its node restarts, and then catches up',
+  (letters) =>
+    inTabs(async (tabs) => {
+      const [a, b] = await tabs.gather(letters);
+      const heard: unknown[] = [];
+      const channels = [a, b].map(({ cluster }) => cluster.channel('chat'));
+      for (const channel of channels) channel.subscribe(({ value }) => heard.push(value));
+      const faults = faultsOf(a.cluster);
+      faults.set({ isOffline: true });
+      await tabs.until(() => faults.isConfirmed && a.cluster.status.phase === 'no-quorum');
+      for (const channel of channels) channel.send('offline');
+      await b.cluster.put('key', 'new', { timeoutMs: 30_000 });
+      const { seam } = targetOf(a.cluster);
+      const page = seam.page();
+      const resume = a.tab.freeze();
+      await tabs.sleep(1000);
+      resume();
+      await tabs.sleep(10_000);
+      expect([page, null]).not.toContain(seam.page());
+      expect(await a.cluster.get('key', { consistency: 'local' })).toBeNull();
+
+      faults.heal();
+      await a.cluster.ready();
+      expect(await a.cluster.get('key')).toMatchObject({ value: 'new' });
+      for (const channel of channels) channel.send('online');
+      await tabs.until(() => heard.length >= 2);
+      expect(heard).toEqual(['online', 'online']);
+    })(),
+);
+
+it(
+  'a delay applies in both directions, and loss drops some messages but no write',
+  inTabs(async (tabs) => {
+    const [a, b] = await tabs.gather('AB');
+    const faults = faultsOf(b.cluster);
+    faults.set({ delayMs: 500 });
+    await tabs.until(() => faults.isConfirmed);
+    expect(await virtualMs(tabs, b.cluster.get('key'))).toBeGreaterThanOrEqual(1000);
+
+    faults.set({ delayMs: 0, loss: 0.2 });
+    let heard = 0;
+    a.cluster.channel('chat').subscribe(() => (heard += 1));
+    for (let count = 0; count < 40; count += 1) {
+      b.cluster.channel('chat').send(count);
+      await b.cluster.put('key', 'value', { timeoutMs: 60_000 });
+    }
+    expect(heard).toBeGreaterThan(20);
+    expect(heard).toBeLessThan(40);
+    faults.heal();
+    await b.cluster.ready();
+    expect(await b.cluster.get('key')).toMatchObject({ version: 40 });
+    expect(await virtualMs(tabs, b.cluster.get('key'))).toBeLessThan(200);
+  }),
+);
+
+it.each(['guest', 'member'])('the faults of a %s apply between the two', (side) =>
+  inTabs(async (tabs) => {
+    const [{ cluster }] = await tabs.gather('A');
+    const link = await cluster.invite({ read: [''] });
+    const { guest } = await visit(tabs, link);
+    const view = guest.live({ key: 'key' });
+    await guest.ready();
+    const faults = faultsOf(side === 'guest' ? guest : cluster);
+    faults.set({ isOffline: true });
+    await cluster.put('key', '1');
+    await tabs.sleep(60_000);
+    expect([guest.status.hasQuorum, view.getSnapshot().entries]).toEqual([false, []]);
+
+    faults.set({ isOffline: false, delayMs: 500, loss: 0.2 });
+    await tabs.until(() => view.getSnapshot().entries.length === 1);
+    expect(await virtualMs(tabs, guest.get('key'))).toBeGreaterThanOrEqual(1000);
+    await cluster.revoke(link);
+    await tabs.until(() => guest.status.phase === 'revoked');
+  })(),
+);
