@@ -60,3 +60,11 @@ it('the revisions after a lost write are not ambiguous', () => {
   member.report();
   expect(member.isAmbiguous(5)).toBe(false);
 });
+
+it('only the revisions that follow a recovery are recorded', () => {
+  const run = createBrowser();
+  run('a').note(REVISION_GAP);
+  run('ab').note(REVISION_GAP - 1);
+  run('ac').note(REVISION_GAP);
+  expect(run('a').histories.paths).toEqual([['a', 'c']]);
+});
