@@ -113,6 +113,24 @@ describe('opening a successor’s link', () => {
   );
 
   it(
+    'repeats a later revocation in an ancestor when the tab regains its quorum',
+    inTabs(async (tabs) => {
+      const { ada, bob, oldLink, newLink } = await split(tabs, () => Promise.resolve());
+      const { cluster } = await reload(tabs, ada, newLink);
+      bob.tab.closeWithGoodbye();
+      await tabs.until(() => cluster.status.advice === 'start-anew');
+      tabs.invitation = oldLink;
+      const old = await tabs.open(tabs.openTab(ada.tab.browser));
+      await writeAndRevoke(old);
+      old.tab.closeWithGoodbye();
+      tabs.invitation = newLink;
+      await tabs.open(bob.tab);
+      await tabs.sleep(5000);
+      expect(await cluster.invitations()).toMatchObject(RECONCILED);
+    }),
+  );
+
+  it(
     'changes nothing if the successor has all writes',
     inTabs(async (tabs) => {
       const { ada, newLink } = await split(tabs, () => Promise.resolve());
