@@ -24,6 +24,8 @@ export interface HealedTab {
   readonly tab: SimTab;
   /** The tab's cluster, or null for a guest. */
   readonly cluster: Cluster | null;
+  /** Another tab of this browser runs a related room. One timer waits for it to close, so that the rooms can be compared. */
+  readonly hasOpenRelative?: boolean;
 }
 
 /**
@@ -90,7 +92,7 @@ function countersOfTab({ tab: { page, workers }, cluster }: HealedTab, all: read
 }
 
 function resourcesOfTab(
-  { tab }: HealedTab,
+  { tab, hasOpenRelative = false }: HealedTab,
   all: readonly HealedTab[],
   { links }: TabNetwork,
   idle: IdleTab,
@@ -106,7 +108,11 @@ function resourcesOfTab(
   const keepsClone = (replica: Replica | null): boolean =>
     originals.some((id) => replica?.raft.membership.linked.includes(id) === false);
   return [
-    { what: 'timers of the page', now: page.timers, idle: idle.pageTimers + sockets },
+    {
+      what: 'timers of the page',
+      now: page.timers,
+      idle: idle.pageTimers + sockets + Number(hasOpenRelative),
+    },
     { what: 'listeners', now: tab.listeners, idle: idle.listeners + 2 * sockets },
     { what: 'sockets', now: sockets, idle: idle.sockets },
     { what: 'WebRTC connections', now: connections.length, idle: all.length - 1 },

@@ -218,7 +218,13 @@ export class DayRoom extends SeededRoom {
   /** Runs the final idle check. It skips tabs that are not ready, whose status explains why they cannot write. */
   checkIdle(hasEphemeralKeys = false): Promise<void> {
     const ready = this.visits.filter(({ cluster }) => cluster.status.phase === 'ready');
-    return checkIdleTabs(this.referee, this.network, ready, {
+    const tabs = ready.map((visit) => ({
+      ...visit,
+      hasOpenRelative: visit.person.visits.some(
+        ({ cluster }) => cluster.invitation !== visit.cluster.invitation,
+      ),
+    }));
+    return checkIdleTabs(this.referee, this.network, tabs, {
       pageTimers: 1,
       listeners: 2,
       // A tab also has a socket for each predecessor of its cluster, and one for a fork.
