@@ -62,6 +62,8 @@ export interface RequestHeader {
   readonly grant?: unknown;
   /** The version of the caller's app. */
   readonly version: number;
+  /** The `epochOf` the caller's mirror. Releases up to 0.7.0 omit it. */
+  readonly epoch?: number | undefined;
   /** The number of the oldest pending call. The executor must not start a call with a lower number. */
   readonly first: number;
   /**

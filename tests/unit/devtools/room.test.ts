@@ -82,6 +82,24 @@ it(
 );
 
 it(
+  'a reset does not revive calls that have failed as outdated',
+  inTabs(async (tabs) => {
+    let isHeld = true;
+    const hold = () => tabs.until(() => !isHeld);
+    const app = { version: 1, actions: { add, hold }, deadlineMs: 10_000 };
+    const [a, b] = await threeWith(tabs, () => app);
+    const results = Promise.allSettled([b.run('hold'), b.run('add', 'count')]);
+    const newer = await openWith(tabs, { ...app, version: 2 });
+    expect((await results)[1]).toMatchObject({ reason: { code: 'outdated', outcome: 'failed' } });
+    isHeld = false;
+    await newer.cluster.leave();
+    expect(await resetRoom(memberOf(a.cluster))).toEqual({ outcome: 'ok' });
+    await tabs.sleep(1000);
+    expect(await b.run('add', 'count')).toBe(1);
+  }),
+);
+
+it(
   'failed calls and actions are recorded until the recorder closes, and still throw',
   inTabs(async (tabs) => {
     const { cluster, run } = await openWith(tabs, { version: 1, actions });

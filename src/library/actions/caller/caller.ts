@@ -15,6 +15,7 @@ import {
 import type { ErrorCode } from '../../index.ts';
 import {
   describeOlderMembers,
+  epochOf,
   executorOf,
   reviewVersion,
   standingOf,
@@ -334,6 +335,7 @@ export class ActionCaller {
       opening: this.#opening,
       caller: cluster.self.id,
       version: options.version,
+      epoch: epochOf(this.context),
       first: oldest?.number ?? this.#lastNumber + 1,
       since: oldest?.since ?? 0,
       calls,

@@ -49,6 +49,14 @@ export function standingOf({ mirror, options }: ActionContext): VersionStanding 
   return options.version < executed ? 'outdated' : 'newer';
 }
 
+/**
+ * Identifies the period since the room's last reset, within which its version never decreases. A request is valid only
+ * in its own epoch, so a reset cannot revive a call that has failed as `outdated`.
+ */
+export function epochOf({ mirror }: ActionContext): number {
+  return mirror.items.get(VERSION_KEY)?.createdRevision ?? 0;
+}
+
 /** Returns the error message for an outdated tab, or null. Also reports the version to the status. */
 export function reviewVersion(context: ActionContext): string | null {
   const highest = versionIn(context.mirror.items.get(VERSION_KEY));

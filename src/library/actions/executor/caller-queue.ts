@@ -70,7 +70,8 @@ export class CallerQueue {
     const { calls, ...header } = request;
     if (header.first >= this.header.first) {
       if (header.first > this.header.first) this.#firstRoseAt = heardAt;
-      if (this.isHeld || header.version !== this.header.version) this.#postponeArrivals(heardAt);
+      const hasSwitched = header.version !== this.header.version || header.epoch !== this.header.epoch;
+      if (this.isHeld || hasSwitched) this.#postponeArrivals(heardAt);
       this.header = header;
       this.page = page;
       this.heardAt = heardAt;

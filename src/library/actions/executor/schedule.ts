@@ -1,5 +1,5 @@
-import type { CallRequest } from '../../addon.ts';
-import { isExecutor, type MemberContext } from '../common/context.ts';
+import type { CallRequest, RequestHeader } from '../../addon.ts';
+import { epochOf, isExecutor, type MemberContext } from '../common/context.ts';
 import type { TimerPlace } from '../common/timers.ts';
 import { CallerQueue, type ArrivedCall } from './caller-queue.ts';
 import type { TimerGate } from './timer-gate.ts';
@@ -138,8 +138,14 @@ export class CallSchedule {
     for (const queue of this.#turns) {
       const call = queue.next;
       if (call === null) this.#turns.delete(queue);
-      else if (queue.header.version === this.context.options.version) yield { queue, call };
+      else if (this.#isCurrent(queue.header)) yield { queue, call };
     }
+  }
+
+  #isCurrent({ version, epoch }: RequestHeader): boolean {
+    return (
+      version === this.context.options.version && (epoch === undefined || epoch === epochOf(this.context))
+    );
   }
 
   #arrivalOf({ heardAt }: ArrivedCall, { page, header }: CallerQueue): number {

@@ -20,6 +20,7 @@ test.each<[how: string, holding: Partial<CallRequest>[], releasing: Partial<Call
     [{ calls: [call(1, 'large'), call(2, 'large')] }, { calls: [call(3, 'answer')] }],
     { first: 3 },
   ],
+  ['switches to the current epoch', [{ epoch: 0, calls: [call(1, 'answer')] }], {}],
 ])('a call that a modified guest holds back arrives when the guest %s', (_, holding, releasing) =>
   inTabs(async (tabs) => {
     const { cluster, valueOf } = await openWith(tabs, { version: 1, actions });

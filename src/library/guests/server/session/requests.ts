@@ -48,6 +48,7 @@ const Call = v.pipe(
 /** A `CallRequest` without the fields that identify the caller, which the member sets itself. */
 const Calls = v.object({
   version: Count,
+  epoch: v.optional(Count),
   first: Count,
   since: Count,
   calls: v.pipe(v.array(Call), v.maxLength(MAX_GUEST_CALLS)),
