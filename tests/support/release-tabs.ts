@@ -1,4 +1,5 @@
 import { build, type Plugin } from 'esbuild';
+import type { withActions } from '../../src/library/actions/index.ts';
 import type { openGuest } from '../../src/library/guest.ts';
 import type { openCluster } from '../../src/library/index.ts';
 import type { Mesh } from '../../src/tab/mesh/mesh.ts';
@@ -13,6 +14,7 @@ import type { SimTabs } from './sim-tabs.ts';
 const ENTRY = `
   export { openCluster } from './src/cluster/index.ts';
   export { openGuest } from './src/cluster/guest.ts';
+  export { withActions } from './src/actions/index.ts';
   export { Mesh } from './src/cluster/mesh/mesh.ts';
   export { APP_NODE } from './src/node/app-node.ts';
   export { WorkerMain } from './src/node/worker-main.ts';`;
@@ -26,6 +28,7 @@ const WITHOUT_WEBRTC: Plugin = {
 export interface ReleaseCode {
   readonly openCluster: typeof openCluster;
   readonly openGuest: typeof openGuest;
+  readonly withActions: typeof withActions;
   readonly Mesh: typeof Mesh;
   readonly APP_NODE: AppKind;
   readonly WorkerMain: typeof WorkerMain;

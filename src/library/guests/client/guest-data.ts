@@ -148,6 +148,7 @@ export class GuestData<V> extends ReadableData<V> {
    * were sent before the `welcome`, which are repeated only if they are outdated.
    */
   onWelcome(permit: Permit, history: string, early: readonly EarlyRequest[]): void {
+    const former = this.permit ?? permit;
     this.permit = permit;
     const sent = new Set(early.map(({ id }) => id));
     for (const { type, id } of early)
@@ -160,6 +161,11 @@ export class GuestData<V> extends ReadableData<V> {
     const isStartedAnew = this.#history !== null && this.#history !== history;
     if (isStartedAnew) this.forgetRevisions();
     else this.#feedAgain((fed) => !isServed(fed));
+    // A resumed watch gets only changes, which do not include the keys that the guest has gained or lost.
+    for (const { watch, request } of [...this.#fed.values()]) {
+      const scopes = [request.scope, ...(request.also ?? [])];
+      if (scopes.some((scope) => permit.filtersDifferently(scope, former))) this.restart(watch);
+    }
     this.#history = history;
     this.checkResumedWatches();
   }

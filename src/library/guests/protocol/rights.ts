@@ -1,6 +1,6 @@
 import { boundsOfPrefix, isInside, type Bounds } from '../../../core/kv/range.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
-import { passes, type KeyFilter } from '../../../node/contract/key-filter.ts';
+import { hidesKeysUnder, passes, type KeyFilter } from '../../../node/contract/key-filter.ts';
 import type { KeyScope } from '../../../node/contract/key-scope.ts';
 import { ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { Rights } from '../../api/types.ts';
@@ -54,6 +54,20 @@ export class Permit {
   refusal(want: Want): ClusterError | null {
     if (this.allows(want)) return null;
     return new ClusterError('forbidden', 'failed', `The invitation does not cover ${describe(want)}.`);
+  }
+
+  /** Whether a watch that both permits allow shows different keys. This affects only a presence's nested keys. */
+  filtersDifferently(scope: KeyScope, other: Permit): boolean {
+    if ('key' in scope) return false;
+    return (
+      JSON.stringify(this.#readableUnder(scope.prefix)) !== JSON.stringify(other.#readableUnder(scope.prefix))
+    );
+  }
+
+  /** The fully readable prefixes within an allowed watch. */
+  #readableUnder(watched: string): string[] {
+    if (!hidesKeysUnder(this.readable, watched)) return [watched];
+    return this.readable.prefixes.filter((prefix) => prefix.startsWith(watched)).sort();
   }
 
   #allowsKey(key: string): boolean {

@@ -208,7 +208,7 @@ export class GuestAdmission<V> {
     if (found === 'revoked' && deps.problems().includes('forked'))
       return { kind: 'refused', reason: 'other-copy' };
     if (typeof found === 'string') return { kind: 'refused', reason: found };
-    const { terms, revision } = found;
+    const { terms, revision, isUpdated } = found;
     const grant = { ...claimed, revision };
     if (deps.belongsToOtherSide(grant)) return { kind: 'refused', reason: 'other-copy' };
     const hasPath = !stream.isClosed && (await stream.wire.admit());
@@ -216,7 +216,7 @@ export class GuestAdmission<V> {
     // Check the grant again, because it may have ended while the path was being established. If so, disconnect without
     // a reason; the guest learns it when it redials.
     if (!(await member.confirmer.confirm(grant))) return { kind: 'refused', reason: undefined };
-    return { kind: 'invited', guest: { grant, terms, tab: tabOf(grant, tab) }, history };
+    return { kind: 'invited', guest: { grant, terms, isUpdated, tab: tabOf(grant, tab) }, history };
   }
 
   /** At capacity, evicts a guest of the invitation with the most tabs. Returns false if the new guest does not fit. */

@@ -37,6 +37,8 @@ export interface AdmittedGuest {
   readonly grant: SessionGrant;
   /** The invitation's terms at the grant's revision. */
   readonly terms: InvitationTerms;
+  /** True if the invitation has had other terms. */
+  readonly isUpdated: boolean;
   /** The id returned by `tabOf`. */
   readonly tab: string;
 }
@@ -76,7 +78,7 @@ export class GuestSession<V> implements SessionContext<V> {
     this.permit = new Permit(guest.terms, guest.tab);
     this.#reportedTripMs = member.data.roundTripMs;
     this.channels = new ChannelHandler(this);
-    this.calls = new CallHandler(this, guest.terms.actions.length > 0);
+    this.calls = new CallHandler(this, guest.terms.actions.length > 0, guest.isUpdated);
     member.data.deps.platform.clock.watchCounters?.(() =>
       this.#hasEnded ? null : { guestTasks: this.#runningTasks },
     );

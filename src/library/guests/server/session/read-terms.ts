@@ -16,6 +16,12 @@ import type { ServingMember } from './serving-member.ts';
 /** The reason that a grant has ended. An expired invitation counts as `revoked`. */
 export type GrantEnding = 'revoked' | 'removed';
 
+interface CurrentTerms {
+  readonly terms: InvitationTerms;
+  readonly revision: number;
+  readonly isUpdated: boolean;
+}
+
 /**
  * Returns a grant's terms and their revision, or the reason that it has ended. The guest treats such a reason as final,
  * so it must be certain:
@@ -27,7 +33,7 @@ export async function readTerms<V>(
   { data, sharedClock }: ServingMember<V>,
   grant: Grant,
   timeout: Timeout,
-): Promise<{ readonly terms: InvitationTerms; readonly revision: number } | GrantEnding> {
+): Promise<CurrentTerms | GrantEnding> {
   for (;;) {
     const items = byKey(await data.items(keysOfGrant(grant), { timeout }, 'apart'));
     const now = sharedClock.estimate();
@@ -38,7 +44,8 @@ export async function readTerms<V>(
       if (!applied) continue;
     }
     const terms = termsOf(grant, items, now);
-    if (terms !== null) return { terms, revision: stored.revision };
+    const isUpdated = invitationIn(stored).updatedAt !== undefined;
+    if (terms !== null) return { terms, revision: stored.revision, isUpdated };
     return items.has(removalKeyOf(grant)) ? 'removed' : 'revoked';
   }
 }

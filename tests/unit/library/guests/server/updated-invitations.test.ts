@@ -136,6 +136,31 @@ it(
   }),
 );
 
+it(
+  'views of a presence follow the rights to its nested keys, and other watches miss nothing',
+  inTabs(async (tabs) => {
+    const { cluster } = await openWith(tabs, APP);
+    const allow = (read: string[]) =>
+      cluster.invite({ ...NAMED, presence: ['people'], read: ['log', ...read] });
+    for (const key of ['people/a/1', 'people/b/1']) await cluster.put(key, 1);
+    const { guest, live } = await visitWith(tabs, await allow([]), APP);
+    const prefix = 'people/';
+    const views = [guest.live({ prefix }), guest.live({ prefix, limit: 5 }), live({ prefix, limit: 5 })];
+    const onMissed = vi.fn();
+    const log = guest.watch({ key: 'log' }, { onMissed });
+    await tabs.sleep(1000);
+    for (const read of [['people/a/'], ['people/b/'], [prefix], []]) {
+      await allow(read);
+      await cluster.put('log', read);
+      await log.next();
+      await tabs.sleep(15_000);
+      const entries = read[0] === undefined ? [] : await cluster.entries({ prefix: read[0] });
+      for (const view of views) expect(view.getSnapshot()).toMatchObject({ entries, error: null });
+    }
+    expect(onMissed).not.toHaveBeenCalled();
+  }),
+);
+
 describe('a lost update', () => {
   const BEFORE = { ...NAMED, read: ['a/', 'b/1/', 'c/'], actions: ['take', 'cancel'] };
   const AFTER = { ...NAMED, read: ['a/1/', 'b/'], readOwn: ['c/', 'd/'], actions: ['take', 'rate'] };
@@ -212,3 +237,19 @@ it.runIf(hasReleases())(
     })();
   },
 );
+
+it.runIf(hasReleases())('a guest of 0.7.0 loses only the pending calls of a removed action', async () => {
+  const release = await loadRelease('0.7.0');
+  await inTabs(async (tabs) => {
+    const host = await openWith(tabs, APP);
+    const invitation = await host.cluster.invite({ ...NAMED, actions: ['add', 'other'] });
+    const options = { app: 'test', signaling: '/signaling', codec: 'json', invitation };
+    const guest: Guest<unknown> = await new ReleaseTab(release, tabs).openGuest(options);
+    const { run } = release.withActions(guest, APP);
+    await run('add', 'n');
+    await host.cluster.invite({ ...NAMED, actions: ['add'] });
+    const results = await Promise.allSettled([run('add', 'n'), run('other', 'm'), run('add', 'n')]);
+    expect(results).toMatchObject([{ value: 2 }, { reason: { code: 'forbidden' } }, { value: 3 }]);
+    expect(await host.valueOf('m')).toBeUndefined();
+  })();
+});
