@@ -113,7 +113,13 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
         // Each tab keeps its own invitation, so that a reload does not open a room that another tab has since created.
         let own = invitation;
         const open = async (): Promise<void> => {
-          const cluster = await tab.openCluster({ signaling: '/signaling', ...options, invitation: own });
+          // The first tab must create the room, even if the app's options have `create: false`.
+          const cluster = await tab.openCluster({
+            signaling: '/signaling',
+            ...options,
+            invitation: own,
+            create: true,
+          });
           own = cluster.invitation;
           invitation = own;
           Object.assign(tab, { cluster });

@@ -301,3 +301,8 @@ describe('tabs', () => {
     await Promise.all(cases.map(([call, message]) => expect(call).rejects.toThrow(message)));
   });
 });
+
+test('openTabs creates a room for an app whose options have create: false', async () => {
+  const [a, b] = await newNetwork().openTabs(2, { ...APP, create: false });
+  expect(b.cluster.roomId).toBe(a.cluster.roomId);
+});
