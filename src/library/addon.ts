@@ -45,5 +45,6 @@ export { scopeId, type KeyScope } from '../node/contract/key-scope.ts';
 export type { ScopeIndex } from '../node/contract/scope-index.ts';
 export type { Claim } from '../tab/data/calls/claims.ts';
 export type { Mirror, MirrorTable } from './data/views/mirror.ts';
+export type { WaitOptions } from './data/transactions/pending-reads.ts';
 export type { ReadSet } from './data/transactions/read-set.ts';
 export type { WriteOverlay, Source, Write } from './data/transactions/write-overlay.ts';

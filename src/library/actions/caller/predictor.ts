@@ -5,6 +5,7 @@ import {
   type MemberSeam,
   type Mirror,
   type Source,
+  type WaitOptions,
   type Write,
 } from '../../addon.ts';
 import type { RunFacts } from '../common/action-scope.ts';
@@ -23,6 +24,8 @@ const MAX_GUEST_READ_SCOPES = 60;
  * microtasks, which run before any timer.
  */
 const PREDICTION_MS = 0;
+/** A prediction is never stored and must not delay the views, so it waits for a task only if code still awaits a read. */
+const SKIP_WAIT: WaitOptions = { deferWait: () => true };
 
 /** The predicted writes of actions by key, each with the `order` of its call. */
 export type PredictedWrites = Map<string, Write & { readonly order: number }>;
@@ -46,7 +49,11 @@ export class Predictor {
     if (facts === null) return;
     const missing: KeyScope[] = [];
     const source = this.#sourceFor(call, earlier, missing);
-    const result = await invoke(this.context, call.invocation, facts, { source, limitMs: PREDICTION_MS });
+    const result = await invoke(this.context, call.invocation, facts, {
+      source,
+      wait: SKIP_WAIT,
+      limitMs: PREDICTION_MS,
+    });
 
     if (seam.kind === 'guest' && missing.some((scope) => seam.refusal(scope) !== null)) {
       // Predict no writes, because the action depends on keys that this guest is not allowed to read.

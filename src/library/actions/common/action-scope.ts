@@ -1,6 +1,13 @@
 /** Builds the `tx` object that is passed to an action. */
 
-import { checkNames, RESERVED, type Invocation, type Source, type Write } from '../../addon.ts';
+import {
+  checkNames,
+  RESERVED,
+  type Invocation,
+  type Source,
+  type WaitOptions,
+  type Write,
+} from '../../addon.ts';
 import type { ActionContext } from './context.ts';
 import { check, invalid } from './errors.ts';
 import { invocationOf } from './invocation.ts';
@@ -34,12 +41,13 @@ export function openActionScope(
   context: ActionContext,
   source: Source,
   facts: RunFacts,
+  wait: WaitOptions,
   watcher?: NumberWatcher,
 ): OpenActionScope {
   const { seam } = context;
   const scope = seam.openScope(withoutReservedKeys(source), {
     callsFinish: true,
-    isPrediction: facts.isPrediction,
+    wait,
     wrapReads: (reads, writes) => (watcher === undefined ? reads : watchedReads(reads, writes, watcher)),
   });
   const timers = new Map<string, Invocation>();

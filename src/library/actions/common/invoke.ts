@@ -1,6 +1,6 @@
 /** Runs an action once, either in the executor or as a prediction in the calling tab. */
 
-import type { Invocation, Source, StoredError, Write } from '../../addon.ts';
+import type { Invocation, Source, StoredError, WaitOptions, Write } from '../../addon.ts';
 import { openActionScope, type OpenActionScope, type RunFacts } from './action-scope.ts';
 import type { ActionContext } from './context.ts';
 import { errorForGuest, failed, invalid, isUnexpected, logUnexpected, storedError } from './errors.ts';
@@ -22,6 +22,7 @@ export interface RunSetup {
   /** The source from which the action reads keys. */
   readonly source: Source;
   readonly watcher?: NumberWatcher;
+  readonly wait: WaitOptions;
   readonly limitMs: number;
   /** Called when the time limit expires. Return true to restart the limit, if the node caused the delay. */
   readonly isExcused?: () => boolean;
@@ -34,10 +35,10 @@ export function invoke(
   context: ActionContext,
   invocation: Invocation,
   facts: RunFacts,
-  { source, watcher, limitMs, isExcused, isVoid }: RunSetup,
+  { source, watcher, wait, limitMs, isExcused, isVoid }: RunSetup,
 ): Promise<InvokeResult> {
   const { clock } = context.seam;
-  const scope = openActionScope(context, source, facts, watcher);
+  const scope = openActionScope(context, source, facts, wait, watcher);
   return new Promise((resolve) => {
     let cancelLimit = clock.after(limitMs, onLimit);
 

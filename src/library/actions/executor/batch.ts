@@ -28,6 +28,7 @@ import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';
 import type { CallWatchdog } from './call-watchdog.ts';
 import type { CallerQueue } from './caller-queue.ts';
 import { EMPTY_COMMIT, grown, MAX_MEBIBYTES } from './commit-size.ts';
+import type { LateCalls } from './late-calls.ts';
 import type { LostRuns } from './lost-runs.ts';
 import type { ReceiptQuota } from './receipt-quota.ts';
 import type { CallSchedule, ScheduledCall } from './schedule.ts';
@@ -54,6 +55,7 @@ export interface ExecutorState {
   readonly schedule: CallSchedule;
   readonly gate: TimerGate;
   readonly quota: ReceiptQuota;
+  readonly lateCalls: LateCalls;
   readonly lostRuns: LostRuns;
   readonly suspects: TimerSuspects;
   readonly watchdog: CallWatchdog;
@@ -364,6 +366,10 @@ export class ActionBatch {
     const result = await invoke(this.context, invocation, facts, {
       source: this.#layer,
       watcher: this.#numbers,
+      wait: {
+        deferWait: (hasLateCall) => this.executor.lateCalls.defer(invocation.action, hasLateCall),
+        onYield: () => this.executor.watchdog.report('waiting'),
+      },
       limitMs: this.context.options.deadlineMs ?? DEFAULT_DEADLINE_MS,
       isVoid: () => this.isBroken,
       isExcused: () => reader.isReading && reader.trips - tripsBefore <= EXCUSED_TRIPS,

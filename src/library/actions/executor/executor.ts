@@ -18,6 +18,7 @@ import type { ExecutorRecord } from '../common/stored-state.ts';
 import { ActionBatch } from './batch.ts';
 import { CallWatchdog } from './call-watchdog.ts';
 import type { CallerQueue } from './caller-queue.ts';
+import { LateCalls } from './late-calls.ts';
 import { LostRuns } from './lost-runs.ts';
 import { ReceiptQuota } from './receipt-quota.ts';
 import { CallSchedule } from './schedule.ts';
@@ -36,7 +37,7 @@ const NO_ROOM = 'The cluster keeps too many results for the guests of this invit
  * is `healthy`.
  *
  * - `conflict`: another write changed a key that a batch had read. `instructions` and `queues` belong to that batch.
- * - `failed`: a read or a commit ended with an error.
+ * - `failed`: a read or a commit ended with an error, or an action used `tx` after it had returned.
  */
 type Pipeline =
   | { readonly state: 'healthy' }
@@ -58,6 +59,7 @@ export class Executor {
   readonly #gate: TimerGate;
   readonly #schedule: CallSchedule;
   readonly #quota: ReceiptQuota;
+  readonly #lateCalls = new LateCalls();
   readonly #lostRuns: LostRuns;
   readonly #suspects: TimerSuspects;
   readonly #watchdog: CallWatchdog;
@@ -204,6 +206,7 @@ export class Executor {
       schedule: this.#schedule,
       gate: this.#gate,
       quota: this.#quota,
+      lateCalls: this.#lateCalls,
       lostRuns: this.#lostRuns,
       suspects: this.#suspects,
       watchdog: this.#watchdog,
@@ -212,10 +215,11 @@ export class Executor {
     const batch = new ActionBatch(context, state);
     const hasEnded = await this.#runToEnd(batch);
     this.#watchdog.endBatch();
+    const hasLateCall = this.#lateCalls.needsCheck && (await this.#lateCalls.findAny());
     this.#maxCommits = batch.state === 'needs-commits' ? 1 : context.seam.limits.commitsInFlight;
     for (const queue of batch.rejected) this.#tellRejected(queue);
 
-    if (!hasEnded || batch.isBroken) this.#interrupt({ state: 'failed' });
+    if (!hasEnded || batch.isBroken || hasLateCall) this.#interrupt({ state: 'failed' });
     else if (batch.writes.size > 0) this.#commit(batch, fence);
     else if (batch.state === 'open' && batch.rejected.size === 0) return;
     // Run the loop again, because more calls may be waiting.

@@ -1,6 +1,22 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 import { ReadPromise, type ReadUsage } from './read-promise.ts';
 
+/**
+ * How many microtasks to wait for code that follows a read which settled before the callback returned. Each nested
+ * async function needs up to three. Sequential callbacks wait less, because they are the most common.
+ */
+const GRACE_MICROTASKS = { sequential: 32, concurrent: 128 };
+
+export interface WaitOptions {
+  /**
+   * Lets the caller take over the wait for a task, by returning true. Called only if no code awaits a read any longer.
+   * `hasLateCall` waits for a task, and reports whether the callback has used `tx` in the meantime.
+   */
+  readonly deferWait?: (hasLateCall: () => Promise<boolean>) => boolean;
+  /** Called before a wait for a task that was not deferred. Unrelated code may block the page during that wait. */
+  readonly onYield?: () => void;
+}
+
 interface Read extends ReadUsage {
   readonly result: Promise<unknown>;
 }
@@ -17,24 +33,24 @@ export class PendingReads {
   isYielding = false;
   readonly #pending = new Set<Read>();
   #hasOverlap = false;
+  #calls = 0;
   /** The reads that were pending when the callback returned, or started later. Null until `drain` is called. */
   #late: Read[] | null = null;
 
-  constructor(private readonly clock: Clock) {}
+  constructor(
+    private readonly clock: Clock,
+    private readonly options: WaitOptions = {},
+  ) {}
 
   /** Whether a read is pending, or was pending during another call to `tx`. */
-  get isConcurrent(): boolean {
+  get #isConcurrent(): boolean {
     return this.#hasOverlap || this.#pending.size > 0;
-  }
-
-  /** Whether any code is waiting for a pending read. */
-  get hasWaiter(): boolean {
-    return [...this.#pending].some(({ isUsed }) => isUsed);
   }
 
   /** Must be called at the start of each call to `tx`. */
   noteCall(): void {
-    this.#hasOverlap = this.isConcurrent;
+    this.#calls += 1;
+    this.#hasOverlap = this.#isConcurrent;
   }
 
   /** Tracks a read, and returns the promise for the callback. */
@@ -47,17 +63,27 @@ export class PendingReads {
   }
 
   /**
-   * Waits until a task has passed with no read pending. Rejects if a read fails that some code was waiting for, because
+   * Waits for the code that the callback did not await. Rejects if a read fails that some code was waiting for, because
    * the writes that would have followed it are then missing.
    */
   async drain(): Promise<void> {
     const late = [...this.#pending];
     this.#late = late;
+    const grace = this.#isConcurrent ? GRACE_MICROTASKS.concurrent : GRACE_MICROTASKS.sequential;
+    for (let left = grace; left > 0; left -= 1) await Promise.resolve();
+    const isSequential = !this.#hasOverlap && late.length === 0;
+    if (isSequential || (!late.some(({ isUsed }) => isUsed) && this.#deferWait())) return;
     do {
       await Promise.allSettled([...this.#pending].map(({ result }) => result));
+      this.options.onYield?.();
       await this.#nextTask();
     } while (this.#pending.size > 0);
     for (const { result, isUsed } of late) if (isUsed) await result;
+  }
+
+  #deferWait(): boolean {
+    const callsBefore = this.#calls;
+    return this.options.deferWait?.(() => this.#nextTask().then(() => this.#calls > callsBefore)) === true;
   }
 
   async #nextTask(): Promise<void> {

@@ -6,7 +6,7 @@ import { invalid } from '../../../tab/api/cluster-error.ts';
 import type { Entry, Range, TransactionScope } from '../../../tab/api/types.ts';
 import { keyRangeOf } from '../../../tab/data/reads/key-range.ts';
 import { Edit } from '../unknown-properties/edit.ts';
-import { PendingReads } from './pending-reads.ts';
+import { PendingReads, type WaitOptions } from './pending-reads.ts';
 import { WriteOverlay, type Source, type Write } from './write-overlay.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 
@@ -41,8 +41,7 @@ export interface ScopeOptions {
    * immediately, because the actions add-on of 0.7.0 never calls `finish`.
    */
   readonly callsFinish?: boolean;
-  /** A prediction is never stored and must not delay the views, so `finish` waits only if code still awaits a read. */
-  readonly isPrediction?: boolean;
+  readonly wait?: WaitOptions;
   /** Wraps the read methods. A wrapper around `tx` itself would make every read appear to be used. */
   readonly wrapReads?: (reads: Reads, writes: ReadonlyMap<string, Write>) => Reads;
 }
@@ -51,12 +50,12 @@ export interface ScopeOptions {
 export function openScope<V>(
   data: ReadableData<V>,
   source: Source,
-  { callsFinish = false, isPrediction = false, wrapReads }: ScopeOptions = {},
+  { callsFinish = false, wait, wrapReads }: ScopeOptions = {},
 ): OpenScope<V> {
   const { keyBytes } = data.deps.config.limits;
   const layer = new WriteOverlay(source);
   const edit = new Edit(data, layer.writes);
-  const reads = new PendingReads(data.deps.platform.clock);
+  const reads = new PendingReads(data.deps.platform.clock, wait);
   let isOver = false;
   let writeCount = 0;
   const check = (problem: string | null): void => {
@@ -104,7 +103,7 @@ export function openScope<V>(
   };
   const finish = async <T>(result: T): Promise<T> => {
     const countAtReturn = writeCount;
-    if (isPrediction ? reads.hasWaiter : reads.isConcurrent) await reads.drain();
+    if (reads.count > 0) await reads.drain();
     isOver = true;
     if (writeCount > countAtReturn)
       throw invalid(

@@ -19,6 +19,11 @@ async function sell(tx: Tx, ...keys: string[]): Promise<void> {
   tx.put('stock', 'sold');
 }
 
+/** Reads through `depth` async functions, each of which delays the result by a few microtasks. */
+async function readNested(tx: Tx, key: string, depth: number): Promise<unknown> {
+  return depth === 0 ? tx.get(key) : readNested(tx, key, depth - 1).then((entry) => Promise.resolve(entry));
+}
+
 /** Opens a follower that cannot decode the key `bad`. `run` writes `paid` there, and then calls `body`. */
 async function setUp(kind: string, body: Body) {
   const network = createTestNetwork({ seed: 1 });
@@ -60,6 +65,22 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
       (tx, forget) => forget(tx.entries({ prefix: 's' }).then(() => tx.delete('stock'))),
       MISSING_AWAIT,
     ],
+    [
+      'a put, just after an awaited read',
+      async (tx, forget) => {
+        forget(Promise.all([readNested(tx, 'paid', 0)]).then(() => sell(tx)));
+        await tx.get('paid');
+      },
+      MISSING_AWAIT,
+    ],
+    [
+      'a put in nested functions, alongside an awaited read',
+      async (tx, forget) => {
+        forget(readNested(tx, 'stock', 10).then(() => sell(tx)));
+        await tx.get('price');
+      },
+      MISSING_AWAIT,
+    ],
     ['an error instead of a put', (tx, forget) => forget(sell(tx, 'bad')), '"bad"'],
     ['another read that fails', (tx, forget) => forget(sell(tx, 'a', 'bad')), '"bad"'],
     [
@@ -93,6 +114,24 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
       expect([await stored(), view.getSnapshot().entries]).toMatchObject(['free', [{ value: 'free' }]]);
     },
   );
+
+  it('never commits or predicts half of its writes, however soon after a cached read it returns', async () => {
+    let delay = 0;
+    const { run, stored, predicted } = await setUp(kind, async (tx, forget) => {
+      forget(readNested(tx, 'paid', 4).then(() => sell(tx)));
+      for (let left = delay; left > 0; left -= 1) await Promise.resolve();
+    });
+    const outcomes = new Set<string>();
+    for (; delay < 40; delay += 1) {
+      const outcome = await run().then(
+        () => 'committed',
+        () => 'failed',
+      );
+      outcomes.add(`${outcome} ${await stored()}`);
+    }
+    expect([...outcomes]).toEqual(['failed free', 'committed yes,sold']);
+    expect([...predicted]).not.toContain('yes,free');
+  });
 
   it.each<[string, Body]>([
     ['an unused read', (tx) => void tx.get('stock')],
