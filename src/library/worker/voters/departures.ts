@@ -163,6 +163,7 @@ export class Departures {
 
   /** Reports a transfer's progress. Returns true if a handover is waiting for it. */
   onProgress(member: MemberId, since: number): boolean {
+    this.#handOver.onProgress(member);
     return this.#handOverTimeout?.onProgress(member, since) === true;
   }
 

@@ -2,7 +2,7 @@ import type { MemberId } from '../../../core/common/ids.ts';
 import type { Member } from '../../../core/raft/log-entry.ts';
 import { allMembers, electorates, isQuorum, isVoter } from '../../../core/raft/configuration.ts';
 import type { LeaveResult } from '../../contract/room-contract.ts';
-import { nextStep, wantedVoters } from './placement.ts';
+import { nextStep, wantedVoters, type PlacedMember } from './placement.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
 import { sleep } from '../../../shared/base/clock.ts';
 import { leftMsOf, type SlidingDeadline } from '../../../shared/base/deadline.ts';
@@ -11,6 +11,8 @@ import { placesVotes, type PlacerDeps, type VotePlacer } from './vote-placer.ts'
 const POLL_MS = 10;
 /** The delay before retrying a removal, which the leader rejects while another change is in progress. */
 const RETRY_MS = 100;
+/** For how long after its transfer was interrupted a member is expected to reconnect. The deadline still applies. */
+const RECONNECT_MS = 10_000;
 
 /**
  * Keeps a departing tab's node running until the leader has moved its vote, so that the others keep their quorum. The
@@ -18,10 +20,21 @@ const RETRY_MS = 100;
  * membership).
  */
 export class HandOver {
+  /** When each member's transfer last made progress. */
+  readonly #advancedAt = new Map<MemberId, number>();
+
   constructor(
     private readonly deps: PlacerDeps,
     private readonly placer: Pick<VotePlacer, 'members'>,
   ) {}
+
+  /** Call this whenever a transfer to or from `member` has made progress, even before a handover. */
+  onProgress(member: MemberId): void {
+    const { raft, clock } = this.deps;
+    this.#advancedAt.set(member, clock.now());
+    for (const id of this.#advancedAt.keys())
+      if (raft.leadership?.progress.has(id) !== true) this.#advancedAt.delete(id);
+  }
 
   /**
    * Waits for the leader to move this member's vote and leadership. Call this before the tab closes or stops its node.
@@ -139,7 +152,19 @@ export class HandOver {
     const members = this.placer.members(null);
     const wanted = wantedVoters(members, this.deps.policy());
     if (!wanted.some(({ id }) => id === raft.id)) return true;
+    // A broken link ends the pacing of a large write, so an app that awaits the write and then closes does so just when
+    // its successor is reconnecting.
+    const reconnected = members.map((member) => this.#asIfReconnected(member));
+    if (!wantedVoters(reconnected, this.deps.policy()).some(({ id }) => id === raft.id)) return true;
     // This member keeps its vote, so wait only if it is the leader and has a step left, such as a leadership transfer.
     return raft.leadership !== null && nextStep(members, wanted) !== null;
+  }
+
+  /** Treats a member as available if its transfer has recently made progress, unless its tab has closed. */
+  #asIfReconnected(member: PlacedMember): PlacedMember {
+    const { clock, roster } = this.deps;
+    const isRecent = clock.now() - (this.#advancedAt.get(member.id) ?? -Infinity) < RECONNECT_MS;
+    if (!isRecent || roster.closedForMs(member.id) !== null) return member;
+    return { ...member, attendance: 'here', isCaughtUp: true };
   }
 }

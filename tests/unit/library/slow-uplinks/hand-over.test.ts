@@ -39,6 +39,20 @@ describe.each([
     }),
   );
 
+  it(
+    'waits for a partner whose connection broke during a large write',
+    inTabs(async (tabs) => {
+      tabs.policy = { quorum };
+      const [creator, partner] = await tabs.gather('ab');
+      creator.tab.browser.uplink.limit = DSL;
+      const ending = creator.cluster.transact(transactionOf(ROWS)).then(() => creator.cluster[call]());
+      await tabs.sleep(4000);
+      tabs.links.reset(partner.tab.page, 'direct');
+      await ending;
+      await expectToTakeOver(partner);
+    }),
+  );
+
   it.each(['entries', 'a snapshot'] as const)('waits for a partner that is downloading %s', (source) =>
     inTabs(async (tabs) => {
       tabs.policy = { quorum };
