@@ -226,6 +226,7 @@ test('a control message of any size arrives, and leaves the connection open', as
   expect(one.reads.get(endOf(one, other).link)).toEqual({
     observers: true,
     batches: true,
+    progress: true,
     level: CLUSTER_VERSION,
     frames: FRAME_VERSIONS.newest,
   });

@@ -184,6 +184,8 @@ export interface Capabilities {
   readonly copies?: boolean;
   /** The node supports quiescence, so it understands an idle room's pings. */
   readonly rests?: boolean;
+  /** True if the tab tells others which of its transfers they are waiting for. Releases before 0.8.0 do not. */
+  readonly progress?: boolean;
 }
 
 /**

@@ -2,6 +2,7 @@ import type { Clock } from '../../shared/base/clock.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { findMember, isVoter } from '../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
+import type { Capabilities } from '../contract/contract.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { Pinger } from '../round-trips/pinger.ts';
 import type { NodeSession } from '../session/session.ts';
@@ -20,7 +21,7 @@ const MAX_SILENCE_MS = 10_000;
  */
 const MAX_ATTEMPTS = 4;
 
-type ByteCounts = Pick<MemberLink, 'deliveredBytes' | 'receivedBytes'>;
+type ByteCounts = Pick<MemberLink, 'deliveredBytes' | 'receivedBytes' | 'unawaitedBytes'>;
 type Link = ByteCounts & Pick<MemberLink, 'isTransferring' | 'isDelivering' | 'isPreloadingOwn'>;
 
 /** The recent attempts to exchange data with one member, and the node's state at the last report. */
@@ -38,8 +39,9 @@ export interface MonitorDeps {
   readonly driver: Pick<Driver, 'noteDelivering'>;
   readonly pinger: Pick<Pinger, 'silentMs' | 'isReachable'>;
   readonly sessions: readonly Pick<NodeSession, 'resent' | 'respondedIndex' | 'sentBytes'>[];
-  readonly admission: { readonly hasOwnWrite: boolean };
+  readonly admission: { readonly hasOwnWrite: boolean; readonly isIdle: boolean };
   linkTo(member: MemberId): Link | undefined;
+  capabilitiesOf(member: MemberId): Pick<Capabilities, 'progress'> | undefined;
   /** Reports progress with one member to the node's extension. Returns true if the extension is waiting for it. */
   onMemberProgress(member: MemberId, since: number): boolean;
   /** Called when a transfer that this tab waits for has made progress. It extends the calls made from `since` on. */
@@ -94,13 +96,14 @@ export class TransferMonitor {
   /** Whether bytes have reached a follower, or have passed between this node and its leader, since the last report. */
   #takeProgress(member: MemberId, link: Link): boolean {
     const { raft, pinger, admission } = this.deps;
-    const { deliveredBytes, receivedBytes } = link;
-    const before = this.#reported.get(link) ?? { deliveredBytes: 0, receivedBytes: 0 };
-    this.#reported.set(link, { deliveredBytes, receivedBytes });
+    const { deliveredBytes, receivedBytes, unawaitedBytes } = link;
+    const before = this.#reported.get(link) ?? { deliveredBytes: 0, receivedBytes: 0, unawaitedBytes: 0 };
+    this.#reported.set(link, { deliveredBytes, receivedBytes, unawaitedBytes });
     const hasDelivered = deliveredBytes > before.deliveredBytes;
     // A leader that has stepped down keeps preloading its writes, because it may be re-elected.
     if (raft.leadership !== null || admission.hasOwnWrite) return hasDelivered;
     if (member !== raft.leader) return false;
+    if (unawaitedBytes > before.unawaitedBytes && this.#hasOlderPeer()) return true;
     // Only the leader sees the acks for a write that it is preloading. They use the same links as heartbeat responses,
     // so it steps down if they stop.
     const isDistributing = link.isPreloadingOwn && pinger.isReachable(member);
@@ -128,9 +131,21 @@ export class TransferMonitor {
     const { raft, admission } = this.deps;
     const { leadership, commitIndex, log } = raft;
     if (leadership === null || admission.hasOwnWrite) return true;
+    if (!admission.isIdle && this.#hasOlderPeer()) return true;
     const matchIndex = leadership.progress.get(member)?.matchIndex ?? 0;
     const delaysCommit = commitIndex < log.lastIndex && matchIndex <= commitIndex;
     return delaysCommit && isVoter(configurationInForce(raft).configuration, member);
+  }
+
+  /**
+   * Whether a peer predates 0.8.0. As the leader or the executor of actions, it does not say which preloads this tab is
+   * waiting for, so all of them must count as progress.
+   */
+  #hasOlderPeer(): boolean {
+    return this.deps.raft.membership.linked.some((member) => {
+      const capabilities = this.deps.capabilitiesOf(member);
+      return capabilities !== undefined && capabilities.progress !== true;
+    });
   }
 
   #forgetFormerMembers(): void {

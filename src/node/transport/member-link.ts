@@ -86,6 +86,7 @@ export class MemberLink<S = never> {
   #isAcknowledged = false;
   #nextMessage = 0;
   #receivedBytes = 0;
+  #unawaitedBytes = 0;
   readonly #bulk: BulkQueue;
   #cancelHello: () => void = () => undefined;
   #isClosed = false;
@@ -151,6 +152,11 @@ export class MemberLink<S = never> {
   /** The total of the bulk data that has arrived, except for the preloads that this node is not waiting for. */
   get receivedBytes(): number {
     return this.#receivedBytes;
+  }
+
+  /** The total of the preloads that `receivedBytes` omits. */
+  get unawaitedBytes(): number {
+    return this.#unawaitedBytes;
   }
 
   /** True while the peer is preloading commands that this node forwarded. */
@@ -350,6 +356,7 @@ export class MemberLink<S = never> {
         return;
       case 'preload':
         if (this.#receivedPreloads.addPart(received.body)) this.#receivedBytes += frame.length;
+        else this.#unawaitedBytes += frame.length;
         break;
       case 'ack':
         this.#bulk.onAck(new Reader(received.body).integer());

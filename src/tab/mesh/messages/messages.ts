@@ -76,6 +76,7 @@ const ControlSchema = v.variant('type', [
         observers: v.exactOptional(v.boolean()),
         batches: v.exactOptional(v.boolean()),
         copies: v.exactOptional(v.boolean()),
+        progress: v.exactOptional(v.boolean()),
         rests: v.exactOptional(v.boolean()),
       }),
     ),
@@ -165,6 +166,7 @@ export const OWN_CAPABILITIES: Capabilities = {
   frames: FRAME_VERSIONS.newest,
   observers: true,
   batches: true,
+  progress: true,
 };
 
 const SignalSchema = v.variant('type', [
