@@ -153,7 +153,10 @@ export interface Lock {
    * has seen can reject a former holder, and so can a transaction with the condition `{ lock, token }`.
    */
   readonly token: number;
-  /** Aborts when the lock is lost. Except after a `steal`, that happens before another tab gets it. */
+  /**
+   * Aborts when the lock is lost. Except after a `steal`, `aborted` is true before another tab gets the lock. A page that
+   * is frozen or blocked by a dialog receives the `abort` event only afterward.
+   */
   readonly signal: AbortSignal;
 }
 
