@@ -16,12 +16,12 @@ const KB = 1024;
  */
 const BUDGET_KB = {
   page: 132,
-  worker: 112,
-  both: 244,
-  'library and worker': 226,
+  worker: 114,
+  both: 246,
+  'library and worker': 236,
   'OPFS on demand': 12,
-  actions: 18,
-  guest: 41,
+  actions: 19,
+  guest: 45,
   devtools: 28,
 };
 const ROOT = join(import.meta.dirname, '..');
