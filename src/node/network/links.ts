@@ -193,6 +193,7 @@ export class LinkTable<S = never> {
         linkCount: () => Math.max(1, this.openCount),
         totalBytesInFlight: () =>
           [...this.#sessions.values()].reduce((sum, each) => sum + each.bytesInFlight, 0),
+        roundTripMs: (member) => this.handlers.roundTripMs?.(member) ?? 0,
         stamps: this.createStamps(),
       },
       {

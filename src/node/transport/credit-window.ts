@@ -1,4 +1,5 @@
 import type { Clock } from '../../shared/base/clock.ts';
+import { BaseDelay } from './base-delay.ts';
 
 export const MAX_WINDOW_BYTES = 512 * 1024;
 /** How many bytes may be in flight before the bandwidth is measured. Sending them takes 0.35 s at 0.75 Mbit/s. */
@@ -37,7 +38,7 @@ const SHRINK_SHARE = 1 / 3;
 const LARGE_FLIGHT = { fromBytes: 384 * 1024, queueMs: 15 };
 /** A path is congested for `forMs` after an ack has shown a queuing delay above `fromQueueMs`. */
 const CONGESTION = { fromQueueMs: 40, forMs: 1000 };
-/** A path is stalled if no ack arrives for this long. */
+/** A path is stalled if no ack arrives for this long, and the next one is overdue by as much. */
 const STALL_MS = 2000;
 
 export interface WindowLimits {
@@ -50,6 +51,8 @@ export interface WindowLimits {
   readonly initialBytes?: () => number;
   /** The bytes in flight on all paths that share this path's uplink, including this one. */
   readonly totalBytesInFlight?: () => number;
+  /** The path's typical round-trip time. Defaults to 0. */
+  readonly roundTripMs?: () => number;
 }
 
 interface DueAck {
@@ -80,11 +83,7 @@ export class CreditWindow {
   #requestedAt = -Infinity;
   /** The last time the path had enough traffic to validate the window size. The size is reset `MEMORY_MS` later. */
   #confirmedAt = -Infinity;
-  /**
-   * The minimum delays in the current and previous `MEMORY_MS` periods. The lower one is the base delay: the path's
-   * delay without queuing.
-   */
-  #base = { since: -Infinity, currentMs: Infinity, previousMs: Infinity };
+  readonly #base = new BaseDelay();
 
   constructor(
     private readonly clock: Pick<Clock, 'now'>,
@@ -122,11 +121,15 @@ export class CreditWindow {
   /** True if an ack is overdue, for example because the receiver is frozen. */
   get isStalled(): boolean {
     const [due] = this.#dueAcks;
-    return due !== undefined && this.clock.now() - Math.max(due.requestedAt, this.#lastAckAt) > STALL_MS;
+    if (due === undefined) return false;
+    const expectedAt = due.requestedAt + (this.limits.roundTripMs?.() ?? 0);
+    return this.clock.now() - Math.max(expectedAt, this.#lastAckAt) > STALL_MS;
   }
 
   get hasCredit(): boolean {
-    return this.#dueAcks.length === 0 || this.#unacknowledgedBytes + this.#unrequestedBytes < this.#limit;
+    if (this.#dueAcks.length === 0) return true;
+    if (this.#base.isProbing(this.clock.now())) return false;
+    return this.#unacknowledgedBytes + this.#unrequestedBytes < this.#limit;
   }
 
   /**
@@ -167,7 +170,9 @@ export class CreditWindow {
     const isBusy = due.isBusy || this.#dueAcks[0]?.isBusy === true;
     this.#unacknowledgedBytes -= due.bytes;
     if (isBusy) this.#confirmedAt = now;
-    const queueMs = this.#measureQueueMs(receivedAt - due.requestedAt, due.followsPause);
+    // A standing queue would look like a longer route, so old samples expire only if this node cannot have caused one.
+    if (due.followsPause || this.#limit <= this.limits.minBytes) this.#base.expire(now, MEMORY_MS);
+    const queueMs = this.#base.measureQueueMs(due.requestedAt, receivedAt);
     this.#lastAckAt = now;
     if (queueMs > CONGESTION.fromQueueMs) this.#congestedUntil = now + CONGESTION.forMs;
     this.#peakQueueMs = Math.max(this.#peakQueueMs, queueMs);
@@ -187,17 +192,6 @@ export class CreditWindow {
   #targetMs(roundTripMs: number): number {
     const { maxMs, minMs, windowBytes } = TARGET;
     return Math.min(maxMs, Math.max(minMs, roundTripMs, maxMs * Math.sqrt(windowBytes / this.#limit)));
-  }
-
-  #measureQueueMs(delayMs: number, followsPause: boolean): number {
-    const now = this.clock.now();
-    // A standing queue would look like a longer route. So keep the old base delay until this node has sent too little to
-    // cause one. If the route has really changed, the window shrinks to its minimum first.
-    const mayExpire = followsPause || this.#limit <= this.limits.minBytes;
-    if (mayExpire && now - this.#base.since > MEMORY_MS)
-      this.#base = { since: now, currentMs: Infinity, previousMs: this.#base.currentMs };
-    this.#base.currentMs = Math.min(this.#base.currentMs, delayMs);
-    return delayMs - Math.min(this.#base.currentMs, this.#base.previousMs);
   }
 
   #setLimit(bytes: number): void {

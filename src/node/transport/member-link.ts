@@ -44,6 +44,8 @@ export interface MemberLinkOptions<S> {
   linkCount?(): number;
   /** The sum of `bytesInFlight` over those links. */
   totalBytesInFlight?(): number;
+  /** The typical round-trip time to a member. */
+  roundTripMs?(member: MemberId): number;
 }
 
 export interface MemberLinkHandlers<S> {
@@ -132,6 +134,7 @@ export class MemberLink<S = never> {
         ...WINDOW,
         initialBytes,
         totalBytesInFlight,
+        roundTripMs: () => (this.#member === null ? 0 : (this.options.roundTripMs?.(this.#member) ?? 0)),
       });
     this.#bulk.resume();
   }

@@ -60,6 +60,17 @@ it('a sender regains its rate after the route has become longer', () => {
   expect(sender.bytes / (20_000 * 375)).toBeGreaterThan(0.7);
 });
 
+it('a busy sender regains its rate after a rise in delay that is too small to close its window', () => {
+  const line = new Line(1250);
+  const sender = line.addSender(10);
+  line.clock.advance(10_000);
+  sender.oneWayMs = 195;
+  line.clock.advance(50_000);
+  sender.bytes = 0;
+  line.clock.advance(20_000);
+  expect(sender.bytes / (20_000 * 1250)).toBeGreaterThan(0.9);
+});
+
 it('a queue on the way back does not shrink the window', () => {
   const line = new Line(375);
   const sender = line.addSender(20, () => (line.clock.now() % 4000 < 500 ? 20 : 300));
@@ -107,4 +118,14 @@ it('a path is stalled only while an ack is due and none has arrived for two seco
   expect([isStalledAfter(2000), isStalledAfter(1)]).toEqual([false, true]);
   window.onAck();
   expect(isStalledAfter(10_000)).toBe(false);
+});
+
+it('a long round trip is not a stall', () => {
+  const clock = new ManualClock();
+  const window = new CreditWindow(clock, { minBytes: 8192, roundTripMs: () => 2400 });
+  window.onSent(2048, true);
+  clock.advance(4400);
+  expect(window.isStalled).toBe(false);
+  clock.advance(1);
+  expect(window.isStalled).toBe(true);
 });
