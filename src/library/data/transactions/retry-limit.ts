@@ -12,6 +12,12 @@ import type { RetryOptions } from '../../../tab/api/types.ts';
 import { check, timeoutOf } from '../../../tab/data/calls/call-options.ts';
 import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 
+/**
+ * How many attempts may extend the time for retries. The transfer of a large commit restarts the default timeout, so a
+ * transaction that always conflicts would otherwise never end.
+ */
+const MAX_EXTENDING_ATTEMPTS = 4;
+
 /** The deadline and the abort signal of an `update` or a `runTransaction`, across all its attempts. */
 export class RetryLimit {
   conflicts = 0;
@@ -26,6 +32,9 @@ export class RetryLimit {
   /** Releases the timer and the abort listener, and marks the write as finished. Call it when the transaction ends. */
   readonly end: () => void;
   readonly #signal: AbortSignal | undefined;
+  /** A conflict after this time ends the transaction. */
+  #retriesUntil = Infinity;
+  #conflictedAt = -Infinity;
 
   /** Throws for invalid options, and while the room closes. */
   constructor(
@@ -68,12 +77,14 @@ export class RetryLimit {
   options(): { timeout: Timeout } {
     this.#signal?.throwIfAborted();
     const now = this.data.deps.platform.clock.now();
-    if (dueAt(this.deadline) <= now) throw this.#expired();
+    if (dueAt(this.deadline) <= now || this.#conflictedAt > this.#retriesUntil) throw this.#expired();
     return { timeout: timeoutUntil(this.deadline, now) };
   }
 
   onConflict(): void {
     this.conflicts += 1;
+    this.#conflictedAt = this.data.deps.platform.clock.now();
+    if (this.conflicts <= MAX_EXTENDING_ATTEMPTS) this.#retriesUntil = dueAt(this.deadline);
     this.data.deps.log?.('debug', 'A transaction conflicted with other writes and is being retried.', {
       type: 'retry',
       of: 'transaction',

@@ -168,6 +168,13 @@ export class Claims {
   }
 }
 
+/** Whether `write` changes a key that the conditions of `transaction` check. */
+export function invalidates(write: readonly Instruction[], transaction: readonly Instruction[]): boolean {
+  const written = write.filter(isChange).map(boundsOf);
+  const checked = transaction.filter(isCondition).map(boundsOf);
+  return checked.some((one) => written.some((other) => overlap(one, other)));
+}
+
 function boundsOf(instruction: Instruction): Bounds {
   const { op, key } = instruction;
   if ('from' in instruction) return { from: instruction.from, to: instruction.to };

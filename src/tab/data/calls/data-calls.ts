@@ -16,7 +16,7 @@ import type { Failure, WriteResult } from '../../../shared/base/results.ts';
 import type { LongWaits } from './long-waits.ts';
 import type { OpenCall, OperationCalls } from '../../supervisor/operation-calls.ts';
 import type { Topics } from '../../supervisor/topics.ts';
-import { Claims } from './claims.ts';
+import { Claims, invalidates } from './claims.ts';
 
 const STARTING: Failure = {
   outcome: 'failed',
@@ -73,6 +73,8 @@ export class DataCalls {
    * Calls that had no effect before this tab's member was replaced. The next node runs them before those in `#queue`.
    */
   readonly #handedBack: CallQueue;
+  /** The main session's writes in flight that have skipped the queue, such as transaction retries. */
+  readonly #priorityWrites = new Set<readonly Instruction[]>();
 
   constructor(
     private readonly clock: Clock,
@@ -131,8 +133,15 @@ export class DataCalls {
       usesSideSession,
       comparesRevisions: instructions.some(({ op }) => OPS[op].effect === 'check-revision'),
     } as const;
-    const isHeld = place === 'last' && this.stop === null ? this.claims.holding(instructions) : null;
-    if (isHeld === null) return this.call(call, timeout, place);
+    if (place === 'first' && !usesSideSession && this.#node !== null)
+      return this.#withPriority(instructions, this.call(call, timeout, place));
+    if (place !== 'last' || this.stop !== null) return this.call(call, timeout, place);
+    // A large retry can outlast its claim. It would never succeed if conflicting writes could then overtake it.
+    const mustYield = (): boolean =>
+      usesSideSession && [...this.#priorityWrites].some((each) => invalidates(instructions, each));
+    const isHeld = this.claims.holding(instructions);
+    if (isHeld === null)
+      return mustYield() ? this.#enqueue(call, timeout, () => !mustYield()) : this.call(call, timeout);
     // A claim blocks this write. Wait for at most half of the timeout, then release all delayed writes together. If
     // each write were released at its own deadline, they would form a steady stream, leaving the claiming transaction
     // no gap in which to commit.
@@ -143,7 +152,17 @@ export class DataCalls {
       this.#queue.resume();
     });
     const mayStart = (): boolean => this.#overdueWrites > overdueBefore || !isHeld();
-    return this.#enqueue(call, timeout, mayStart).finally(cancel);
+    return this.#enqueue(call, timeout, () => mayStart() && !mustYield()).finally(cancel);
+  }
+
+  #withPriority(instructions: readonly Instruction[], result: Promise<WriteResult>): Promise<WriteResult> {
+    const end = (): void => {
+      this.#priorityWrites.delete(instructions);
+      this.#queue.resume();
+    };
+    this.#priorityWrites.add(instructions);
+    void result.then(end, end);
+    return result;
   }
 
   call<M extends OperationName>(
