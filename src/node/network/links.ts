@@ -39,6 +39,8 @@ export interface LinkTableHandlers<S> {
   onProbe(member: MemberId): void;
   /** The typical round trip to the member. */
   roundTripMs?(member: MemberId): number;
+  /** Whether any tab holds a lock or an ephemeral key. */
+  hasLeases?(): boolean;
   /** Called when bulk data is queued, partly received or acknowledged. */
   onTransfer?(): void;
   onFrame?(bytes: number): void;
@@ -194,6 +196,7 @@ export class LinkTable<S = never> {
         totalBytesInFlight: () =>
           [...this.#sessions.values()].reduce((sum, each) => sum + each.bytesInFlight, 0),
         roundTripMs: (member) => this.handlers.roundTripMs?.(member) ?? 0,
+        hasLeases: () => this.handlers.hasLeases?.() === true,
         stamps: this.createStamps(),
       },
       {

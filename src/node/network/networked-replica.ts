@@ -202,6 +202,7 @@ export class NetworkedReplica<S = never> {
         this.#hooks?.onNetworkChange();
         void this.pinger.ping(member, SILENCE_MS);
       },
+      hasLeases: () => this.core.machine.nextEndMs !== null,
       roundTripMs: (member) => this.pinger.typicalMs(member),
       onRejected: (reason) => this.#rejected('frames', reason),
     });

@@ -31,9 +31,14 @@ const CAREFUL_GROWTH = { fromQueueMs: 40, share: 1 / 4 };
  */
 const SHRINK_SHARE = 1 / 3;
 /**
- * While a node has more than `fromBytes` in flight, its windows tolerate only `queueMs` of queuing delay. Bytes in flight
- * cannot be overtaken, so they block heartbeats and leases if the line suddenly slows down: for over three seconds at
- * 1 Mbit/s. That risk is worth taking only if the line needs those bytes to stay busy.
+ * A queuing delay above `fromQueueMs` suggests that the line has become much slower. Each such ack halves a window that
+ * is larger than `fromBytes`, so that the sender adds almost nothing until the queue has drained.
+ */
+const OVERLOAD = { fromQueueMs: 400, fromBytes: 16 * 1024 };
+/**
+ * Bytes in flight cannot be overtaken, so they block lease renewals if the line suddenly slows down. `fromBytes` take over
+ * three seconds at 1 Mbit/s. While a node has more in flight, and leases are at stake, its windows therefore tolerate only
+ * `queueMs` of queuing delay. That costs throughput on a fast line with jitter.
  */
 const LARGE_FLIGHT = { fromBytes: 384 * 1024, queueMs: 15 };
 /** A path is congested for `forMs` after an ack has shown a queuing delay above `fromQueueMs`. */
@@ -51,6 +56,8 @@ export interface WindowLimits {
   readonly initialBytes?: () => number;
   /** The bytes in flight on all paths that share this path's uplink, including this one. */
   readonly totalBytesInFlight?: () => number;
+  /** Whether any tab holds a lease whose renewals may need this uplink. */
+  readonly hasLeases?: () => boolean;
   /** The path's typical round-trip time. Defaults to 0. */
   readonly roundTripMs?: () => number;
 }
@@ -176,8 +183,11 @@ export class CreditWindow {
     this.#lastAckAt = now;
     if (queueMs > CONGESTION.fromQueueMs) this.#congestedUntil = now + CONGESTION.forMs;
     this.#peakQueueMs = Math.max(this.#peakQueueMs, queueMs);
-    const isLarge = this.#totalBytesInFlight + due.bytes > LARGE_FLIGHT.fromBytes;
-    if (queueMs > (isLarge ? LARGE_FLIGHT.queueMs : this.#targetMs(now - due.requestedAt - queueMs))) {
+    const isLarge =
+      this.#totalBytesInFlight + due.bytes > LARGE_FLIGHT.fromBytes && this.limits.hasLeases?.() === true;
+    if (queueMs > OVERLOAD.fromQueueMs && this.#limit > OVERLOAD.fromBytes) {
+      this.#setLimit(this.#limit / 2);
+    } else if (queueMs > (isLarge ? LARGE_FLIGHT.queueMs : this.#targetMs(now - due.requestedAt - queueMs))) {
       this.#setLimit(this.#limit - due.bytes * SHRINK_SHARE);
     } else if (isBusy) {
       const isCareful = this.#peakQueueMs > (isLarge ? LARGE_FLIGHT.queueMs : CAREFUL_GROWTH.fromQueueMs);

@@ -44,6 +44,8 @@ export interface MemberLinkOptions<S> {
   linkCount?(): number;
   /** The sum of `bytesInFlight` over those links. */
   totalBytesInFlight?(): number;
+  /** Whether any tab holds a lock or an ephemeral key. */
+  hasLeases?(): boolean;
   /** The typical round-trip time to a member. */
   roundTripMs?(member: MemberId): number;
 }
@@ -134,6 +136,7 @@ export class MemberLink<S = never> {
         ...WINDOW,
         initialBytes,
         totalBytesInFlight,
+        hasLeases: () => this.options.hasLeases?.() === true,
         roundTripMs: () => (this.#member === null ? 0 : (this.options.roundTripMs?.(this.#member) ?? 0)),
       });
     this.#bulk.resume();

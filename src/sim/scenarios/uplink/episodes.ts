@@ -34,7 +34,8 @@ async function playDeparture(room: UplinkRoom): Promise<Rows> {
 
 /** The leader's uplink drops from 50 to 1 Mbit/s during a write. That may cause an election, and cost its own lock. */
 async function playSlowdown(room: UplinkRoom): Promise<Rows> {
-  const bystanders = await startBystanders(room);
+  // Without locks, the links keep more data in flight.
+  const bystanders = room.chance(0.7) ? await startBystanders(room) : [];
   const { leader, referee } = room;
   const { uplink } = leader.tab.browser;
   const rows = Array.from({ length: 32 }, (_, at) => ({ put: `row/${at}`, value: room.noise(VALUE_BYTES) }));

@@ -1,8 +1,10 @@
 import { expect, it } from 'vitest';
 import { WriteAdmission, type AdmissionDeps } from '../../../../src/node/network/write-admission.ts';
+import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
+import type { Link } from '../../../../src/node/network/pacing.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { replicaOf } from '../../../support/resting-room.ts';
-import { inTabs } from '../../../support/sim-tabs.ts';
+import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
 /** A link that is too far behind to start a preload. */
 const CONGESTED = {
@@ -35,5 +37,71 @@ it(
       false,
       true,
     ]);
+  }),
+);
+
+/** The admission of a sole voter whose partner is far behind. `admitted` lists the sizes of the admitted writes. */
+async function withLaggingPartner(tabs: SimTabs) {
+  const [a, b] = await tabs.gather('ab');
+  const { raft } = replicaOf(a);
+  const link = { ...CONGESTED, bytesInFlight: 0, drainedBytes: 0 };
+  const admission = new WriteAdmission({
+    clock: new ManualClock(),
+    raft,
+    pinger: { isReachable: () => true },
+    isLocal: (id) => id === raft.id,
+    linkTo: (id) => (id === raft.id ? undefined : (link as Link)),
+  });
+  const admitted: number[] = [];
+  const offer = (bytes: number, origin = raft.id): void => {
+    const place = { session: 1, sequence: 1, lowestPending: 1 };
+    const command = encodeEnvelope({ kind: 'session', ...place, command: new Uint8Array(bytes) });
+    admission.offer(origin, { kind: 'command', command, repeatable: true }, () => admitted.push(bytes));
+  };
+  const drain = (bytes: number): number => {
+    link.drainedBytes += bytes;
+    admission.review();
+    return admitted.length;
+  };
+  return { admission, admitted, offer, drain, partner: replicaOf(b).raft.id };
+}
+
+it(
+  'a sole voter delays its own small write for a lagging partner, but not the partner’s',
+  inTabs(async (tabs) => {
+    const { admission, admitted, offer, drain, partner } = await withLaggingPartner(tabs);
+    offer(100);
+    offer(10, partner);
+    expect(admitted).toEqual([10]);
+    drain(1000);
+    expect([admitted, admission.isIdle]).toEqual([[10, 100], true]);
+  }),
+);
+
+it(
+  'a writer gets half of what a lagging link sends, and cannot save that up',
+  inTabs(async (tabs) => {
+    const { offer, drain } = await withLaggingPartner(tabs);
+    for (let count = 0; count < 5; count += 1) offer(10_000);
+    expect([drain(19_000), drain(2000), drain(20_000), drain(500_000)]).toEqual([0, 1, 2, 3]);
+  }),
+);
+
+it(
+  'a write waits for the quorum, although a learner could take it',
+  inTabs(async (tabs) => {
+    const [a, , , d] = await tabs.gather('abcd');
+    const { raft } = replicaOf(a);
+    const behind = { ...CONGESTED, bytesInFlight: 0, drainedBytes: 0 } as Link;
+    const preloads = { leftBytesOf: () => 0 } as unknown as Link['preloads'];
+    const admission = new WriteAdmission({
+      clock: new ManualClock(),
+      raft,
+      pinger: { isReachable: () => true },
+      isLocal: (id) => id === raft.id,
+      linkTo: (id) => (id === replicaOf(d).raft.id ? { ...behind, backlogBytes: 0, preloads } : behind),
+    });
+    const write = { kind: 'command', command: new Uint8Array(2000), repeatable: true } as const;
+    expect(admission.offer(raft.id, write, () => expect.unreachable())).not.toBeNull();
   }),
 );

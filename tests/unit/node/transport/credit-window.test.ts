@@ -8,7 +8,7 @@ class Line {
   longestQueueMs = 0;
   #emptyAt = 0;
 
-  constructor(readonly bytesPerMs: number) {}
+  constructor(public bytesPerMs: number) {}
 
   addSender(oneWayMs: number, backMs = () => oneWayMs) {
     const { clock } = this;
@@ -129,3 +129,46 @@ it('a long round trip is not a stall', () => {
   clock.advance(1);
   expect(window.isStalled).toBe(true);
 });
+
+it('a sender stops adding to the queue when its line becomes much slower', () => {
+  const line = new Line(6250);
+  const { window } = line.addSender(20);
+  line.clock.advance(3000);
+  const drainMs = window.unacknowledgedBytes / 125;
+  line.bytesPerMs = 125;
+  line.clock.advance(1.5 * drainMs);
+  expect(window.unacknowledgedBytes).toBeLessThan(64 * 1024);
+});
+
+it.each([
+  [true, 0, 600_000],
+  [false, 700_000, Infinity],
+])(
+  'with leases at stake: %s, a sender at 50 Mbit/s peaks between %d and %d bytes in flight',
+  (hasLeases, min, max) => {
+    const clock = new ManualClock();
+    const window: CreditWindow = new CreditWindow(clock, {
+      minBytes: 32_768,
+      maxBytes: 2_000_000,
+      totalBytesInFlight: () => window.unacknowledgedBytes,
+      hasLeases: () => hasLeases,
+    });
+    let emptyAt = 0;
+    let peakBytes = 0;
+    const fill = (): void => {
+      while (window.hasCredit) {
+        window.onSent(16_384, true);
+        peakBytes = Math.max(peakBytes, window.unacknowledgedBytes);
+        emptyAt = Math.max(emptyAt, clock.now()) + 16_384 / 6250;
+        clock.after(emptyAt - clock.now() + 40, () => {
+          window.onAck();
+          fill();
+        });
+      }
+    };
+    fill();
+    clock.advance(5000);
+    expect(peakBytes).toBeGreaterThan(min);
+    expect(peakBytes).toBeLessThan(max);
+  },
+);
