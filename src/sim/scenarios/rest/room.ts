@@ -39,13 +39,14 @@ export class IdleRoom extends SeededRoom {
   readonly network: TabNetwork;
   readonly referee: TabReferee;
   readonly replicas: Replica[] = [];
+  /** Null in the `released` profile. */
+  readonly shape: RoomShape | null;
   readonly browsers = new Set<SimBrowser>();
   /** The tabs that have the room open. */
   visits: IdleVisit[] = [];
   guest: Guest | null = null;
   onReplica: (replica: Replica) => void = () => undefined;
   onVisit: (visit: IdleVisit) => void = () => undefined;
-  readonly #shape: RoomShape | null;
   readonly #layout: string;
   readonly #extraMs: number;
   readonly #hasActions: boolean;
@@ -57,8 +58,8 @@ export class IdleRoom extends SeededRoom {
     const { seed, nodes, narrate } = options;
     const voters = (nodes ?? (seed % 7 === 0 ? 5 : 3)) === 5 ? 5 : 3;
     const { config } = drawNetwork(seed, voters, false, []);
-    this.#shape = drawShape({ ...options, nodes: voters });
-    this.#layout = this.#shape === null ? this.pick(RELEASED_LAYOUTS[voters]) : this.#drawLayout(this.#shape);
+    this.shape = drawShape({ ...options, nodes: voters });
+    this.#layout = this.shape === null ? this.pick(RELEASED_LAYOUTS[voters]) : this.#drawLayout(this.shape);
     this.#extraMs = this.pick(ROUND_TRIPS_MS) / 2;
     this.#hasActions = seed % 4 === 0;
     this.network = new TabNetwork({
@@ -92,7 +93,7 @@ export class IdleRoom extends SeededRoom {
 
   /** Whether this is the profile's smallest layout in which a spare browser can replace a voter that hangs. */
   get suitsRelapse(): boolean {
-    return this.#layout === (this.#shape === null ? 'ABCD' : 'ABCDE');
+    return this.#layout === (this.shape === null ? 'ABCD' : 'ABCDE');
   }
 
   /** The longest round trip between two tabs. */
@@ -121,7 +122,7 @@ export class IdleRoom extends SeededRoom {
 
   async form(hasGuest: boolean): Promise<void> {
     const browsers = new Map<string, SimBrowser>();
-    if (this.#shape !== null) this.referee.note('shape', describeShape(this.#shape));
+    if (this.shape !== null) this.referee.note('shape', describeShape(this.shape));
     this.referee.note('layout', `${this.#layout} at ${2 * this.#extraMs} ms`);
     for (const letter of this.#layout) {
       const tab = this.openTab(browsers.get(letter));
@@ -145,7 +146,7 @@ export class IdleRoom extends SeededRoom {
 
   async open(tab: SimTab, keeper = false): Promise<IdleVisit> {
     const name = `tab ${(this.#openings += 1)}`;
-    const quorum = this.#shape?.quorum ?? 'fixed';
+    const quorum = this.shape?.quorum ?? 'fixed';
     const cluster = await tab.openCluster({ ...OPTIONS, invitation: this.#invitation, keeper, quorum });
     this.#invitation = cluster.invitation;
     const actions = this.#hasActions && withActions(cluster, { version: 1, actions: ACTIONS, ...PATIENT });

@@ -79,7 +79,8 @@ class IdleRun {
     await room.form(seed % 5 === 0);
     void this.judge.keepWatching();
     await this.#quiesce();
-    if (seed % 3 === 0) await this.#depart();
+    // Few drawn shapes can spare a browser, so twice as many of their seeds try it.
+    if (seed % 3 === 0 || (seed % 3 === 2 && room.shape !== null)) await this.#depart();
     if (seed % 3 === 1 && room.suitsRelapse) await this.#relapse();
     // Run only one episode in large rooms and rooms that never become quiescent, which are slow to simulate.
     const episodes = room.visits.length > 4 || this.#slowestMs > MAX_ROUND_TRIP_MS ? 1 : 2;
