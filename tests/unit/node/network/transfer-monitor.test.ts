@@ -32,7 +32,7 @@ function monitor(self: string, peer: string) {
   };
   const calledAt = clock.now();
   let extendedSince: number;
-  new TransferMonitor({
+  const transfers = new TransferMonitor({
     ...node,
     driver: { noteDelivering: () => undefined },
     pinger: { silentMs: () => 0, isReachable: () => node.isReachable },
@@ -40,7 +40,8 @@ function monitor(self: string, peer: string) {
     linkTo: () => node.link,
     onMemberProgress: () => false,
     onProgress: (since) => (extendedSince = since),
-  }).start();
+  });
+  transfers.start();
   /** Lets a second pass in which the peer acknowledges `bytes`. Returns whether that extends a call. */
   const isExtended = (bytes: number, startedAt = calledAt): boolean => {
     extendedSince = Infinity;
@@ -48,7 +49,7 @@ function monitor(self: string, peer: string) {
     clock.advance(1000);
     return extendedSince <= startedAt;
   };
-  return { node, isExtended };
+  return { node, transfers, isExtended };
 }
 
 type MonitoredNode = ReturnType<typeof monitor>['node'];
@@ -97,4 +98,13 @@ it.each<[string, (node: MonitoredNode) => unknown]>([
   expect(isExtended(1000, node.clock.now())).toBe(true);
   node.sessions[1].respondedIndex += 1;
   expect(isExtended(1000)).toBe(true);
+});
+
+it('the monitor stops once the transfer has ended', () => {
+  const { node, transfers } = monitor('B', 'A');
+  node.clock.advance(1000);
+  expect(transfers.isIdle).toBe(false);
+  node.link.isTransferring = false;
+  node.clock.advance(1000);
+  expect(transfers.isIdle).toBe(true);
 });
