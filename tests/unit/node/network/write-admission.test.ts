@@ -97,7 +97,7 @@ it(
     const admission = new WriteAdmission({
       clock: new ManualClock(),
       raft,
-      pinger: { isReachable: () => true },
+      pinger: { isReachable: (id) => id !== raft.id },
       isLocal: (id) => id === raft.id,
       linkTo: (id) => (id === replicaOf(d).raft.id ? { ...behind, backlogBytes: 0, preloads } : behind),
     });
