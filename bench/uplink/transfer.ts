@@ -107,7 +107,10 @@ async function untilSettled({ app }: Member, route: Route, size: number): Promis
   const deadline = performance.now() + SETTLE_TIMEOUT_MS;
   const expected = [route === 'direct' ? 'direct' : 'server', size] as const;
   while (!(await app.evaluate((tab, [path, members]) => tab.isSettled(path, members), expected))) {
-    if (performance.now() > deadline) throw new Error(`The room did not settle with ${route} links.`);
+    if (performance.now() > deadline) {
+      const diagnosis = JSON.stringify(await app.evaluate(({ room }) => room.diagnose()));
+      throw new Error(`The room did not settle with ${route} links: ${diagnosis}`);
+    }
     await pause(POLL_MS);
   }
 }
