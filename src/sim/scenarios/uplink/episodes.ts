@@ -21,7 +21,7 @@ export const PLAY_EPISODE: Record<Episode, (room: UplinkRoom) => Promise<Rows>> 
 /** The leader leaves right after a large write. The others must get the data and the vote. */
 async function playDeparture(room: UplinkRoom): Promise<Rows> {
   const { leader, members, shape } = room;
-  const rows = drawRows(room, VALUE_BYTES, members.length - 1);
+  const rows = drawRows(room, room.network.options.config.limits.valueBytes, members.length - 1);
   room.limitUplinks();
   await leader.cluster.transact({ then: rows });
   // Keepers and the voters of a `fixed` room keep their votes when they close.
