@@ -107,6 +107,8 @@ export class IdleRounds {
       round.term === raft.term &&
       this.#membersToQuiesce()?.join() === round.members.join() &&
       round.members.every((member) => hasWholeLog(raft, member)) &&
+      // After a long download, a member counts as caught up only from its next heartbeat on. It may then get a vote.
+      round.members.every((member) => raft.leadership?.progress.get(member)?.isCaughtUp !== false) &&
       this.hasEachOwnerResponded(round)
     );
   }
@@ -126,11 +128,11 @@ export class IdleRounds {
    */
   #membersToQuiesce(): MemberId[] | null {
     const { raft, pinger } = this.deps;
-    const members = this.deps.isNeeded() ? null : membersToQuiesce(raft);
+    const members = membersToQuiesce(raft);
     if (members === null) return null;
     const heard = raft.membership.linked.filter((id) => pinger.isReachable(id));
     const areAllFit = heard.every((id) => members.includes(id) && this.isFit(id));
-    return areAllFit && heard.length + 1 === members.length ? members : null;
+    return areAllFit && heard.length + 1 === members.length && !this.deps.isNeeded() ? members : null;
   }
 
   isFit(member: MemberId): boolean {

@@ -68,7 +68,7 @@ export class Departures {
 
   /** True if votes may have to move at any moment, so that the room must not become idle. */
   get isBusy(): boolean {
-    return this.#placer.isFlaky || this.#handOverTimeout !== null;
+    return this.#placer.isFlaky || this.#handOverTimeout !== null || this.#placer.hasStep;
   }
 
   get divergedSiblings(): Siblings['parted'] {

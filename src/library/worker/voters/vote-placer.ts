@@ -64,6 +64,12 @@ export class VotePlacer {
     return this.deps.clock.now() < this.#flakyUntil;
   }
 
+  /** Whether the placement needs a step now, even if the next routine check has not found that yet. */
+  get hasStep(): boolean {
+    const { leadership } = this.deps.raft;
+    return leadership !== null && this.plan(leadership) !== null;
+  }
+
   /** Checks the placement without the usual pause. Call it when a tab has announced something, disconnected or closed. */
   review(): void {
     this.#reviewAt = 0;
