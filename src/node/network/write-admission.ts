@@ -8,6 +8,7 @@ import { isSpaceScarce } from '../../core/raft/size-limit.ts';
 import { configurationInForce } from '../../core/raft/state.ts';
 import { sessionOf } from '../../core/session/envelope.ts';
 import { isUrgent } from '../../core/session/proposal.ts';
+import { SMALL_FRAME_BYTES } from '../transport/bulk-queue.ts';
 import { Preload } from '../transport/preloads.ts';
 import { isQuorumLocal, isQuorumReady, isUplinkReady, type Link, type PacingDeps } from './pacing.ts';
 
@@ -21,6 +22,8 @@ const MAX_PENDING_WINDOWS = { congested: 2, clear: 3 };
  * each sender limits its own bytes in flight.
  */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
+/** How long a small write waits for a short backlog, which other members' writes may keep refilling. */
+const MAX_FIT_WAIT_MS = 500;
 /** The approximate overhead of a log entry, in addition to its command. */
 const ENTRY_BYTES = 16;
 
@@ -42,6 +45,8 @@ interface WaitingWrite {
   readonly operation: CommandOperation;
   readonly bytes: number;
   readonly admit: () => void;
+  /** When a small write stops waiting for a backlog, and is preloaded after all. */
+  preloadAt?: number;
   /** The progress of sending the write to the members ahead of its log entry. Null until that starts. */
   distribution: Distribution | null;
 }
@@ -154,7 +159,7 @@ export class WriteAdmission {
     for (const write of queue.writes) {
       if (write.distribution === null && (isDeposed || this.#needsNoPreload(write)))
         this.#admittedBytes += write.bytes;
-      else if (!isDeposed && !this.#distribute(write)) return;
+      else if (!isDeposed && (this.#fitsSoon(write) || !this.#distribute(write))) return;
       this.#remove(write, isDeposed ? 'discard' : 'onAdmitted');
       write.admit();
     }
@@ -176,6 +181,21 @@ export class WriteAdmission {
       if (link?.isCongested === true && hasRoom(link, 0) && !fits(link)) return false;
     }
     return this.#fitsUplink(bytes);
+  }
+
+  /**
+   * Whether a small write only has to wait for a short backlog. That is cheaper than a preload, whose two extra frames
+   * would add much to its size.
+   */
+  #fitsSoon(write: WaitingWrite): boolean {
+    const { bytes, distribution } = write;
+    if (distribution !== null || bytes > SMALL_FRAME_BYTES || this.#queues.size > 1) return false;
+    const now = this.deps.clock.now();
+    write.preloadAt ??= now + MAX_FIT_WAIT_MS;
+    if (now >= write.preloadAt) return false;
+    const isAlmostReady = (link: Link): boolean =>
+      link.backlogBytes > 0 && hasRoom(link, 0) && !hasRoom(link, bytes);
+    return !isUplinkReady(this.deps, (link) => !isAlmostReady(link));
   }
 
   /** Also counts the entries that the core has not passed to a link yet, because it sends them to learners in batches. */

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { WriteAdmission, type AdmissionDeps } from '../../../../src/node/network/write-admission.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import type { Link } from '../../../../src/node/network/pacing.ts';
@@ -45,8 +45,9 @@ async function withLaggingPartner(tabs: SimTabs) {
   const [a, b] = await tabs.gather('ab');
   const { raft } = replicaOf(a);
   const link = { ...CONGESTED, bytesInFlight: 0, drainedBytes: 0 };
+  const clock = new ManualClock();
   const admission = new WriteAdmission({
-    clock: new ManualClock(),
+    clock,
     raft,
     pinger: { isReachable: () => true },
     isLocal: (id) => id === raft.id,
@@ -63,7 +64,7 @@ async function withLaggingPartner(tabs: SimTabs) {
     admission.review();
     return admitted.length;
   };
-  return { admission, admitted, offer, drain, partner: replicaOf(b).raft.id };
+  return { link, clock, admission, admitted, offer, drain, partner: replicaOf(b).raft.id };
 }
 
 it(
@@ -103,5 +104,23 @@ it(
     });
     const write = { kind: 'command', command: new Uint8Array(2000), repeatable: true } as const;
     expect(admission.offer(raft.id, write, () => expect.unreachable())).not.toBeNull();
+  }),
+);
+
+it(
+  'a small write waits for a short backlog, and is preloaded only if that persists',
+  inTabs(async (tabs) => {
+    const { link, clock, offer, drain } = await withLaggingPartner(tabs);
+    const start = vi.fn();
+    Object.assign(link, { backlogBytes: 11_000, preloads: { leftBytesOf: () => null, start } });
+    offer(2000);
+    link.backlogBytes = 9000;
+    expect(drain(2000)).toBe(1);
+    link.backlogBytes = 11_000;
+    offer(2000);
+    expect(start).not.toHaveBeenCalled();
+    clock.advance(500);
+    drain(0);
+    expect(start).toHaveBeenCalledOnce();
   }),
 );
