@@ -16,7 +16,7 @@ export type {
 } from './seam/seam.ts';
 export * from './seam/action-protocol.ts';
 
-export { sleep } from '../shared/base/clock.ts';
+export { dateLeadOf, PARTED_MS, sleep } from '../shared/base/clock.ts';
 export {
   afterTimeout,
   deadlineOf,

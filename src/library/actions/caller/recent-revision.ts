@@ -1,4 +1,4 @@
-import { EXECUTOR_KEY } from '../../addon.ts';
+import { dateLeadOf, EXECUTOR_KEY, PARTED_MS } from '../../addon.ts';
 import type { ActionContext } from '../common/context.ts';
 
 /**
@@ -15,6 +15,12 @@ const ON_TIME_AGE = 1.1 * RENEWAL_AGE;
 /** The timeout of the read that confirms a revision. No app call awaits it directly, so it can allow for slow links. */
 const READ_MS = 120_000;
 
+/** A wall-clock time, and how far that clock was ahead of the monotonic one. */
+interface Moment {
+  readonly date: number;
+  readonly leadMs: number;
+}
+
 /**
  * Tracks a revision that the leader has recently confirmed, which is sent with each new call.
  *
@@ -24,10 +30,10 @@ const READ_MS = 120_000;
  */
 export class RecentRevision {
   /** The last confirmed revision and the wall-clock time at which it was requested, or null if there is none. */
-  #confirmed: { readonly revision: number; readonly askedOn: number } | null = null;
+  #confirmed: { readonly revision: number; readonly askedOn: Moment } | null = null;
   #isAsking = false;
   /** The wall-clock time at which `expectFromMirror` was called, or null if no mirror message is awaited. */
-  #expectedOn: number | null = null;
+  #expectedOn: Moment | null = null;
 
   constructor(
     private readonly context: ActionContext,
@@ -52,7 +58,7 @@ export class RecentRevision {
    * the leader when it admits a guest or starts a watch.
    */
   expectFromMirror(): void {
-    this.#expectedOn = this.context.seam.clock.deviceNow();
+    this.#expectedOn = this.#now;
   }
 
   onMirror(): void {
@@ -71,7 +77,7 @@ export class RecentRevision {
 
   async #ask(): Promise<void> {
     const { seam, mirror } = this.context;
-    const askedOn = seam.clock.deviceNow();
+    const askedOn = this.#now;
     const consistency = this.#age <= ON_TIME_AGE ? 'local' : 'linearizable';
     this.#isAsking = true;
     // Ask for the mirror's current revision, so that it stays ahead of the receipts that will be deleted. A guest does
@@ -91,11 +97,20 @@ export class RecentRevision {
 
   /**
    * The age of the confirmation, as a fraction of `receiptAgeMs`. It uses the wall clock, because the monotonic clock
-   * may stop while the device sleeps.
+   * may stop while the device sleeps. Once the two clocks have diverged, the age is unknown: the date may have been set
+   * back during a long sleep.
    */
   get #age(): number {
-    const askedOn = this.#confirmed?.askedOn ?? -Infinity;
+    if (this.#confirmed === null) return Infinity;
+    const { askedOn } = this.#confirmed;
+    const now = this.#now;
     const { clock, limits } = this.context.seam;
-    return Math.abs(clock.deviceNow() - askedOn) / limits.receiptAgeMs;
+    if (clock.isFaked?.() !== true && Math.abs(now.leadMs - askedOn.leadMs) > PARTED_MS) return Infinity;
+    return Math.abs(now.date - askedOn.date) / limits.receiptAgeMs;
+  }
+
+  get #now(): Moment {
+    const { clock } = this.context.seam;
+    return { date: clock.deviceNow(), leadMs: dateLeadOf(clock) };
   }
 }

@@ -57,6 +57,16 @@ describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours
     expect(network.now - from).toBeLessThan(limitMs);
   });
 
+  test('succeeds with an action although its date shows only a short sleep', async () => {
+    const { tab, run, passHours } = await room(kind);
+    const { date } = tab.browser;
+    await tab.browser.sleep();
+    await passHours();
+    tab.browser.setDate(Math.round(date) + 3000);
+    await tab.browser.wake();
+    expect(await run('add', 'n')).toBe(4);
+  });
+
   test('is told at once that the actions from before are in doubt, and goes on', async () => {
     const { network, tab, run, live, passHours } = await room(kind);
     // The receipt waits behind the view's message. A guest would otherwise find its results in the socket when it wakes.
