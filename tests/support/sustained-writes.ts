@@ -12,8 +12,11 @@ export async function timed(tabs: SimTabs, call: Promise<unknown>): Promise<numb
 /** Repeats a call for `forMs`, and returns the duration of each. */
 export async function repeat(tabs: SimTabs, forMs: number, pauseMs: number, call: () => Promise<unknown>) {
   const durations: number[] = [];
-  for (const until = tabs.time.now + forMs; tabs.time.now < until; await tabs.sleep(pauseMs))
+  const until = tabs.time.now + forMs;
+  while (tabs.time.now < until) {
     durations.push(await timed(tabs, call()));
+    await tabs.sleep(pauseMs);
+  }
   return durations;
 }
 

@@ -140,7 +140,7 @@ export class KeyList {
       }
       return found;
     };
-    const poll: Poll<ItemView[]> = new Poll(seam.clock, find, () => this.#show(poll.value ?? [], poll.error));
+    const poll = new Poll<ItemView[]>(seam.clock, find, (): void => this.#show(poll.value ?? [], poll.error));
     return poll;
   }
 

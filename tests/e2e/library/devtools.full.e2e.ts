@@ -119,9 +119,9 @@ test('each section of a member and of a guest shows its data, fits a phone and i
   await click(guest, 'Guest', 'tab');
   await expectUsable(guest, 'Within this browser');
 
-  await page.evaluate(
-    async () => void (await Promise.allSettled([appActions.run('take'), appCluster.put('', '')])),
-  );
+  await page.evaluate(async () => {
+    await Promise.allSettled([appActions.run('take'), appCluster.put('', '')]);
+  });
   await click(page, /Grace/, 'option');
   await page.getByRole('textbox').fill('Served');
   await page.evaluate(() => appCluster.put('ticket/2', 'Cancelled'));

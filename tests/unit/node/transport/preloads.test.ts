@@ -160,7 +160,8 @@ it.each([true, false])('bulk data waits for the version of the other side, which
 
 it('another node’s preload counts as received only once the log waits for it', () => {
   const { leader, follower, clock } = connect();
-  const [early, late] = [new Uint8Array(MIB), new Uint8Array(4 * MIB)];
+  const early = new Uint8Array(MIB);
+  const late = new Uint8Array(4 * MIB);
   leader.preloads.start(new Preload([early]), false);
   expect(leader.deliveredBytes).toBe(0);
   clock.advance(1000);

@@ -141,7 +141,9 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
     ['a race of reads', (tx) => Promise.race([tx.get('a'), tx.get('b').then(() => tx.get('c'))])],
     [
       'a failed read that it has handled',
-      async (tx) => void (await Promise.allSettled([tx.get('bad'), tx.get('a')])),
+      async (tx) => {
+        await Promise.allSettled([tx.get('bad'), tx.get('a')]);
+      },
     ],
   ])('commits despite %s', async (_, body) => {
     const { run, stored, predicted, strayErrors } = await setUp(kind, body);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { BlockedHolders } from '../../../../../src/node/operations/blocked-holders.ts';
 import type { Lock } from '../../../../../src/tab/api/types.ts';
-import type { ClusterLocks } from '../../../../../src/tab/data/locks/locks.ts';
+import { partsOf } from '../../../../../src/sim/workload/tab-parts.ts';
 import { Holder } from '../../../../support/lock-holder.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';
@@ -49,7 +49,7 @@ describe('a blocked page', () => {
   ])('%s', (_, isHandedOver) =>
     inTabs(async (tabs) => {
       const [leader, blocked] = await tabs.gather('ab');
-      const locks = blocked.cluster.locks as ClusterLocks;
+      const { locks } = partsOf(blocked.cluster).data;
       const signal = await new Promise<AbortSignal>((resolve) => {
         const held = locks.request('job', (lock: Lock) => {
           resolve(isHandedOver ? lock.signal : locks.signalOf(lock));
