@@ -152,7 +152,7 @@ export class Users {
       const { status, invitation } = cluster;
       const isSame =
         status.advice === advice && status.message === before.message && invitation === before.invitation;
-      const isFresh = !isSame || this.#hasNewThirdRoom(before);
+      const isFresh = !isSame || this.#hasNewThirdRoom(visit, before);
       room.referee.check(isFresh, 'freshAdvice', `${name} has followed ${advice}, and gets it again`);
       const keys = await this.#keysOf(visit);
       const lost = keys === null ? [] : (kept ?? []).filter((key) => !keys.includes(key));
@@ -167,11 +167,12 @@ export class Users {
 
   /**
    * Whether another room became available during the call. If so, repeated advice is valid, because it may refer to
-   * that room.
+   * that room. All rooms are new to a tab that has only just opened.
    */
-  #hasNewThirdRoom({ invitation, at }: Pick<BeforeClick, 'invitation' | 'at'>): boolean {
+  #hasNewThirdRoom(visit: Visit, { invitation, at }: Pick<BeforeClick, 'invitation' | 'at'>): boolean {
     const { room, site } = this;
-    const earlier = site.answeringSince(at - 2000 - 10 * room.roundTripMs);
+    const knownSince = at - 2000 - 10 * room.roundTripMs;
+    const earlier = site.isOpenSince(visit, knownSince) ? site.answeringSince(knownSince) : [];
     const others = new Set(site.answeringSince(room.now).filter((other) => other !== invitation));
     return others.size > 1 && [...others].some((other) => !earlier.includes(other));
   }
