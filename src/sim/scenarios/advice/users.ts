@@ -39,7 +39,7 @@ interface BeforeClick {
 export class Users {
   /**
    * The number of extra steps that users are allowed. A browser that loses its stored hints forgets a refused join,
-   * and may be advised to try it again.
+   * and may be advised to try it again. A step that a crash or a closed tab interrupts must be repeated too.
    */
   repeatedSteps = 0;
   /** The invitations of all clusters that any tab has been in. */
@@ -146,6 +146,7 @@ export class Users {
     this.#checkCreation(visit, advice, { ...before, hasListener, behind });
     if (isCut) {
       room.referee.note('closed halfway', name);
+      this.repeatedSteps += 1;
       if (!hasCrashed) room.close(visit, room.chance(0.5));
       await this.site.open(visit.person, visit.tab);
     } else {
