@@ -13,3 +13,6 @@ describeSeeds([
   // Only a closed copy has the writes that a reverted voter has lost.
   { algorithm: 'copies', profile: 'released', nodes: 3, from: 418_338_917, seeds: 1 },
 ]);
+
+// One of four learners is cut off while the room is idle.
+describeSeeds([{ algorithm: 'rest', profile: 'shipped', nodes: 3, from: 70_051, seeds: 1 }]);

@@ -2,6 +2,7 @@ import type { MemberId } from '../common/ids.ts';
 import { nextVersion } from './cluster-versions.ts';
 import { electorates, isQuorum } from './configuration.ts';
 import type { Input } from './interface.ts';
+import { leaderTimeoutTicks } from './pace.ts';
 import type { Progress } from './progress.ts';
 import { dueChanges } from './server-placement.ts';
 import { configurationInForce, isFull, resetElectionTimer, type Raft } from './state.ts';
@@ -63,7 +64,10 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
   if (raft.leadership === null) {
     const overdueTicks = outcome === 'unanswered' ? ticks : 0;
     resetElectionTimer(raft);
-    raft.election.elapsedTicks = overdueTicks;
+    // One of many learners normally waits longer, because it gets fewer heartbeats. It gets every ping round, however, so
+    // a missed round uses up that extra time.
+    const extraTicks = outcome === 'unanswered' ? leaderTimeoutTicks(raft) - raft.election.timeoutTicks : 0;
+    raft.election.elapsedTicks = Math.max(overdueTicks, extraTicks);
     raft.election.leaderHeardAtTick = raft.ticks - overdueTicks;
     raft.lastRest = { index: raft.log.lastIndex, tick: raft.ticks - ticks };
     return;
