@@ -21,6 +21,7 @@ import { deletionOfExpired, existenceOf, updateOf } from '../protocol/invitation
 import type { GuestServer } from './guest-server.ts';
 import { createInvitationsView, guestKeysIn, invitationsIn } from './invitation-list.ts';
 import { checkExpiry, differingTerms, parseTerms, type WantedTerms } from './invite-options.ts';
+import { UpdateOrder } from './update-order.ts';
 
 /** The maximum number of expired invitations that are deleted when a new one is created. */
 const MAX_EXPIRED = 50;
@@ -34,12 +35,21 @@ const OLDER_MEMBER =
  * other transactions.
  */
 export class Invitations<V> {
+  readonly #order = new UpdateOrder();
+
   constructor(private readonly server: GuestServer<V>) {}
 
   async invite(options: InviteOptions): Promise<string> {
-    const { network, tab, sharedClock } = this.server;
+    const { data, sharedClock } = this.server;
     const terms = parseTerms(options, sharedClock.estimate());
     const timeLeft = this.#startTimeout(options);
+    const invite = (): Promise<string> => this.#invite(terms, options, timeLeft);
+    if (options.update !== true || terms.name === null) return invite();
+    return this.#order.run(terms.name, data.deps.platform.clock, timeLeft(), invite);
+  }
+
+  async #invite(terms: WantedTerms, options: InviteOptions, timeLeft: () => Timeout): Promise<string> {
+    const { network, tab, sharedClock } = this.server;
     const token = tab.setup.platform.createSecret();
     const id = await network.digest(token);
     const stored: StoredInvitation = { terms: { id, ...terms }, token };
