@@ -89,6 +89,8 @@ export class Dialer {
   #serving: Candidate | null = null;
   /** The history id from the last `welcome`. Null until a member has served the guest. */
   #history: string | null = null;
+  /** The invitation's terms from the last `welcome`, as JSON. */
+  #terms: string | null = null;
   /**
    * The stream to the previous serving member, which may already be closed. Its incoming messages are ignored. Closing
    * it makes that member delete the guest's presence entries, so it stays open until the new member has rewritten them
@@ -296,6 +298,10 @@ export class Dialer {
       return;
     }
     this.#history = welcome.history;
+    // An update of the invitation ends the connection. That is not a failure, so it must not increase the backoff.
+    const terms = JSON.stringify(welcome.terms);
+    if (this.#terms !== null && terms !== this.#terms) candidate.failures = 0;
+    this.#terms = terms;
     if (this.#serving !== null && this.#serving !== candidate) this.#retire(this.#serving);
     for (const other of this.#candidates.values()) if (other !== candidate) this.#drop(other);
     candidate.refusal = null;
