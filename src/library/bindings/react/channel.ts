@@ -11,6 +11,7 @@ import type {
 import { isGuest, useClient } from './context.ts';
 import { useLatest } from './latest.ts';
 import { useRefusal } from './refusal.ts';
+import { useIsDenied } from './rights.ts';
 
 /**
  * A channel's `send` function. If a guest may not use the channel, the function returns false, and its `error` property
@@ -22,7 +23,8 @@ export type Send<T> = Channel<T>['send'] & { readonly error: ClusterError | null
 export function useChannel<T = Json>(name: string, listener?: (message: ChannelMessage<T>) => void): Send<T> {
   const client: Pick<Cluster<Json>, 'channel'> = useClient();
   const latest = useLatest(listener);
-  const [error, keep] = useRefusal(client, name);
+  const isDenied = useIsDenied(client, 'channels', name);
+  const [error, keep] = useRefusal(client, name, isDenied);
   useEffect(() => {
     const channel = client.channel<T>(name);
     const mounted = new AbortController();
@@ -43,7 +45,7 @@ export function useChannel<T = Json>(name: string, listener?: (message: ChannelM
       mounted.abort();
       channel.close();
     };
-  }, [client, name, keep]);
+  }, [client, name, keep, isDenied]);
   // `send` opens its own channel, because it may be called before the effect above runs or after its cleanup.
   return useMemo(() => {
     const send: Channel<T>['send'] = (value) => {

@@ -1,14 +1,15 @@
-import { useMemo, useState } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import type { ClusterError } from '../../index.ts';
 
 /**
  * Keeps a guest's `forbidden` error for a channel or presence in React state. The error is shown instead of thrown,
  * because a host can revoke a guest's permissions at any time. `keep` stores a `forbidden` error, and rethrows any
- * other.
+ * other. The error is cleared when `isDenied` becomes false.
  */
 export function useRefusal(
   client: object,
   name: string,
+  isDenied: boolean,
 ): [refusal: ClusterError | null, keep: (error: unknown) => void] {
   const [kept, setKept] = useState<{ readonly by: unknown; readonly error: ClusterError }>();
   const keep = useMemo(() => {
@@ -19,5 +20,6 @@ export function useRefusal(
     };
     return by;
   }, [client, name]);
+  useEffect(() => (isDenied ? () => setKept(undefined) : undefined), [isDenied]);
   return [kept?.by === keep ? kept.error : null, keep];
 }

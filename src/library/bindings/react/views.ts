@@ -11,6 +11,7 @@ import type {
 } from '../../index.ts';
 import { ActionsContext, useClient, useCluster, type Client } from './context.ts';
 import { useRefusal } from './refusal.ts';
+import { onReadGranted, useIsDenied } from './rights.ts';
 
 export interface KeyState<V> {
   readonly loaded: boolean;
@@ -98,9 +99,11 @@ function scopeOf(scope: string | LiveRange): LiveRange {
 export function usePresence<V = Json>(name: string, value?: V): PresenceState<V> {
   const cluster: Pick<Cluster<V>, 'presence'> = useClient<V>();
   const [, fail] = useState();
-  const [refusal, keep] = useRefusal(cluster, name);
+  const isDenied = useIsDenied(cluster, 'presence', name);
+  const [refusal, keep] = useRefusal(cluster, name, isDenied);
   const isPresent = value !== undefined;
-  const snapshot = useView(() => cluster.presence(name), LOADING, [cluster, name]);
+  // Components share a presence, so all must close a failed one before any reopens it. A dependency ensures that.
+  const snapshot = useView(() => cluster.presence(name), LOADING, [cluster, name, isDenied]);
   const set = (next: V | null): void => {
     withPresence(cluster, name, (presence) => presence.set(next))
       .catch(keep)
@@ -112,7 +115,7 @@ export function usePresence<V = Json>(name: string, value?: V): PresenceState<V>
   };
   useEffect(() => (isPresent ? () => set(null) : undefined), [cluster, name, isPresent]);
   // Depend on the value's JSON, because an inline value is a new object on every render.
-  useEffect(() => (isPresent ? set(value) : undefined), [cluster, name, JSON.stringify(value)]);
+  useEffect(() => (isPresent ? set(value) : undefined), [cluster, name, isDenied, JSON.stringify(value)]);
   const key = withPresence(cluster, name, (presence) => presence.key);
   return useMemo(() => ({ ...snapshot, error: snapshot.error ?? refusal, key }), [snapshot, refusal, key]);
 }
@@ -131,16 +134,30 @@ function withPresence<V, T>(
   }
 }
 
-/** Opens the view when React subscribes, never during a render. */
-function useView<T>(open: () => View<T>, loading: NoInfer<T>, dependencies: readonly unknown[]): T {
+/** Opens the view when React subscribes, never during a render. Reopens a forbidden view if a guest gains rights. */
+function useView<T extends Pick<Snapshot<unknown>, 'error'>>(
+  open: () => View<T>,
+  loading: NoInfer<T>,
+  dependencies: readonly unknown[],
+): T {
+  const client = useClient();
   const { subscribe, read } = useMemo(() => {
     let view: View<T> | null = null;
     return {
       subscribe: (listener: () => void) => {
-        const opened = open();
+        let opened = open();
         view = opened;
-        const unsubscribe = opened.subscribe(listener);
+        let unsubscribe = opened.subscribe(listener);
+        const stopRetrying = onReadGranted(client, () => {
+          if (opened.getSnapshot().error?.code !== 'forbidden') return;
+          unsubscribe();
+          opened.close();
+          opened = open();
+          view = opened;
+          unsubscribe = opened.subscribe(listener);
+        });
         return () => {
+          stopRetrying();
           unsubscribe();
           opened.close();
         };

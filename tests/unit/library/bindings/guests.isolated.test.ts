@@ -204,3 +204,43 @@ test('without members, a provider says why it opens no member', async () => {
     'members: expected a function',
   );
 });
+
+test('mounted hooks follow the updates of an invitation, and unaffected views stay loaded', async () => {
+  const { hooks, host, settle, show } = await setUp();
+  const named = { name: 'bidders', update: true, read: ['title'] };
+  const guest = await openGuest({ ...options, invitation: await host.invite(named) });
+  await guest.ready();
+  const heard: unknown[] = [];
+  const titleStates = new Set<boolean>();
+  const { Probe, last } = probe(() => {
+    titleStates.add(hooks.useKey('title').loaded);
+    return {
+      stored: hooks.useKey('price'),
+      predicted: hooks.usePredictedKey('price'),
+      people: hooks.usePresence('people', 'Bob'),
+      onlySeen: hooks.usePresence('people'),
+      send: hooks.useChannel('cheers', ({ value }) => heard.push(value)),
+    };
+  });
+  show(h(hooks.ClusterProvider, { cluster: guest }, h(Probe)));
+  await settle();
+  titleStates.clear();
+
+  for (const value of [1, 2]) {
+    await host.put('price', value);
+    await host.invite({ ...named, ...RIGHTS, read: ['title', 'price'] });
+    await settle();
+    host.channel('cheers').send(value);
+    await settle();
+    for (const [name, { error }] of Object.entries(last())) expect(error, name).toBeNull();
+    const people = { entries: [{ value: 'Bob' }] };
+    expect(last()).toMatchObject({ stored: { value }, predicted: { value }, people, onlySeen: people });
+
+    await host.invite(named);
+    await settle();
+    for (const [name, { error }] of Object.entries(last())) expect(error, name).toMatchObject(FORBIDDEN);
+    expect(last().stored.value).toBe(value);
+  }
+  expect(heard).toEqual([1, 2]);
+  expect([...titleStates]).toEqual([true]);
+});
