@@ -61,6 +61,14 @@ export function formatOf(codec: CodecKind, stored: string): ValueFormat {
   return NEEDS_ESCAPES.test(stored) ? QUOTED : TEXT;
 }
 
+/** Control and format characters, unusual spaces, and the plain spaces that HTML would collapse. */
+const INVISIBLE = /[\p{Cc}\p{Cf}]|[^\S ]|^ | $|(?<= ) /gu;
+
+/** Escapes a key's invisible characters, which could make it look like another key. */
+export function labelOf(key: string): string {
+  return key.replace(INVISIBLE, (char) => `\\u{${(char.codePointAt(0) ?? 0).toString(16)}}`);
+}
+
 /** A multiple of four, so that truncated base64 is still valid. */
 const PREVIEW_CHARS = 200;
 

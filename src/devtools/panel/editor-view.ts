@@ -2,7 +2,7 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import type { ItemView } from '../../library/addon.ts';
 import type { EditResult, KeyEditor } from '../keys/key-editor.ts';
-import { formatOf } from '../keys/value-format.ts';
+import { formatOf, labelOf } from '../keys/value-format.ts';
 import type { Target } from '../room/target.ts';
 import { button, notice, valueOf } from './parts.ts';
 
@@ -37,7 +37,7 @@ export class EditorView {
     const isMember = this.owner.target.kind === 'member';
     return html`<div class="editor" role="group" aria-label="Selected key" @keydown=${this.#onKey}>
       <div class="heading">
-        ${editor.isNew ? this.#keyField() : html`<h2><code>${editor.key}</code></h2>`}
+        ${editor.isNew ? this.#keyField() : html`<h2><code>${labelOf(editor.key)}</code></h2>`}
         ${button('Close', this.owner.onClose)}
       </div>
       <p class="soft" id="format">${this.#facts()}</p>

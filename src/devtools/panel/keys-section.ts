@@ -4,7 +4,7 @@ import { repeat } from 'lit/directives/repeat.js';
 import type { ItemView } from '../../library/addon.ts';
 import { KeyEditor } from '../keys/key-editor.ts';
 import { KeyList } from '../keys/key-list.ts';
-import { previewOf } from '../keys/value-format.ts';
+import { labelOf, previewOf } from '../keys/value-format.ts';
 import type { Target } from '../room/target.ts';
 import { EditorView } from './editor-view.ts';
 import { button, moveFocus, notice, valueOf, type Section } from './parts.ts';
@@ -95,7 +95,7 @@ export class KeysSection implements Section {
         @focus=${() => this.#activate(item)}
         @click=${() => this.#edit(item)}
       >
-        <code title=${item.key}>${item.key}</code>
+        <code title=${labelOf(item.key)}>${labelOf(item.key)}</code>
         <code class="soft">${previewOf(this.target.codec, item.value)}</code>
       </button>`;
     return html`<div

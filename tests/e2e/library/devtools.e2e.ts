@@ -23,8 +23,9 @@ test('the panel edits a key by keyboard, takes its tab offline until it is unmou
   const value = page.getByRole('textbox', { name: 'Value' });
   await mount(page);
   await page.getByRole('button', { name: 'tabraft' }).press('Enter');
-  await host.page.evaluate((text) => appCluster.put(text, text), MARKUP);
-  await expect(page.getByRole('option')).toHaveText([`${MARKUP} ${MARKUP}`, 'before yes']);
+  await host.page.evaluate((text) => appCluster.put(`${text}  a\n\u202eb `, text), MARKUP);
+  const label = `${MARKUP} \\u{20}a\\u{a}\\u{202e}b\\u{20}`;
+  await expect(page.getByRole('option')).toHaveText([`${label} ${MARKUP}`, 'before yes']);
   for (const key of ['Tab', 'Tab', 'Tab', 'Tab', 'Tab', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
   await expect(value).toBeFocused();
   await value.fill('mine');
