@@ -26,14 +26,20 @@ const FORKED = 'The room is forked, so a reset would not reach all devices. Reso
 
 /** Deletes the room's keys, timers, invitations and actions version on all devices. */
 export async function resetRoom({ room, seam, data }: MemberTarget): Promise<ResetResult> {
-  if (room.status.isForked) return { outcome: 'failed', reason: FORKED };
   try {
+    checkNotForked(room);
     // Confirm the majority first. A reset that starts during an outage then fails, and cannot take effect later.
     await seam.read([VERSION_KEY], {});
+    // The tab may have detected a fork while it waited for the majority.
+    checkNotForked(room);
     // Deleting a large room can take longer than the timeout of an ordinary write.
     await data.commit(RESET, data.startTimeout({}, data.longTimeoutMs));
     return { outcome: 'ok' };
   } catch (error) {
     return failureOf(error);
   }
+}
+
+function checkNotForked({ status }: MemberTarget['room']): void {
+  if (status.isForked) throw new Error(FORKED);
 }
