@@ -5,7 +5,6 @@ import {
   type Bounds,
   type KeyRange,
 } from '../../../core/kv/range.ts';
-import { RESERVED } from '../../../core/kv/reserved.ts';
 import type { CopyStanding, WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
 import { isSameItem, type ItemView } from '../../../node/contract/item-view.ts';
 import { keyScopeOf, type KeyScope } from '../../../node/contract/key-scope.ts';
@@ -98,9 +97,9 @@ export class Mirror {
     return this.index.has(scope) || (scope.window !== undefined && this.hasInWindow(scope.window));
   }
 
-  /** Whether one of the windows has all the keys that a read of the range would return. */
+  /** Whether a window has all the keys that a read of the range would return. The range must not be reserved. */
   hasInWindow(range: KeyRange): boolean {
-    if (this.#windows.length === 0 || range.from.startsWith(RESERVED)) return false;
+    if (this.#windows.length === 0) return false;
     return this.#isInWindow(hasLimit(range) ? extentOf(range, this.range(range)) : range);
   }
 
