@@ -71,6 +71,21 @@ it(
   }),
 );
 
+it(
+  'removing a delay delivers the node’s delayed messages, so a call needs no retry',
+  inTabs(async (tabs) => {
+    const [, { cluster }] = await tabs.gather('AB');
+    const roundTripMs = await virtualMs(tabs, cluster.get('key'));
+    const faults = faultsOf(cluster);
+    faults.set({ delayMs: 5000 });
+    await tabs.until(() => faults.isConfirmed);
+    const reading = cluster.get('key');
+    await tabs.sleep(20);
+    faults.heal();
+    expect(await virtualMs(tabs, reading)).toBeLessThan(roundTripMs + 50);
+  }),
+);
+
 it.each(['guest', 'member'])('the faults of a %s apply between the two', (side) =>
   inTabs(async (tabs) => {
     const [{ cluster }] = await tabs.gather('A');

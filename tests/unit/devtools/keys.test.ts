@@ -38,7 +38,9 @@ it(
     expect(await keysIn(tabs, list)).toEqual(keys.slice(0, 100));
     await a.cluster.delete('k/100');
     await tabs.until(() => list.items.at(-1)?.key === 'k/200');
+    expect(list.hasNext).toBe(true);
     list.next();
+    expect(list.hasNext).toBe(false);
     expect(await keysIn(tabs, list)).toEqual(keys.slice(101));
     expect(list.hasNext).toBe(false);
 
@@ -55,6 +57,23 @@ it(
     expect(await keysIn(tabs, list)).toHaveLength(48);
     await a.cluster.delete({ prefix: 'k/2' });
     await tabs.until(() => list.page === 1);
+  }),
+);
+
+it(
+  'a closed list stops all its searches, and resumes the last one when it opens',
+  inTabs(async (tabs) => {
+    const [{ cluster }] = await tabs.gather('A');
+    const list = listOf(cluster);
+    list.search('need');
+    list.search('needle');
+    await keysIn(tabs, list);
+    list.close();
+    for (const key of ['need', 'needle']) await cluster.put(key, 'value');
+    await tabs.sleep(3000);
+    expect(list.items).toEqual([]);
+    list.open();
+    expect(await keysIn(tabs, list)).toEqual(['needle']);
   }),
 );
 
@@ -124,6 +143,7 @@ it(
       isDirty: false,
     });
     await editor.delete(editor.current ?? expect.unreachable());
+    expect(editor.result).toEqual({ outcome: 'deleted' });
     expect(await a.cluster.get('key')).toBeNull();
   }),
 );

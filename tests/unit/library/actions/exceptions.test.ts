@@ -39,3 +39,20 @@ it(
     ]);
   }),
 );
+
+it(
+  'members get the original message of a bug in a timer that a guest has set',
+  inTabs(async (tabs) => {
+    const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+    onTestFinished(() => logged.mockRestore());
+    const messages: string[] = [];
+    const { cluster } = await openWith(tabs, {
+      ...APP,
+      onTimerError: ({ message }) => void messages.push(message),
+    });
+    const guest = await visitWith(tabs, await cluster.invite({ actions: ['later'] }), APP);
+    await guest.run('later');
+    await tabs.until(() => messages.length > 0);
+    expect(messages).toEqual([expect.stringContaining('swordfish')]);
+  }),
+);

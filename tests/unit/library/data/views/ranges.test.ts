@@ -135,6 +135,36 @@ it(
 );
 
 it(
+  'a member ignores a guest’s window that lies outside the watched prefix',
+  inTabs(async (tabs) => {
+    const { cluster } = await tabs.open();
+    for (const key of ['a/1', 'b/1']) await cluster.put(key, '1');
+    const { stream, received } = await rawGuest(tabs, await cluster.invite({ read: [''] }));
+    stream.send({ type: 'watch', id: 1, scope: { prefix: 'a/' }, window: rangeOfPrefix('b/') });
+    await tabs.until(() => received.some(({ type }) => type === 'watch'));
+    expect(JSON.stringify(received).match(/[ab]\/1/g)).toEqual(['a/1']);
+  }),
+);
+
+it(
+  'overlapping ranges of actions receive their shared keys once',
+  inTabs(async (tabs) => {
+    const { tab, cluster, live } = await openWith(tabs, { version: 1, actions: { add } });
+    await fill(cluster as Cluster, 0, 10);
+    await tabs.sleep(500);
+    const delivered = countKeys(tab);
+    const views = [2, 0, 4].map((first) => live({ from: keyOf(first), to: keyOf(first + 3) }));
+    for (const view of views) await untilLoaded(tabs, view);
+    expect(views.map((view) => frameOf(view.getSnapshot()))).toEqual([
+      'loaded 2 3 4',
+      'loaded 0 1 2',
+      'loaded 4 5 6',
+    ]);
+    expect(delivered()).toBe(7);
+  }),
+);
+
+it(
   'predicted writes move keys into and out of a window at once',
   inTabs(async (tabs) => {
     const { cluster } = await tabs.open();
