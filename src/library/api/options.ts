@@ -174,7 +174,8 @@ function parseWith<V>(
     signalingUrl: parseSignaling(signaling, base),
     secret: secretOf(invitation, roomId !== ''),
     ...(roomId !== '' && { roomId }),
-    ...(create !== undefined && create !== null && { create: parseBoolean('create', create) }),
+    // Null is rejected, because `create: user && user.isStaff` would otherwise create a room for a stranger.
+    ...(create !== undefined && { create: parseBoolean('create', create) }),
     iceServers: parseIceServers(iceServers),
     ...(relay !== undefined && relay !== null && { relay: parseBoolean('relay', relay) }),
     worker: parseWorker(worker),

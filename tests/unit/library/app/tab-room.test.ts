@@ -275,7 +275,8 @@ it(
         code: 'bad-invitation',
       });
     expect([await tab.listClusters(OPTIONS), localStorage.size, selfIds.size]).toEqual([[], 0, 0]);
-    await expect(roomAfterReload(tab, { create: 'no' as never })).rejects.toThrow('create: expected true');
+    for (const create of ['no', null] as never[])
+      await expect(roomAfterReload(tab, { create })).rejects.toThrow('create: expected true');
 
     const { invitation, roomId } = await tabs.openTab().openCluster(OPTIONS);
     await (await tab.openCluster({ ...OPTIONS, create, invitation })).put('key', 'value');
