@@ -106,7 +106,7 @@ export class CreditWindow {
       // Cap the count of bytes sent before the idle period. They arrived long ago, and must not fill the new window.
       this.#unrequestedBytes = Math.min(
         this.#unrequestedBytes,
-        Math.max(MIN_PART_BYTES, this.#limit / ACKS_PER_WINDOW),
+        Math.max(MIN_PART_BYTES, Math.floor(this.#limit / ACKS_PER_WINDOW)),
       );
     }
     return this.#limit;

@@ -172,3 +172,15 @@ it.each([
     expect(peakBytes).toBeLessThan(max);
   },
 );
+
+it.each([3, 5, 6, 7])('counts whole bytes after a pause, if %i paths share the initial window', (paths) => {
+  const clock = new ManualClock();
+  const window = new CreditWindow(clock, { minBytes: 4096, initialBytes: () => 32_768 / paths });
+  window.onSent(20_000, false);
+  clock.advance(60_000);
+  for (const bytes of [window.partBytes, 50_000]) window.onSent(bytes, true);
+  expect(window.unacknowledgedBytes).toSatisfy(Number.isInteger);
+  window.onAck();
+  window.onAck();
+  expect(window.unacknowledgedBytes).toBe(0);
+});
