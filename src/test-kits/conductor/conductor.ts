@@ -11,6 +11,8 @@ import type { TestSession, SessionTab } from './session.ts';
 import type * as T from '../contract/types.ts';
 
 const POLL_MS = 20;
+/** How long `verify` waits for a pending call if none has succeeded. A crashed tab's call stays pending forever. */
+const FIRST_CALL_MS = 5000;
 /** The timeout of `leader` and `ready`. */
 const MAX_WAIT_MS = 60_000;
 
@@ -214,6 +216,7 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
   async verify(): Promise<T.Verified> {
     const { session } = this;
     await session.flush();
+    await this.#awaitFirstCall();
     const problems = this.#faults
       .filter((fault) => !session.book.hasHit(fault))
       .map(({ what }) => `The fault ${what} hit no message, so it has tested nothing.`);
@@ -225,6 +228,16 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     problems.unshift(...histories.flatMap((history) => problemOf(history) ?? []));
     if (problems.length > 0) throw new Error(problems.join('\n'));
     return { operations: histories.reduce((sum, { result }) => sum + (result?.operations ?? 0), 0) };
+  }
+
+  /** Another tab can show a write before its caller has the answer, so the app's first call may be about to succeed. */
+  async #awaitFirstCall(): Promise<void> {
+    const { log, deps } = this.session;
+    const deadline = deps.now() + FIRST_CALL_MS;
+    while (!log.hasAppCall && log.hasPendingAppCall && deps.now() < deadline) {
+      await deps.sleep(POLL_MS);
+      await this.session.flush();
+    }
   }
 
   async trace(): Promise<string> {

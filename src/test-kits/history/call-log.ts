@@ -85,6 +85,10 @@ export class CallLog {
     );
   }
 
+  get hasPendingAppCall(): boolean {
+    return [...this.#calls.values()].some(({ call, ending }) => ending === null && !isBookkeeping(call));
+  }
+
   /** The unanswered calls that began in other clusters. Their pages may have sent them to this one after a recovery. */
   pendingOutside(cluster: string): RecordedCall[] {
     return [...this.#calls.values()].filter(

@@ -170,3 +170,37 @@ test('an app with actions has nothing to check until it calls one', async () => 
   await room.run('nothing');
   await network.verify();
 });
+
+test.each(['a', 'b'] as const)(
+  'the only call counts if tab %s has yet to receive its answer',
+  async (name) => {
+    const { network, [name]: tab } = await three();
+    const written = tab.cluster.put('key', 'value');
+    await network.sleep(1);
+    expect((await network.verify()).operations).toBeGreaterThan(0);
+    await written;
+  },
+);
+
+test('the only call does not count if its tab has crashed before the answer', async () => {
+  const { network, b } = await three();
+  b.cluster.put('key', 'value').catch(() => undefined);
+  await network.sleep(1);
+  await b.crash();
+  await expect(network.verify()).rejects.toThrow('nothing to check');
+});
+
+test('a presence that only a keeper has seen counts as a call', async () => {
+  const network = createTestNetwork({ seed: 1 });
+  onTestFinished(() => network.close());
+  const [host] = await network.openTabs(1, { app: 'test' });
+  const [keeper] = await network.openTabs(1, {
+    app: 'test',
+    invitation: host.cluster.invitation,
+    keeper: true,
+  });
+  const people = keeper.cluster.presence('people');
+  void host.cluster.presence('people').set('here');
+  await network.until(() => people.getSnapshot().entries.length > 0);
+  expect((await network.verify()).operations).toBeGreaterThan(0);
+});
