@@ -26,6 +26,7 @@ test('tabs form a cluster beneath a path of nginx, configured as the documentati
     for (const tab of tabs) {
       expect(await tab.get('greeting')).toMatchObject({ outcome: 'ok', value: 'hello' });
       await tab.show();
+      await goTo(tab.page, 'Inspect');
       await expect(tab.page.getByText(`wss://tabs.test:${port}/tabraft/signaling`)).toBeVisible();
     }
     await leader.show();
