@@ -62,7 +62,7 @@ export function formatOf(codec: CodecKind, stored: string): ValueFormat {
 }
 
 /** Control and format characters, unusual spaces, and the plain spaces that HTML would collapse. */
-const INVISIBLE = /[\p{Cc}\p{Cf}]|[^\S ]|^ | $|(?<= ) /gu;
+const INVISIBLE = /[\p{Cc}\p{Cf}]|[^\S ]|^ | $| (?= )/gu;
 
 /** Escapes a key's invisible characters, which could make it look like another key. */
 export function labelOf(key: string): string {

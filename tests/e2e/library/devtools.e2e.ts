@@ -24,7 +24,7 @@ test('the panel edits a key by keyboard, takes its tab offline until it is unmou
   await mount(page);
   await page.getByRole('button', { name: 'tabraft' }).press('Enter');
   await host.page.evaluate((text) => appCluster.put(`${text}  a\n\u202eb `, text), MARKUP);
-  const label = `${MARKUP} \\u{20}a\\u{a}\\u{202e}b\\u{20}`;
+  const label = `${MARKUP}\\u{20} a\\u{a}\\u{202e}b\\u{20}`;
   await expect(page.getByRole('option')).toHaveText([`${label} ${MARKUP}`, 'before yes']);
   for (const key of ['Tab', 'Tab', 'Tab', 'Tab', 'Tab', 'ArrowDown', 'Enter']) await page.keyboard.press(key);
   await expect(value).toBeFocused();
