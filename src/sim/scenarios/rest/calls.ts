@@ -1,3 +1,6 @@
+import { HELD_BACK_MS } from '../../../core/raft/idle-learners.ts';
+import { learnerPosition } from '../../../core/raft/learner-order.ts';
+import { configurationInForce } from '../../../core/raft/state.ts';
 import { ClusterError } from '../../../library/index.ts';
 import { ROUND_TRIPS } from '../waits/limits.ts';
 import type { IdleJudge } from './judge.ts';
@@ -32,18 +35,19 @@ export class IdleCalls {
   async makeFirst(visit: IdleVisit): Promise<void> {
     const { room } = this;
     const kind = room.pick(['read', 'write', 'write', visit.act === null ? 'write' : 'action'] as const);
+    const wasQuiescent = room.isQuiescent;
     const tookMs = await this.#make(visit, kind);
     const limitMs = LOCAL_MS + ROUND_TRIPS.member[kind] * room.roundTripMs;
     room.referee.check(tookMs <= limitMs, 'noTimer', `the ${kind} of ${visit.name} takes ${tookMs} ms`);
     if (kind !== 'write') return;
     const revision = this.#revision;
     await room.sleep(LOCAL_MS + (visit === room.leader ? 0.5 : 1) * room.roundTripMs);
-    for (const other of room.visits)
-      room.referee.check(
-        (this.#shown.get(other)?.() ?? 0) >= revision,
-        'noTimer',
-        `${other.name} sees the write too late`,
-      );
+    const lacksWrite = (other: IdleVisit): boolean => (this.#shown.get(other)?.() ?? 0) < revision;
+    const late = room.visits.filter(lacksWrite);
+    // A room on slow links stays active, so a lease renewal may have just started a learner's batching period.
+    if (!wasQuiescent && late.length > 0 && late.every(getsBatches)) await room.sleep(HELD_BACK_MS);
+    for (const other of late)
+      room.referee.check(!lacksWrite(other), 'noTimer', `${other.name} sees the write too late`);
   }
 
   /**
@@ -81,4 +85,10 @@ export class IdleCalls {
     }
     return this.room.now - calledAt;
   }
+}
+
+/** Whether the tab is one of many learners, to which the leader sends entries in batches. */
+function getsBatches({ tab }: IdleVisit): boolean {
+  const raft = tab.worker?.replica?.raft;
+  return raft !== undefined && learnerPosition(configurationInForce(raft).configuration, raft.id) !== null;
 }
