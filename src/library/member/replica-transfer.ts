@@ -11,8 +11,8 @@ import type { RoomRun } from '../common/room-run.ts';
 import type { SeenWrites } from './seen-writes.ts';
 import type { TabProgress } from './tab-progress.ts';
 
-/** `fetchCopy` waits at most this long for connections that are being set up. */
-const SEARCH_MS = 8000;
+/** A search for another replica waits at most this long for connections that are being set up. */
+export const SEARCH_MS = 8000;
 /** `fetchCopy` first waits this long, because the signaling server may not have listed the other tabs yet. */
 const SETTLING_MS = 1000;
 

@@ -1,6 +1,7 @@
 import { checkNames } from '../../shared/config/option-names.ts';
 import { ClusterError, invalid } from '../../tab/api/cluster-error.ts';
 import type { JoinOptions } from '../api/types.ts';
+import { SEARCH_MS } from '../member/replica-transfer.ts';
 import { changeCopy, OTHER_SIDE_GONE } from './change-copy.ts';
 import { joinCluster } from './join-cluster.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
@@ -26,5 +27,14 @@ export async function joinOtherSide<V>(deps: RecoveryDeps<V>, dropsWrites: boole
   const destination = deps.run.destination ?? (lineage.isForked ? lineage.fork : null);
   if (destination !== null) return joinCluster(deps, destination, dropsWrites);
   if (survivors?.forks.otherSide?.kind === 'restored-backup') throw invalid(NO_LINK);
+  if (await meetsReportedCopy(deps)) return changeCopy(deps, dropsWrites);
   throw lineage.isForked ? new ClusterError('no-leader', 'failed', OTHER_SIDE_GONE) : invalid(NO_OTHER_SIDE);
+}
+
+/** A peer can report a conflicting replica before this tab has compared logs with it. Waits for that comparison. */
+async function meetsReportedCopy<V>({ run }: RecoveryDeps<V>): Promise<boolean> {
+  const hasMet = (): boolean => run.isOutdated || run.replica.sourcePage !== null;
+  const isReported = (): boolean => run.survivors?.forks.otherSide?.kind === 'copied-browser';
+  await run.until(() => !run.isRunning || !isReported() || hasMet(), SEARCH_MS);
+  return run.isRunning && hasMet();
 }
