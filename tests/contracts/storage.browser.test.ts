@@ -31,6 +31,7 @@ import * as v0_4_0 from '../fixtures/0.4.0/node.js';
 import * as v0_5_0 from '../fixtures/0.5.0/node.js';
 import * as v0_6_0 from '../fixtures/0.6.0/node.js';
 import * as v0_7_0 from '../fixtures/0.7.0/node.js';
+import * as v0_8_0 from '../fixtures/0.8.0/node.js';
 import { FIXTURE_MEMBERS } from '../support/releases.ts';
 import { restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, command, entries, snapshotAt, storageContract } from './storage-suite.ts';
@@ -801,6 +802,7 @@ describe('a snapshot in chunks', () => {
     ['0.5.0', 6, v0_5_0],
     ['0.6.0', 6, v0_6_0],
     ['0.7.0', 6, v0_7_0],
+    ['0.8.0', 6, v0_8_0],
   ] as const)(
     'opens a database that release %s has written on cluster version %i, and takes more',
     async (_, clusterVersion, release) => {

@@ -26,6 +26,7 @@ import * as v0_4_0 from '../fixtures/0.4.0/node.js';
 import * as v0_5_0 from '../fixtures/0.5.0/node.js';
 import * as v0_6_0 from '../fixtures/0.6.0/node.js';
 import * as v0_7_0 from '../fixtures/0.7.0/node.js';
+import * as v0_8_0 from '../fixtures/0.8.0/node.js';
 import type { Version } from './releases.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -35,12 +36,20 @@ import { rejectTooNew } from '../../src/node/calls/version-gate.ts';
 /** What a tab runs: an earlier release, or this one. A number is the cluster version that this one reads. */
 export type Release = Version | number;
 
+const CLUSTER_VERSIONS: Record<Version, number> = {
+  '0.0.1': 1,
+  '0.1.0': 3,
+  '0.2.0': 5,
+  '0.3.0': 6,
+  '0.4.0': 6,
+  '0.5.0': 6,
+  '0.6.0': 6,
+  '0.7.0': 6,
+  '0.8.0': 6,
+};
+
 const versionOf = (release: Release): number =>
-  typeof release === 'number'
-    ? release
-    : { '0.0.1': 1, '0.1.0': 3, '0.2.0': 5, '0.3.0': 6, '0.4.0': 6, '0.5.0': 6, '0.6.0': 6, '0.7.0': 6 }[
-        release
-      ];
+  typeof release === 'number' ? release : CLUSTER_VERSIONS[release];
 
 interface Code {
   readonly createReplica: typeof createReplica;
@@ -56,6 +65,7 @@ const EARLIER_CODE: Partial<Record<Release, Code>> = {
   '0.5.0': v0_5_0,
   '0.6.0': v0_6_0,
   '0.7.0': v0_7_0,
+  '0.8.0': v0_8_0,
 };
 
 const codeOf = (release: Release): Code => EARLIER_CODE[release] ?? { createReplica, MemberLink };

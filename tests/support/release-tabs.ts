@@ -3,21 +3,28 @@ import type { withActions } from '../../src/library/actions/index.ts';
 import type { openGuest } from '../../src/library/guest.ts';
 import type { openCluster } from '../../src/library/index.ts';
 import type { Mesh } from '../../src/tab/mesh/mesh.ts';
-import type { AppKind } from '../../src/library/worker/app-node.ts';
-import type { WorkerPlatform } from '../../src/node/platform/platform.ts';
-import type { WorkerMain } from '../../src/node/worker-main.ts';
+import type { AppKind, createRoomWorker } from '../../src/library/worker/app-node.ts';
+import type { RoomWorkerPlatform } from '../../src/library/worker/platform/platform.ts';
 import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
 import { SimTab } from '../../src/sim/platform/tab.ts';
 import { withSources } from './release-sources.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 const ENTRY = `
+  export { openCluster } from './src/library/index.ts';
+  export { openGuest } from './src/library/guest.ts';
+  export { withActions } from './src/library/actions/index.ts';
+  export { Mesh } from './src/tab/mesh/mesh.ts';
+  export { APP_NODE, createRoomWorker } from './src/library/worker/app-node.ts';`;
+
+const ENTRY_UP_TO_0_7_0 = `
   export { openCluster } from './src/cluster/index.ts';
   export { openGuest } from './src/cluster/guest.ts';
   export { withActions } from './src/actions/index.ts';
   export { Mesh } from './src/cluster/mesh/mesh.ts';
   export { APP_NODE } from './src/node/app-node.ts';
-  export { WorkerMain } from './src/node/worker-main.ts';`;
+  import { WorkerMain } from './src/node/worker-main.ts';
+  export const createRoomWorker = (platform, kind) => new WorkerMain(platform, kind, false).api;`;
 
 /** Simulated tabs do not use simple-peer. It touches `localStorage` as it loads, and Node warns about that. */
 const WITHOUT_WEBRTC: Plugin = {
@@ -31,15 +38,17 @@ export interface ReleaseCode {
   readonly withActions: typeof withActions;
   readonly Mesh: typeof Mesh;
   readonly APP_NODE: AppKind;
-  readonly WorkerMain: typeof WorkerMain;
+  readonly createRoomWorker: typeof createRoomWorker;
 }
 
 /** Builds the page's and the worker's code of a release from the repository's history. */
-export async function loadRelease(version: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0'): Promise<ReleaseCode> {
+export async function loadRelease(
+  version: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0' | '0.8.0',
+): Promise<ReleaseCode> {
   let code = '';
   await withSources(version, async (resolveDir) => {
     const { outputFiles } = await build({
-      stdin: { contents: ENTRY, resolveDir },
+      stdin: { contents: version < '0.8.0' ? ENTRY_UP_TO_0_7_0 : ENTRY, resolveDir },
       plugins: [WITHOUT_WEBRTC],
       bundle: true,
       format: 'esm',
@@ -76,7 +85,7 @@ export class ReleaseTab extends SimTab {
     return this.code.APP_NODE;
   }
 
-  protected override serve(platform: WorkerPlatform, kind: AppKind) {
-    return new this.code.WorkerMain(platform, kind, false).api;
+  protected override serve(platform: RoomWorkerPlatform, kind: AppKind) {
+    return this.code.createRoomWorker(platform, kind);
   }
 }

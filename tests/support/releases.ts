@@ -10,6 +10,7 @@ export const RELEASE_COMMITS = {
   '0.5.0': 'd72f6113',
   '0.6.0': 'b1931c3b',
   '0.7.0': '72e2b249',
+  '0.8.0': 'e5183ee2',
 } as const;
 
 export type Version = keyof typeof RELEASE_COMMITS;

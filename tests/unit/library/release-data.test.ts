@@ -42,7 +42,7 @@ function upgrade(tabs: SimTabs, { tab, cluster }: OpenTab): Promise<OpenTab> {
   return tabs.open(tabs.openTab(tab.browser));
 }
 
-describe.runIf(hasReleases()).each(['0.5.0', '0.6.0', '0.7.0'] as const)(
+describe.runIf(hasReleases()).each(['0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const)(
   'what release %s has stored',
   (release) => {
     beforeAll(async () => {
@@ -211,27 +211,30 @@ describe.runIf(hasReleases())('a fork that release 0.6.0 has recorded', () => {
   );
 });
 
-describe.runIf(hasReleases())('a fork that release 0.7.0 has recorded', () => {
-  beforeAll(async () => {
-    earlier = await loadRelease('0.7.0');
-  }, 60_000);
+describe.runIf(hasReleases()).each(['0.7.0', '0.8.0'] as const)(
+  'a fork that release %s has recorded',
+  (release) => {
+    beforeAll(async () => {
+      earlier = await loadRelease(release);
+    }, 60_000);
 
-  it.each(['ada', 'bob'] as const)(
-    'leaves a rollback that this release restores, if %s upgrades first',
-    (name) =>
-      inTabs(async (tabs) => {
-        const sides = await fork(tabs);
-        await close(tabs, sides[name]);
-        sides[name] = await upgrade(tabs, sides[name]);
-        await tabs.until(() => sides.ada.cluster.status.advice === 'join-other-side');
-        await sides.ada.cluster.joinOtherSide({ dropWrites: true });
-        await close(tabs, sides.ada);
+    it.each(['ada', 'bob'] as const)(
+      'leaves a rollback that this release restores, if %s upgrades first',
+      (name) =>
+        inTabs(async (tabs) => {
+          const sides = await fork(tabs);
+          await close(tabs, sides[name]);
+          sides[name] = await upgrade(tabs, sides[name]);
+          await tabs.until(() => sides.ada.cluster.status.advice === 'join-other-side');
+          await sides.ada.cluster.joinOtherSide({ dropWrites: true });
+          await close(tabs, sides.ada);
 
-        const { cluster } = await upgrade(tabs, sides.ada);
-        expect(await cluster.entries()).toMatchObject([{ key: 'bob' }]);
-        const [rollback = expect.fail('There is no rollback.')] = await cluster.rollbacks();
-        const restored = await tabs.openTab().createCluster({ ...APP, from: rollback.backup });
-        expect(await restored.entries()).toMatchObject([{ key: 'ada' }]);
-      })(),
-  );
-});
+          const { cluster } = await upgrade(tabs, sides.ada);
+          expect(await cluster.entries()).toMatchObject([{ key: 'bob' }]);
+          const [rollback = expect.fail('There is no rollback.')] = await cluster.rollbacks();
+          const restored = await tabs.openTab().createCluster({ ...APP, from: rollback.backup });
+          expect(await restored.entries()).toMatchObject([{ key: 'ada' }]);
+        })(),
+    );
+  },
+);

@@ -10,10 +10,12 @@ import { inTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 
-async function addOnOf(release: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0'): Promise<typeof withActions> {
+async function addOnOf(
+  release: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0' | '0.8.0',
+): Promise<typeof withActions> {
   let code = '';
   await withSources(release, async (folder) => {
-    const entryPoints = [join(folder, 'src/actions/index.ts')];
+    const entryPoints = [join(folder, release < '0.8.0' ? 'src' : 'src/library', 'actions/index.ts')];
     const { outputFiles } = await build({ entryPoints, bundle: true, format: 'esm', write: false });
     code = outputFiles[0]?.text ?? '';
   });
@@ -27,7 +29,7 @@ it('the add-on rejects the cluster of an earlier release', () => {
   );
 });
 
-it.runIf(hasReleases()).each(['0.4.0', '0.5.0', '0.6.0', '0.7.0'] as const)(
+it.runIf(hasReleases()).each(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const)(
   'the add-on of %s calls and executes beside this one, and keeps its views',
   async (release) => {
     const earlier = await addOnOf(release);

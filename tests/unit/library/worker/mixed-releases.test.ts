@@ -23,7 +23,7 @@ class EarlierPageTab extends ReleaseTab {
 
 class EarlierWorkerTab extends SimTab {
   protected override serve(platform: RoomWorkerPlatform) {
-    return new earlier.WorkerMain(platform, earlier.APP_NODE, false).api;
+    return earlier.createRoomWorker(platform, earlier.APP_NODE);
   }
 }
 
@@ -32,9 +32,14 @@ const TABS: Record<string, (tabs: SimTabs) => SimTab> = {
   worker: (tabs) => new EarlierWorkerTab(tabs, new SimBrowser(tabs.time, tabs.options.diskMs)),
 };
 
-describe.skipIf(!hasReleases()).each(Object.entries(TABS))('if only the %s is of 0.7.0', (_, createTab) => {
+const RELEASES = ['0.7.0', '0.8.0'] as const;
+const MIXES = RELEASES.flatMap((release) =>
+  Object.entries(TABS).map(([part, createTab]) => [part, release, createTab] as const),
+);
+
+describe.skipIf(!hasReleases()).each(MIXES)('if only the %s is of %s', (_, release, createTab) => {
   beforeAll(async () => {
-    earlier = await loadRelease('0.7.0');
+    earlier = await loadRelease(release);
   }, 60_000);
 
   it(
@@ -93,8 +98,8 @@ describe.skipIf(!hasReleases()).each(Object.entries(TABS))('if only the %s is of
   );
 });
 
-it.runIf(hasReleases())('a page executes actions through a worker of 0.7.0', async () => {
-  earlier = await loadRelease('0.7.0');
+it.runIf(hasReleases()).each(RELEASES)('a page executes actions through a worker of %s', async (release) => {
+  earlier = await loadRelease(release);
   await inTabs(async (tabs) => {
     const { cluster } = await tabs.open(TABS['worker']?.(tabs));
     const { run } = withActions(cluster, { version: 1, actions: { answer: () => 42 } });
