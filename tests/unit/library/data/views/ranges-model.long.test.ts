@@ -235,7 +235,7 @@ describe.skipIf(!hasReleases())('with 0.7.0', () => {
     protected override serve(platform: RoomWorkerPlatform) {
       this.#starts += 1;
       if (this.#starts % 2 === 1) return createRoomWorker(platform);
-      return new earlier.WorkerMain(platform, earlier.APP_NODE, false).api;
+      return earlier.createRoomWorker(platform, earlier.APP_NODE);
     }
   }
 
