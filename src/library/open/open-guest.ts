@@ -21,6 +21,7 @@ import { guestSideOf } from '../guests/network/guest-network.ts';
 import type { Guest } from '../api/guest-types.ts';
 import { CacheStore } from '../guests/cache/cache-store.ts';
 import { GuestRevisions } from '../guests/client/guest-revisions.ts';
+import { LastSighting } from '../guests/client/last-sighting.ts';
 import { SeenHistories } from '../common/seen-histories.ts';
 import { AppGuest, type GuestSetup } from '../guests/client/app-guest.ts';
 import { PAGE_LIMITS } from '../../tab/supervisor/page-limits.ts';
@@ -75,6 +76,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     warn: (text) => warn(parsed, text),
   });
   const historiesKey = STORAGE_KEYS.guestHistories.key(address);
+  const sightingKey = STORAGE_KEYS.guestSighting.key(address);
   const setup: GuestSetup<V> = {
     ...parsed,
     config: APP_DEFAULTS,
@@ -82,6 +84,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     grant,
     cacheStore,
     revisions: new GuestRevisions(new SeenHistories(platform.browserStorage, historiesKey)),
+    lastSighting: new LastSighting(platform.browserStorage, sightingKey),
     token,
     secret,
     secretKey,
@@ -89,7 +92,7 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
       // Remove the secret only if it is unchanged. A frozen tab may learn of the sign-out after a new guest stored its
       // own.
       if (platform.browserStorage.getItem(secretKey) === secret)
-        for (const key of [secretKey, historiesKey]) platform.browserStorage.removeItem(key);
+        for (const key of [secretKey, historiesKey, sightingKey]) platform.browserStorage.removeItem(key);
       if (platform.browserStorage.getItem(lastRoomKey) === address)
         platform.browserStorage.removeItem(lastRoomKey);
       forgetTakenLink(platform.tabStorage, address);

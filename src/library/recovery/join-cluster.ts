@@ -139,7 +139,7 @@ async function leave<V>(
 ): Promise<void> {
   const hasSiblings = status !== null && siblingsOf(status, standIns).length > 0;
   const isLastTab = status !== null && !hasSiblings && othersOf(status).length === 0;
-  if (isLastTab && run.lineage.isForked) copy.run.survivors?.forks.end();
+  if (isLastTab && run.lineage.isForked) copy.run.survivors?.forks.end(run.lineage.clusterTime);
   await copy.run.end(false);
   // Remove any redirect away from the destination, which exists if this browser once moved in the other direction.
   await tab.catalog.undoRedirect(copy.keys.secret);

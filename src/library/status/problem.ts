@@ -43,7 +43,8 @@ const FORK_STEPS = {
     'Only this version has new changes. Reload all tabs of both versions, so that the other one can join it.',
   wait: 'The tabs of the other version are asked to join this one.',
   'ask-owner': 'The room’s owner must choose one version, and delete the other.',
-  'dismiss-fork': 'The other version is not in use now. If nobody needs it, dismiss this notice.',
+  'dismiss-fork':
+    'The other version is not in use now. To choose between the two, open both at the same time. If nobody needs the other one, dismiss this notice.',
 } as const satisfies Partial<Record<Advice, string>>;
 const STARTED_ANEW = 'Too many tabs have left, and another tab has started anew';
 const REPLACED =

@@ -34,6 +34,7 @@ export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
  *
  * - `started-anew`: a successor is running at the same time as its predecessor or a second successor. They find each
  *   other through *announcers*: connections that voters with a quorum open to related clusters' signaling rooms.
+ *   If they are open only in turns, a guest's *sighting* of one reveals it to the other.
  * - `copied-browser`: the node has found a conflicting log of its own cluster, at a peer or stored in this browser.
  * - `restored-backup`: a restored cluster is running at the same time as its original. The two have different
  *   *origins*. An origin is a random id assigned on restore, and is unrelated to web origins.
@@ -256,14 +257,20 @@ export class Forks {
     onChange();
   }
 
+  /** Called when a guest proves that a related cluster had a quorum at the cluster time `seenAt`. */
+  onSighting(seenAt: number): void {
+    this.deps.run.lineage.reportSighting(seenAt);
+    this.deps.onChange();
+  }
+
   /**
    * Clears the fork report for all members. Called when the user dismisses the fork, or the other side's last tab has
-   * moved here. Any tab that still sees the other side reports the fork again.
+   * moved here. Any tab that still sees the other side reports the fork again. `at` is the cluster time.
    */
-  end(): void {
+  end(at?: number): void {
     this.#cancelOtherOrigin?.();
     this.#cancelOtherOrigin = null;
-    this.deps.run.lineage.endFork();
+    this.deps.run.lineage.endFork(at);
     this.deps.onChange();
   }
 

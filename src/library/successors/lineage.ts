@@ -180,6 +180,16 @@ export class Lineage {
   }
 
   /**
+   * How long ago tabs moved here from each earlier room. If this browser has no record of the move from an ancestor, it
+   * may have happened just now.
+   */
+  get moves(): { readonly secret: string; readonly agoMs: number }[] {
+    const agesMs = new Map(this.ancestors().map(({ secret }) => [secret, -Infinity]));
+    for (const { secret, leftMs } of this.allPredecessors) agesMs.set(secret, LIFETIME_MS - leftMs);
+    return [...agesMs].map(([secret, agoMs]) => ({ secret, agoMs }));
+  }
+
+  /**
    * Adds predecessors that another member has reported, or that are inherited from the tab's former cluster. Existing
    * entries are unchanged, and the list is truncated to `MAX_PREDECESSORS`.
    */
@@ -198,6 +208,14 @@ export class Lineage {
 
   // ── The report of a fork ──────────────────────────────────────────────────────────────────────
 
+  /**
+   * The time with which changes to the report are stamped. Related clusters share it, so stamps can be compared with
+   * guests' sightings. It is the device's date until a tab of this browser has entered the cluster.
+   */
+  get clusterTime(): number {
+    return this.#now + (Number(this.#get(STORAGE_KEYS.clockOffset.key(this.clusterId))) || 0);
+  }
+
   /** Whether a fork is being reported. Its other side may have closed since. */
   get isForked(): boolean {
     return Number(this.#get(STORAGE_KEYS.forkedUntil.key(this.clusterId))) > this.#now;
@@ -206,7 +224,7 @@ export class Lineage {
   /** True if a member ended the fork report within the last week. Stale news of the fork must not reopen it. */
   get hasEndedFork(): boolean {
     const { stamp, leftMs } = this.record;
-    return leftMs === 0 && stamp > 0 && stamp > this.#now - LIFETIME_MS;
+    return leftMs === 0 && stamp > 0 && stamp > this.clusterTime - LIFETIME_MS;
   }
 
   /**
@@ -238,8 +256,20 @@ export class Lineage {
     this.#changeRecord(kind, LIFETIME_MS);
   }
 
-  endFork(): void {
-    this.#changeRecord(this.record.kind, 0);
+  /**
+   * Reports a fork whose other side was seen at the time `seenAt`, unless a later change to the report covers that. The
+   * report is stamped with `seenAt`, so it loses to a later dismissal that has not arrived yet, and the next dismissal
+   * covers the sighting even if the other side's clock is ahead.
+   */
+  reportSighting(seenAt: number): void {
+    const { stamp } = this.record;
+    const wasEnded = stamp % 2 === 0;
+    if (seenAt > stamp || !(this.isForked || wasEnded))
+      this.#changeRecord('started-anew', LIFETIME_MS, seenAt);
+  }
+
+  endFork(at = this.clusterTime): void {
+    this.#changeRecord(this.record.kind, 0, at);
   }
 
   /**
@@ -253,8 +283,8 @@ export class Lineage {
   }
 
   /** Updates the fork report. The new `stamp` exceeds the current one even if this device's clock is behind. */
-  #changeRecord(kind: ForkKind, leftMs: number): void {
-    const earliest = Math.max(this.#now, this.record.stamp + 1);
+  #changeRecord(kind: ForkKind, leftMs: number, at = this.clusterTime): void {
+    const earliest = Math.max(at, this.record.stamp + 1);
     // Use odd stamps for reports and even stamps for dismissals, so that the two can never tie. `mergeRecord` ignores
     // equal stamps, so tabs would disagree forever after a tie.
     const parity = leftMs === 0 ? 0 : 1;

@@ -195,6 +195,8 @@ export const STORAGE_KEYS = {
   lastGuestRoom: define('localStorage', 'room', (app: string) => `tabraft/guest-of/${app}`),
   /** Like `seenHistories`, for the rooms that have served a guest. */
   guestHistories: define('localStorage', 'room', (address: string) => `tabraft/guest-histories/${address}`),
+  /** The guest's last `Sighting`. If lost, the guest cannot reveal a fork to the next room that serves it. */
+  guestSighting: define('localStorage', 'room', (address: string) => `tabraft/guest-sighting/${address}`),
   /** An invitation's cached views. If lost, views are empty until a member responds. */
   guestCache: define('localStorage', 'room', (invitation: string) => `tabraft/guest-cache/${invitation}`),
   /** The invitations with a cache, most recently used first. If lost, their caches are no longer evicted. */

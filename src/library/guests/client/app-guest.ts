@@ -23,9 +23,11 @@ import {
   PROBLEMS_TOPIC,
   PROGRESS_TOPIC,
   ROUND_TRIP_TOPIC,
+  SIGHTING_TOPIC,
   type DataMessage,
   type EarlyRequest,
   type RoomProblem,
+  type Sighting,
   type TopicDelivery,
   type Welcome,
 } from '../protocol/messages.ts';
@@ -37,6 +39,7 @@ import type { GuestRevisions } from './guest-revisions.ts';
 import { GuestPresence } from './guest-presence.ts';
 import { PROBLEMS, statusOf, type GuestEnding } from './guest-status.ts';
 import { GuestTopics, MEMBER } from './guest-topics.ts';
+import type { LastSighting } from './last-sighting.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
   readonly platform: RemedyPlatform &
@@ -49,6 +52,7 @@ export interface GuestSetup<V> extends ReadDeps<V> {
   readonly cache?: boolean;
   readonly cacheStore: CacheStore;
   readonly revisions: GuestRevisions;
+  readonly lastSighting: LastSighting;
   /** The storage key of `secret`. It also identifies the guest in sign-out notices between tabs. */
   readonly secretKey: string;
   /** Removes `secret` and this tab's saved guest link from storage. */
@@ -67,7 +71,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   /** The invitation's terms as of the last `welcome` message, or null until the first. */
   #terms: T.InvitationTerms | null = null;
   #ending: GuestEnding | null = null;
-  /** The problems reported by the most recent serving member. */
+  /** The problems of the room that has most recently served this guest. */
   #problems: readonly RoomProblem[] = [];
   /** Advice on how the user can update the guest's outdated actions, or null if they are not outdated. */
   #outdated: Remedy | null = null;
@@ -91,7 +95,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
 
   constructor(setup: GuestSetup<V>) {
     super();
-    const { platform, grant, token, secret } = setup;
+    const { platform, grant, token, secret, lastSighting } = setup;
     const { clock } = platform;
     const tab = platform.createSecret();
     this.self = Object.freeze({ id: grant.guest, isKeeper: false, isGuest: true });
@@ -108,7 +112,14 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.#data.waits.onChange = () => clock.soon(() => this.#onChange());
     this.#dialer = new Dialer({
       clock,
-      hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab },
+      hello: () => ({
+        type: 'hello',
+        version: GUEST_PROTOCOL,
+        token,
+        secret,
+        tab,
+        sighting: lastSighting.token,
+      }),
       random: () => fractionOf(platform.createSecret()),
       search: (onChange) => setup.search(onChange),
       earlyRequests: () => this.#data.earlyRequests(),
@@ -125,9 +136,10 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     const topics = new GuestTopics(this.#tab, () => this.#dialer.stream);
     this.#topics = topics;
     topics.on(PROBLEMS_TOPIC, (problems: RoomProblem[]) => {
-      this.#problems = problems;
+      this.#problems = lastSighting.onProblems(problems);
       this.#onChange();
     });
+    topics.on(SIGHTING_TOPIC, (sighting: Sighting) => lastSighting.save(sighting));
     topics.on(PROGRESS_TOPIC, () => this.#data.progress.onAdvanced());
     topics.on(ROUND_TRIP_TOPIC, (tripMs: number) => this.#dialer.onClusterTrip(tripMs));
     this.#sharedClock = new SharedClock({
@@ -286,7 +298,8 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     // same cluster omits that field, so `history` must differ too.
     const isOtherOrigin = history !== last.history && origin !== last.origin;
     this.#lastWelcome = welcome;
-    this.#problems = problems;
+    this.#setup.lastSighting.onWelcome(welcome);
+    this.#problems = this.#setup.lastSighting.onProblems(problems);
     this.#adoptTerms(completeTerms(terms), time);
     // `time` is behind by the message's latency. The response to `ask` corrects that.
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());

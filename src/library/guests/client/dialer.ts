@@ -57,7 +57,7 @@ interface Candidate extends MeasuredMember {
 
 interface DialerDeps {
   readonly clock: DeviceClock;
-  readonly hello: Hello;
+  hello(): Hello;
   /** Returns a random number from 0 to 1. */
   random(): number;
   search(onChange: () => void): MemberSearch;
@@ -247,7 +247,7 @@ export class Dialer {
   }
 
   #dial(candidate: Candidate): void {
-    const { clock, hello } = this.deps;
+    const { clock } = this.deps;
     const wire = this.search.dial(candidate.member);
     let early: readonly EarlyRequest[] = [];
     wire.onPath = () => this.#review();
@@ -271,7 +271,7 @@ export class Dialer {
     });
     candidate.stream = this.streams.add(stream);
     candidate.changedAt = clock.now();
-    stream.send(hello);
+    stream.send(this.deps.hello());
   }
 
   #onMessage(candidate: Candidate, message: MemberMessage, early: readonly EarlyRequest[]): void {

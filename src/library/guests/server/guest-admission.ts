@@ -30,6 +30,7 @@ import {
   type ParsedRequest,
 } from './session/requests.ts';
 import type { ServingMember } from './session/serving-member.ts';
+import type { Sightings } from './sightings.ts';
 
 /** The maximum number of tabs that a member serves for one guest. */
 const MAX_TABS_OF_GUEST = 8;
@@ -41,7 +42,8 @@ const MAX_WAIT_TICKS = 30;
 const INPUT = { perSecond: 256 * 1024, burst: 1024 * 1024 };
 const OUTPUT = { perSecond: 1024 * 1024, burst: 4 * 1024 * 1024 };
 
-interface AdmissionDeps {
+interface AdmissionDeps<V> {
+  readonly sightings: Sightings<V>;
   digest(text: string): Promise<string>;
   clusterId(): string;
   origin(): string | undefined;
@@ -71,8 +73,11 @@ interface Stranger<V> {
   waitedTicks: number;
 }
 
+/** The fields of the `welcome` that identify the room. */
+type RoomFields = Pick<Welcome, 'history' | 'sighting'>;
+
 type Verdict =
-  | { readonly kind: 'invited'; readonly guest: AdmittedGuest; readonly history: string }
+  | { readonly kind: 'invited'; readonly guest: AdmittedGuest; readonly room: RoomFields }
   | { readonly kind: 'refused'; readonly reason: DismissalReason | undefined };
 
 /** Manages guests' connections to this member, and decides which of them get a session. */
@@ -86,7 +91,7 @@ export class GuestAdmission<V> {
 
   constructor(
     private readonly member: ServingMember<V>,
-    private readonly deps: AdmissionDeps,
+    private readonly deps: AdmissionDeps<V>,
   ) {}
 
   get isEmpty(): boolean {
@@ -190,20 +195,24 @@ export class GuestAdmission<V> {
     if (verdict.kind === 'refused') this.#turnAway(stranger, verdict.reason);
     else if (stranger.stream.isClosed) this.#turnAway(stranger);
     else if (!this.#makeRoom(verdict.guest)) this.#turnAway(stranger, 'full');
-    else this.#welcome(stranger, verdict.guest, verdict.history);
+    else this.#welcome(stranger, verdict.guest, verdict.room);
   }
 
   /** Authenticates the guest. The invitation id is the digest of `token`, and the guest id is derived from `secret`. */
-  async #check(stream: MessageStream, { token, secret, tab }: Hello): Promise<Verdict> {
+  async #check(stream: MessageStream, hello: Hello): Promise<Verdict> {
+    const { token, secret, tab } = hello;
     const { member, deps } = this;
     if (!deps.canServe()) return { kind: 'refused', reason: 'no-quorum' };
-    const [invitation, guestDigest, history] = await Promise.all([
+    const [invitation, guestDigest, history, sighting] = await Promise.all([
       deps.digest(token),
       deps.digest(secret),
       deps.digest(deps.clusterId()),
+      deps.sightings.issue(),
     ]);
     const claimed = { invitation, guest: guestIdOf(guestDigest) };
     const found = await member.data.withOwnTimeout((timeout) => readTerms(member, claimed, timeout));
+    // That read has confirmed the quorum, so the new sighting is true, and the guest's may prove a fork.
+    if (hello.sighting !== undefined) await deps.sightings.examine(hello.sighting);
     // During a fork, do not report a missing invitation as revoked, because the other side may have created it.
     if (found === 'revoked' && deps.problems().includes('forked'))
       return { kind: 'refused', reason: 'other-copy' };
@@ -216,7 +225,8 @@ export class GuestAdmission<V> {
     // Check the grant again, because it may have ended while the path was being established. If so, disconnect without
     // a reason; the guest learns it when it redials.
     if (!(await member.confirmer.confirm(grant))) return { kind: 'refused', reason: undefined };
-    return { kind: 'invited', guest: { grant, terms, isUpdated, tab: tabOf(grant, tab) }, history };
+    const guest = { grant, terms, isUpdated, tab: tabOf(grant, tab) };
+    return { kind: 'invited', guest, room: { history, sighting } };
   }
 
   /** At capacity, evicts a guest of the invitation with the most tabs. Returns false if the new guest does not fit. */
@@ -232,7 +242,7 @@ export class GuestAdmission<V> {
     return displaced !== null;
   }
 
-  #welcome(stranger: Stranger<V>, guest: AdmittedGuest, history: string): void {
+  #welcome(stranger: Stranger<V>, guest: AdmittedGuest, room: RoomFields): void {
     const { member, deps } = this;
     const { stream, limits } = stranger;
     const onEnd = (): void => {
@@ -249,7 +259,7 @@ export class GuestAdmission<V> {
       type: 'welcome',
       terms: guest.terms,
       grantsOwnKeys: true,
-      history,
+      ...room,
       origin: deps.origin(),
       time,
       problems: deps.problems(),

@@ -36,6 +36,7 @@ import {
 import { TICK_MS, type MessageStream } from '../protocol/message-stream.ts';
 import {
   PROBLEMS_TOPIC,
+  SIGHTING_TOPIC,
   type OriginAnswer,
   type OriginQuestion,
   type RoomProblem,
@@ -52,6 +53,7 @@ import { OriginProbe, proofOf } from './origin-probe.ts';
 import { Confirmer } from './session/confirmer.ts';
 import type { GuestSession } from './session/guest-session.ts';
 import type { ServingMember } from './session/serving-member.ts';
+import { Sightings } from './sightings.ts';
 
 export interface GuestServerSetup {
   readonly app: string;
@@ -97,6 +99,7 @@ export class GuestServer<V> implements ServingMember<V> {
   /** The invitations in order of expiry. The index is replaced whenever the mirror is reopened. */
   expiries = new ExpiryIndex();
   readonly #admission: GuestAdmission<V>;
+  readonly #sightings: Sightings<V>;
   readonly #leftovers: LeftoverCollector<V>;
   readonly #clock: Clock;
   /** An in-page copy of the guest keys and the invitations. Null if the cluster has none, or is closed. */
@@ -127,7 +130,9 @@ export class GuestServer<V> implements ServingMember<V> {
       read: (keys) => data.items(keys, { consistency: 'local' }),
       now: () => sharedClock.latest(),
     });
+    this.#sightings = new Sightings({ tab, sharedClock, digest: (text) => this.network.digest(text) });
     this.#admission = new GuestAdmission(this, {
+      sightings: this.#sightings,
       digest: (text) => this.network.digest(text),
       clusterId: () => tab.supervisor.keys.clusterId,
       origin: () => this.#origin,
@@ -405,6 +410,9 @@ export class GuestServer<V> implements ServingMember<V> {
     // Check grants on every tick, because an invitation's expiry changes no key and so triggers no mirror message.
     this.#confirmDoubtfulGrants();
     this.calls.tick();
+    this.#sightings.renew((body) => {
+      for (const session of this.#sessions) session.sendLossy({ type: 'topic', topic: SIGHTING_TOPIC, body });
+    });
     const needsTick = this.directory.announce() === 'postponed' || !this.#admission.isEmpty;
     if (needsTick) this.#setAlarm();
     else this.#ticksWithoutQuorum = 0;

@@ -55,7 +55,14 @@ const Calls = v.object({
   wantsResponse: v.boolean(),
 });
 
-const HelloSchema = v.object({ type: v.literal('hello'), version: Count, token: Id, secret: Id, tab: Id });
+const HelloSchema = v.object({
+  type: v.literal('hello'),
+  version: Count,
+  token: Id,
+  secret: Id,
+  tab: Id,
+  sighting: v.optional(v.string()),
+});
 
 const OriginSchema = v.object({ type: v.literal('origin'), origin: Id, proof: Id });
 

@@ -295,8 +295,10 @@ describe('the cache', () => {
       const view = (await party.browse()).live(DISHES);
       const set = storage.set.bind(storage);
       const limited = vi.spyOn(storage, 'set').mockImplementation((key, value) => {
-        if (value.length > maxChars) throw new DOMException('No room.', 'QuotaExceededError');
-        return set(key, value);
+        if (value.length <= maxChars) return set(key, value);
+        // In a browser, the other keys are written through `hintStorage`, which catches the error.
+        if (!key.includes('guest-cache')) return storage;
+        throw new DOMException('No room.', 'QuotaExceededError');
       });
       for (const letter of 'ab') {
         await host.put('dish/2', JSON.stringify(letter.repeat(1000)));

@@ -22,7 +22,7 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number,
   };
   const dialer = new Dialer({
     clock,
-    hello: { type: 'hello', version: 1, token: '', secret: '', tab: '' },
+    hello: () => ({ type: 'hello', version: 1, token: '', secret: '', tab: '' }),
     random: () => unused.shift() ?? 0,
     search: () => ({ members, signaling: 'connected', dial: open, close: () => undefined }),
     earlyRequests: () => [],

@@ -39,7 +39,8 @@ it(
       const prefixes = ['answers/', 'answers/guest-', other, own];
       for (const [id, prefix] of prefixes.entries()) stream.send({ type: 'watch', id, scope: { prefix } });
       await tabs.sleep(1000);
-      expect(received.slice(1)).toMatchObject(prefixes.map(() => ({ code: 'forbidden' })));
+      const responses = received.slice(1).filter(({ type }) => type !== 'topic');
+      expect(responses).toMatchObject(prefixes.map(() => ({ code: 'forbidden' })));
     },
     { networkMs: [20, 20] },
   ),
