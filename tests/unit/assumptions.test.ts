@@ -4,12 +4,14 @@ import { expect, test } from 'vitest';
 import { MUTANTS } from '../../src/sim/mutants/catalog.ts';
 import { STEP_MUTANTS, UNREADABLE_MUTANT, UNRECEIVED_MUTANT } from '../support/interrupted/mutants.ts';
 import { KEEPER_MUTANTS } from '../support/keeper/mutants.ts';
+import { SIGHTING_MUTANTS } from '../support/sighting-mutants.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
 const DECISIONS = join(ROOT, 'docs', 'decisions');
 const MUTANT_NAMES = [
   ...[...MUTANTS, ...STEP_MUTANTS, UNREADABLE_MUTANT, UNRECEIVED_MUTANT].map(({ name }) => name),
   ...Object.keys(KEEPER_MUTANTS),
+  ...Object.values(SIGHTING_MUTANTS).map(({ name }) => name),
 ];
 
 const SECTIONS = readdirSync(DECISIONS).flatMap((page) => {
