@@ -49,6 +49,8 @@ import { CLOSED, DELETED, type ClusterStatus } from '../status/status.ts';
 
 export interface AppSetup<V> extends RoomSetup<V> {
   readonly app: string;
+  /** The secret that the app asked for, if any. `secret` differs from it if this tab has moved to another room. */
+  readonly askedSecret: string | null;
   readonly network: PageNetworkOptions;
   /** The network over which guests connect. If omitted, this tab serves no guests. */
   readonly guestNetwork?: GuestNetwork | undefined;
@@ -178,14 +180,29 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       }
       // Wait for the node's first status report, so that `status.members` is filled in when the app gets the cluster.
       if (supervisor.run?.status === null) await supervisor.run.refresh();
-      new TabRoom(platform, app).onOpened(supervisor.keys, secret);
       new OpenRooms(platform.clock, app).add(supervisor);
+      await this.#rememberRoom();
       return this;
     } catch (error) {
       // If the app asked for a new cluster, also delete its data, because the app never received its secret.
       await this.#close((run) => run.end(this.#setup.bootstrap === true));
       throw error;
     }
+  }
+
+  /** Records the tab's room for a reload, now and after each move. */
+  async #rememberRoom(): Promise<void> {
+    const { platform, app, askedSecret } = this.#setup;
+    const { supervisor, listeners } = this.#tab;
+    const tabRoom = new TabRoom(platform, app);
+    let { roomId } = supervisor.keys;
+    listeners.add(() => {
+      // Wait until a new room exists, because the tab returns to its old one if the creation fails.
+      if (supervisor.keys.roomId === roomId || supervisor.isCreating) return;
+      tabRoom.onMoved(roomId, supervisor.keys.roomId);
+      ({ roomId } = supervisor.keys);
+    });
+    await tabRoom.onOpened(supervisor.keys, askedSecret);
   }
 
   get [INSPECTION](): MemberInspection<MessageStream> {
@@ -353,8 +370,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    * current one.
    */
   #forgetInTab(): void {
-    const { platform, app, secret } = this.#setup;
-    if (secret !== null) forgetTakenLink(platform.tabStorage, secret);
+    const { platform, app, askedSecret } = this.#setup;
+    if (askedSecret !== null) forgetTakenLink(platform.tabStorage, askedSecret);
     new TabRoom(platform, app).forget(this.#tab.supervisor.keys);
   }
 

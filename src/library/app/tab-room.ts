@@ -52,15 +52,44 @@ export class TabRoom {
   }
 
   /**
+   * Returns the secret of the room to which this tab has moved from the `chosen` one, or else `chosen`. The catalog
+   * cannot redirect the old room while another tab can write there, but a reload must not undo the move
+   * (docs/decisions/recovery.md).
+   */
+  async followMoves(chosen: string, { roomId }: RoomRequest): Promise<string> {
+    const { tabStorage, usedKeys } = this.platform;
+    const from = await this.platform.roomIdOf(chosen);
+    // The old room is meant if the user has just opened its link, or if the page asks for it after it has seen the move.
+    const taken = roomId === undefined ? takenLinkWith(tabStorage, chosen) : null;
+    if (taken === null ? usedKeys.has(this.#moveKey(from)) : taken.isUsed !== true) return chosen;
+    const path = new Set([from]);
+    for (const each of path) path.add(tabStorage.getItem(this.#moveKey(each)) ?? each);
+    let secret = chosen;
+    for (const each of [...path].slice(1)) secret = (await this.#findSecret(each)) ?? secret;
+    return secret;
+  }
+
+  /**
    * Remembers the opened room, and marks its link as used. `asked` is the requested secret, which differs from the
    * opened room's secret if the tab was redirected to a successor.
    */
-  onOpened({ clusterId, roomId }: ClusterKeys, asked: string | null): void {
+  async onOpened({ clusterId, roomId, secret }: ClusterKeys, asked: string | null): Promise<void> {
     const { tabStorage } = this.platform;
     tabStorage.setItem(this.#key, roomId);
+    tabStorage.removeItem(this.#moveKey(roomId));
     // Tie the stored link to this browser's id for the room in `localStorage`, if there is one. Deleting the room in
     // another tab removes that id, which invalidates the link too.
     if (asked !== null) onLinkOpened(tabStorage, asked, STORAGE_KEYS.selfId.key(clusterId), this.app);
+    if (asked !== null && asked !== secret) this.onMoved(await this.platform.roomIdOf(asked), roomId);
+  }
+
+  /** Records that an opening of this tab has moved between the rooms with these ids. */
+  onMoved(from: string, to: string): void {
+    const { tabStorage, usedKeys } = this.platform;
+    if (tabStorage.getItem(this.#key) === from) tabStorage.setItem(this.#key, to);
+    tabStorage.removeItem(this.#moveKey(to));
+    tabStorage.setItem(this.#moveKey(from), to);
+    usedKeys.add(this.#moveKey(from));
   }
 
   /**
@@ -95,6 +124,10 @@ export class TabRoom {
     for (const entry of known)
       if (lastSuccessor(known, entry.secret) === secret)
         forgetTakenLink(this.platform.tabStorage, entry.secret);
+  }
+
+  #moveKey(roomId: string): TabKey {
+    return STORAGE_KEYS.tabMove.key(this.app, roomId);
   }
 
   /** Returns the secret of the browser's last room, or throws. It waits for a tab that is creating the first room. */

@@ -34,7 +34,8 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   const hook = testHook();
   const [parsed, platform] = await prepareOpening<V>(options, call);
   const isNew = call === 'createCluster';
-  const secret = isNew ? null : await new TabRoom(platform, parsed.app).choose(parsed);
+  const tabRoom = new TabRoom(platform, parsed.app);
+  const secret = isNew ? null : await tabRoom.choose(parsed);
   // A browser that has only been a guest is about to create an empty room, perhaps by mistake. Warn instead of
   // throwing, because a guest may also want to host a room.
   if (!isNew && secret === null && (await isOnlyGuest(platform, parsed.app))) warn(parsed, GUEST_BROWSER);
@@ -43,7 +44,8 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
   const setup: AppSetup<V> = {
     ...parsed,
-    secret,
+    secret: secret && (await tabRoom.followMoves(secret, parsed)),
+    askedSecret: secret,
     ...(isNew && { secret: platform.createSecret(), bootstrap: true }),
     platform,
     config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
@@ -58,7 +60,14 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
     asAsked: () => openOrReload(parsed.app, setup.secret, () => start(setup)),
     asKeeper: () => start({ ...setup, keeper: true }),
     restore: (from) =>
-      start({ ...setup, from, secret: platform.createSecret(), bootstrap: true, guestNetwork: undefined }),
+      start({
+        ...setup,
+        from,
+        askedSecret: null,
+        secret: platform.createSecret(),
+        bootstrap: true,
+        guestNetwork: undefined,
+      }),
     list: () => listRooms(platform, parsed.app),
     erase: (other) => deleteRoom(platform, parsed.app, other),
   };

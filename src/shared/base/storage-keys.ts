@@ -56,6 +56,8 @@ export const STORAGE_KEYS = {
   takenLink: define('sessionStorage', 'tab', () => 'tabraft/link'),
   /** The id of the tab's last room. If lost, a reload opens the browser's last room. */
   tabRoom: define('sessionStorage', 'tab', (app: string) => `tabraft/room/${app}`),
+  /** The id of the room to which the tab has moved from this one. If lost, a reload with the old link may return. */
+  tabMove: define('sessionStorage', 'tab', (app: string, roomId: string) => `tabraft/moved/${app}/${roomId}`),
   /**
    * The secrets of the joined rooms whose catalog entries are being written. If lost, a page that unloads during that
    * write leaves its room unlisted until the link is opened again.
