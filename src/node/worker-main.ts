@@ -4,7 +4,7 @@ import type { MemberId } from '../core/common/ids.ts';
 import type { Payload } from '../core/raft/log-entry.ts';
 import { stopCodeOf } from './driver/stop-code.ts';
 import { StorageError, type Storage } from './storage/common/storage.ts';
-import { claimMember, memberLock, type MemberClaim } from './platform/claim.ts';
+import { claimMember, memberLock, type MemberClaim, type OtherMember } from './platform/claim.ts';
 import type {
   Backup,
   ClaimOptions,
@@ -59,6 +59,8 @@ export interface HostedParts<
   /** True if the node was started with `bootstrap`, to create the cluster. */
   readonly isCreator?: boolean;
   readonly shownIndex?: number;
+  readonly seenWrites?: StartOptions['seenWrites'];
+  readonly otherMembers?: readonly OtherMember[];
   readonly links: MessagePort;
   readonly onChange: () => void;
   readonly onNotice: (notice: NodeNotice) => void;
@@ -192,6 +194,7 @@ export class WorkerMain<
     initialState: given,
     config,
     shownIndex = 0,
+    seenWrites,
   }: StartOptions<C>): Promise<StorageKind> {
     const claim = await this.#claiming;
     // A bad backup must leave nothing behind, so it is read before the storage is created.
@@ -230,6 +233,8 @@ export class WorkerMain<
       storage,
       isCreator: bootstrap,
       shownIndex,
+      seenWrites,
+      otherMembers: claim.others,
       links: ports.links,
       onChange: () => {
         space?.onState();
@@ -328,7 +333,7 @@ export class WorkerMain<
 /** The status fields whose changes must be reported to every page, even a hidden one. */
 export function statusKeyOf(status: NodeStatus): unknown[] {
   const { name, role, term, leader, hasQuorum, members, paused, removed, stoppedReason } = status;
-  const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving } = status;
+  const { level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving, usesFallback } = status;
   const links = status.links.map(({ link, memberId }) => [link, memberId]);
   const urgentStatusKey = [
     name,
@@ -342,5 +347,16 @@ export function statusKeyOf(status: NodeStatus): unknown[] {
     removed,
     stoppedReason,
   ];
-  return [...urgentStatusKey, level, joinRefusal, isFull, parent, counters, room, fullMembers, arriving];
+  return [
+    ...urgentStatusKey,
+    level,
+    joinRefusal,
+    isFull,
+    parent,
+    counters,
+    room,
+    fullMembers,
+    arriving,
+    usesFallback,
+  ];
 }

@@ -252,6 +252,7 @@ export class MemberTab<
     const serves = stop === null && run?.servesData === true;
     this.#lock.hold(serves && run.memberId !== null ? openTabLock(keys.clusterId, run.memberId) : null);
     this.data.setNode(serves ? run.operations : null, stop);
+    this.data.setUsesFallback(serves && run.status?.usesFallback === true);
     if (stop !== null && this.setup.outlivesStops !== true) this.data.end(this.#errorOf(stop));
     this.#owner?.onChange();
     for (const listener of this.listeners) listener();

@@ -32,6 +32,8 @@ export interface RoomStatus extends NodeStatus {
    * should switch to that member.
    */
   readonly newerSibling?: string;
+  /** The members stored in this browser whose replicas proved corrupt when the node started. Absent if there are none. */
+  readonly unreadableSiblings?: readonly string[];
   /** The rooms that preceded this one, as the JSON stored under `ANCESTORS_KEY`. Absent if the key does not exist. */
   readonly ancestors?: string;
   /**

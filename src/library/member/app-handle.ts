@@ -1,5 +1,6 @@
 import { parseAncestors } from '../contract/ancestors.ts';
 import type { RoomApi, RoomConfig, RoomHint, RoomStatus, LeaveResult } from '../contract/room-contract.ts';
+import type { StartOptions } from '../../node/contract/contract.ts';
 import type { PageMessages } from '../../tab/supervisor/connections.ts';
 import type { PageMesh } from '../../tab/supervisor/platform.ts';
 import { Lineage, type Successor } from '../successors/lineage.ts';
@@ -111,8 +112,12 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     this.connections.links.hint(hint);
   }
 
-  protected override shownIndex(): number {
-    return this.#progress.shownIndex;
+  protected override shownData(): Pick<StartOptions, 'shownIndex' | 'seenWrites'> {
+    const isShown = this.options.memoryKey !== undefined;
+    return {
+      shownIndex: this.#progress.shownIndex,
+      seenWrites: isShown ? this.#seenWrites.all() : undefined,
+    };
   }
 
   /** The newest log among this tab and its peers during an outage. Null if the tab has a quorum or has not started. */

@@ -34,6 +34,16 @@ export class SeenWrites {
     this.#sendNoteToNode(member);
   }
 
+  /** Returns the recorded write of each member, if the browser stores more than one. */
+  all(): Record<string, SeenWrite> {
+    const writes: Record<string, SeenWrite> = {};
+    for (const member of this.storage.getItem(this.#membersKey)?.split(' ') ?? []) {
+      const write = readSeenWrite(this.storage, this.clusterId, member);
+      if (write !== null) writes[member] = write;
+    }
+    return writes;
+  }
+
   /** Records an applied write. Called before the app can see the write. */
   note({ index, term }: SeenWrite): void {
     if (this.#member !== null) this.storage.setItem(this.#keyOf(this.#member), `${index} ${term}`);
@@ -50,6 +60,7 @@ export class SeenWrites {
     const { stored = [], closed = [] } = voting?.siblings ?? {};
     for (const member of this.#stored) if (!stored.includes(member)) this.#forget(member);
     for (const member of closed) if (!this.#closed.includes(member)) this.#sendNoteToNode(member);
+    if (stored.join() !== this.#stored.join()) this.#listMembers(stored);
     this.#stored = stored;
     this.#closed = closed;
     if (hasLostWrite !== true || this.#hasReportedLoss) return false;
@@ -76,6 +87,15 @@ export class SeenWrites {
   #sendNoteToNode(member: string): void {
     const write = readSeenWrite(this.storage, this.clusterId, member);
     if (write !== null) this.tellNode({ type: 'seen', member, ...write });
+  }
+
+  #listMembers(stored: readonly string[]): void {
+    if (stored.length > 1) this.storage.setItem(this.#membersKey, stored.join(' '));
+    else this.storage.removeItem(this.#membersKey);
+  }
+
+  get #membersKey(): BrowserKey {
+    return STORAGE_KEYS.storedMembers.key(this.clusterId);
   }
 
   #forget(member: string): void {

@@ -3,10 +3,13 @@ import { ANCESTORS_KEY, GUEST_KEYS_KEY } from '../../core/kv/reserved.ts';
 import { PROFILES } from '../../core/raft/profiles.ts';
 import type { Rules } from '../../core/raft/rules.ts';
 import type { Raft } from '../../core/raft/state.ts';
-import type { StorageError } from '../../node/storage/common/storage.ts';
+import type { StorageError, StoredState } from '../../node/storage/common/storage.ts';
 import type { CopyCalls, RoomApi, RoomConfig, RoomStatus } from '../contract/room-contract.ts';
 import { createCopyCalls } from './copies/copy-calls.ts';
 import { firstEntryOf } from './copies/marks.ts';
+import { findNewerData } from './copies/newer-data.ts';
+import { StoredCopies } from './copies/stored-copies.ts';
+import type { NewerData } from '../../node/operations/local-reads.ts';
 import type { ExtendedNode, Instrumentation, NodeExtension } from '../../node/network/extensions.ts';
 import { NetworkedReplica } from '../../node/network/networked-replica.ts';
 import type { NodeOperations } from '../../node/operations/node-operations.ts';
@@ -27,6 +30,7 @@ class RoomExtension implements NodeExtension {
   // writes.
   readonly flushesOnClose = true;
   hooks: RoomHooks | null = null;
+  unreadableSiblings: readonly string[] = [];
 
   constructor(private readonly parts: RoomParts) {}
 
@@ -35,6 +39,15 @@ class RoomExtension implements NodeExtension {
       firstEntry: () => firstEntryOf(raft(), run),
       allowedAbsenceTicks: (usual) => this.hooks?.departures.keepers.allowedAbsenceTicks(usual) ?? usual,
     };
+  }
+
+  async findNewerData(stored: StoredState): Promise<NewerData | null> {
+    const { platform, clusterId, config, memberId, otherMembers = [], seenWrites } = this.parts;
+    if (seenWrites === undefined) return null;
+    const copies = new StoredCopies(platform, clusterId, config.storage.kind);
+    const { newer, unreadable } = await findNewerData(copies, stored, { memberId, otherMembers, seenWrites });
+    this.unreadableSiblings = unreadable;
+    return newer;
   }
 
   attach(node: ExtendedNode): RoomHooks {
@@ -54,13 +67,14 @@ export class RoomNode implements HostedReplica<RoomStatus> {
   static async start<S>(parts: RoomParts, instruments: Instrumentation<S> | null = null): Promise<RoomNode> {
     const extension = parts.config.voting === undefined ? null : new RoomExtension(parts);
     const node = await NetworkedReplica.start(parts, instruments, extension);
-    return new RoomNode(node, extension?.hooks ?? null, parts.platform);
+    return new RoomNode(node, extension?.hooks ?? null, extension?.unreadableSiblings ?? [], parts.platform);
   }
 
   private constructor(
     private readonly node: NetworkedReplica<unknown>,
     /** Null if the node has no voting policy. Tests omit the policy to simulate tabs of release 0.1.0. */
     private readonly hooks: RoomHooks | null,
+    private readonly unreadableSiblings: readonly string[],
     platform: RoomWorkerPlatform,
   ) {
     this.core = node.core;
@@ -88,9 +102,11 @@ export class RoomNode implements HostedReplica<RoomStatus> {
 
   status(): RoomStatus {
     const status = this.node.status();
+    const { unreadableSiblings } = this;
     const ancestors = this.core.values.get(ANCESTORS_KEY);
     return {
       ...(this.hooks?.extend(status) ?? status),
+      ...(unreadableSiblings.length > 0 && { unreadableSiblings }),
       ...(ancestors !== null && { ancestors }),
       ...(this.#hasGuestKeys && { hasGuestKeys: true }),
     };

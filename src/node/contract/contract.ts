@@ -59,6 +59,11 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
    * this replica until it has reached that index.
    */
   readonly shownIndex?: number;
+  /**
+   * The last write that each of this browser's members has applied, where that is known. Absent if the run shows no
+   * data, so that it need not look for newer replicas.
+   */
+  readonly seenWrites?: Readonly<Record<string, SeenWrite>> | undefined;
   readonly config: C;
 }
 
@@ -123,6 +128,8 @@ export interface NodeStatus {
    * means that the node is joining, but there are no progress figures.
    */
   readonly arriving?: 'entries' | DownloadProgress;
+  /** True while local reads and new watches use another replica of this browser, because this one is older. */
+  readonly usesFallback?: true;
   /** True if the cluster has reached its member limit. */
   readonly isFull: boolean;
   /** The node from which an observer gets the log. Null: this node is not an observer. */

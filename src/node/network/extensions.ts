@@ -6,6 +6,8 @@ import type { Raft } from '../../core/raft/state.ts';
 import type { Pinger } from '../round-trips/pinger.ts';
 import type { LinkStamps } from '../transport/stamps.ts';
 import type { SeenWrite } from '../contract/contract.ts';
+import type { NewerData } from '../operations/local-reads.ts';
+import type { StoredState } from '../storage/common/storage.ts';
 import type { Follow } from '../operations/page-write.ts';
 import type { CreateMachine, NodeHooks, NodeParts, Replica } from '../replica/replica.ts';
 import type { LinkGuard, LinkTable } from './links.ts';
@@ -43,6 +45,8 @@ export interface NodeExtension {
   readonly flushesOnClose: boolean;
   /** Returns overrides for the core's rules. `run` is a random number that changes each time the node starts. */
   rules(raft: () => Raft, run: number): Partial<Rules>;
+  /** Looks for data that the browser has in addition to the node's replica. Called once, before the node starts. */
+  findNewerData(stored: StoredState): Promise<NewerData | null>;
   /** Called once, before the first link opens. */
   attach(node: ExtendedNode): ExtensionHooks;
 }

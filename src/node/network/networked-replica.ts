@@ -22,6 +22,7 @@ import { Download } from './download.ts';
 import type { ExtensionHooks, Instrumentation, NodeExtension } from './extensions.ts';
 import { LinkTable } from './links.ts';
 import { loadState, type Loaded } from '../replica/load-state.ts';
+import { LocalReads, type NewerData } from '../operations/local-reads.ts';
 import { NodeOperations } from '../operations/node-operations.ts';
 import { raftOptions } from '../replica/options.ts';
 import { takeBootstrapState, type BootstrapState } from '../replica/bootstrap-state.ts';
@@ -29,6 +30,7 @@ import type { QuotaState } from '../space/space.ts';
 import type { WorkerPlatform } from '../platform/platform.ts';
 import { roleOf } from '../contract/role.ts';
 import { Subscriptions } from '../operations/subscriptions.ts';
+import type { MarkAt } from '../operations/watches.ts';
 import { TransferMonitor } from './transfer-monitor.ts';
 import { WriteAdmission } from './write-admission.ts';
 
@@ -60,6 +62,7 @@ export class NetworkedReplica<S = never> {
   readonly #admission: WriteAdmission;
   readonly #transfers: TransferMonitor;
   readonly #download: Download;
+  readonly #localReads: LocalReads;
   readonly #fullDisks: FullDisks;
   readonly #comeback: Comeback;
   readonly #hooks: ExtensionHooks | null = null;
@@ -79,12 +82,14 @@ export class NetworkedReplica<S = never> {
     const { limits, inShortTasks } = parts.platform;
     const state = createState(instruments?.createMachine, limits.historyChanges);
     const loaded = await loadState(parts.storage, state, inShortTasks);
-    return new NetworkedReplica(parts, loaded, instruments, extension);
+    const newer = extension && (await extension.findNewerData(loaded.stored));
+    return new NetworkedReplica(parts, loaded, newer, instruments, extension);
   }
 
   private constructor(
     private readonly parts: RunningParts,
     loaded: Loaded,
+    newer: NewerData | null,
     private readonly instruments: Instrumentation<S> | null,
     private readonly extension: NodeExtension | null,
   ) {
@@ -132,18 +137,32 @@ export class NetworkedReplica<S = never> {
       this.#hooks = extension.attach({ core, pinger, links: this.#links, run, send, isBusy });
       this.#links.guard = this.#hooks.guard;
     }
-    const isBehind = (): boolean => core.raft.appliedIndex < (parts.shownIndex ?? 0);
+    const isJoining = (): boolean => this.#role() === 'joining';
+    const markAt: MarkAt = (revision) => this.#hooks?.markAt(revision);
+    const localReads = new LocalReads(
+      {
+        ...core,
+        clock,
+        shownIndex: parts.shownIndex ?? 0,
+        markAt,
+        isJoining,
+        onChange: () => parts.onChange(),
+      },
+      newer,
+    );
+    this.#localReads = localReads;
     this.operations = new NodeOperations({
       ...this.core,
       clock,
       follow: instruments?.follow ?? null,
-      isBehind,
+      localReads,
     });
     this.subscriptions = new Subscriptions(
       this.core,
       clock,
-      () => this.#role() === 'joining' || isBehind(),
-      (revision) => this.#hooks?.markAt(revision),
+      () => isJoining() || localReads.isBehind,
+      markAt,
+      () => localReads.fallback,
     );
   }
 
@@ -219,7 +238,7 @@ export class NetworkedReplica<S = never> {
     const { parent } = raft.observers;
     const { index } = configurationInForce(raft);
     const { isPaused, stoppedReason } = driver;
-    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null}`;
+    return `${role} ${leader} ${parent?.id} ${parent?.route.leader} ${removed} ${index} ${this.#links.openCount} ${isPaused} ${stoppedReason === null} ${this.#localReads.fallback === null}`;
   }
 
   status(): NodeStatus {
@@ -249,6 +268,7 @@ export class NetworkedReplica<S = never> {
       removedWhileAway: removed && this.#wasAway,
       joinRefusal: joinRejection(raft),
       ...this.#arrival(),
+      ...(this.#localReads.fallback !== null && { usesFallback: true }),
       isFull: isFull(raft),
       parent: raft.observers.parent?.id ?? null,
       stoppedReason: driver.stoppedReason ?? (removed ? REMOVED : null),
@@ -371,6 +391,7 @@ export class NetworkedReplica<S = never> {
         if (write) this.subscriptions.postSeen(write);
         this.#admission.onTurn();
         this.#hooks?.onTurn();
+        this.#localReads.onTurn();
         this.subscriptions.showEarlyCopy();
         this.parts.onChange();
       },

@@ -13,6 +13,7 @@ import type {
   LocksResult,
 } from '../contract/contract.ts';
 import { itemView, type ItemView } from '../contract/item-view.ts';
+import type { Fallback, LocalReads } from './local-reads.ts';
 import { PageWrite, type Follow } from './page-write.ts';
 import type { Replica } from '../replica/replica.ts';
 import type { Clock } from '../../shared/base/clock.ts';
@@ -22,8 +23,8 @@ export interface NodeOperationDeps extends Replica {
   readonly clock: Clock;
   /** Traces each operation from its start to its response. Null: this node keeps no trace. */
   readonly follow: Follow | null;
-  /** Whether the tab has shown newer data than this replica has. If so, local reads go through the leader. */
-  readonly isBehind?: () => boolean;
+  /** While this replica is behind, local reads use the fallback, or else go through the leader. */
+  readonly localReads?: Pick<LocalReads, 'isBehind' | 'fallback'>;
 }
 
 /** A snapshot of all keys at one revision. Later writes to the state machine do not affect it. */
@@ -59,7 +60,7 @@ export class NodeOperations implements OperationHandlers {
 
   items(done: Done<ItemsResult>, { of, consistency, isUnordered }: CallOf<'items'>, timeout: Timeout): void {
     if (this.#isLocal(consistency)) {
-      done(this.#items(of));
+      done(this.#items(of, this.deps.localReads?.fallback));
       return;
     }
     const responseOf = (failure: Failure | null): ItemsResult => failure ?? this.#items(of);
@@ -78,7 +79,7 @@ export class NodeOperations implements OperationHandlers {
     { consistency }: CallOf<'capture'>,
     timeout: Timeout,
   ): void {
-    if (this.#isLocal(consistency)) done(this.#capture());
+    if (this.#isLocal(consistency)) done(this.#capture(this.deps.localReads?.fallback));
     else this.deps.calls.read(timeout, (failure) => done(failure ?? this.#capture()));
   }
 
@@ -141,19 +142,21 @@ export class NodeOperations implements OperationHandlers {
   }
 
   #isLocal(consistency: Consistency): boolean {
-    return consistency === 'local' && this.deps.isBehind?.() !== true;
+    const { localReads } = this.deps;
+    return consistency === 'local' && (localReads?.isBehind !== true || localReads.fallback !== null);
   }
 
-  #capture(): OperationResultOf<'capture'> {
-    const { values } = this.deps;
+  #capture(fallback: Fallback | null = null): OperationResultOf<'capture'> {
+    const { values } = fallback ?? this.deps;
     this.#captureCount += 1;
     const name = String(this.#captureCount);
     this.#captures.set(name, { revision: values.revision, view: values.view() });
     return { outcome: 'ok', value: name };
   }
 
-  #items(of: readonly string[] | KeyRange): ItemsResult {
-    const { values, raft, lease } = this.deps;
+  #items(of: readonly string[] | KeyRange, fallback: Fallback | null = null): ItemsResult {
+    const { raft, lease } = this.deps;
+    const { values } = fallback ?? this.deps;
     const items: ItemView[] = [];
     if ('limit' in of) {
       for (const [key, item] of values.range(of)) items.push(itemView(key, item, values.hasRevisions));
@@ -165,6 +168,8 @@ export class NodeOperations implements OperationHandlers {
         items.push(item.owner === 0 ? view : { ...view, owner: item.owner, isOwn: item.owner === lease.id });
       }
     }
+    if (fallback !== null)
+      return { outcome: 'ok', commitIndex: fallback.index, lastIndex: fallback.index, items };
     return { outcome: 'ok', commitIndex: raft.commitIndex, lastIndex: raft.log.lastIndex, items };
   }
 

@@ -4,6 +4,7 @@ import type { LockMessage, Release } from '../calls/held-locks.ts';
 import type { CopyStanding, NodeEvent, PageRequest, SeenWrite } from '../contract/contract.ts';
 import type { Replica } from '../replica/replica.ts';
 import { BlockedHolders } from './blocked-holders.ts';
+import type { Fallback } from './local-reads.ts';
 import { PageWatchdog } from './page-watchdog.ts';
 import { Watches, type MarkAt, type ServedWatch } from './watches.ts';
 
@@ -24,6 +25,8 @@ interface StartingWatch {
   readonly request: PageRequest & { type: 'watch' };
   /** The running watch, or null if nothing has been sent to the reader yet. */
   watch: ServedWatch | null;
+  /** True if `watch` shows the fallback. */
+  showsFallback: boolean;
 }
 
 /** Serves the requests of the page that have more than one response: locks and watches. */
@@ -42,6 +45,11 @@ export class Subscriptions {
    * Watches waiting for a majority to confirm the replica. They share one read, so reads do not pile up in an outage.
    */
   readonly #unconfirmed = new Set<ServedWatch>();
+  /**
+   * The watches that show the fallback. They are never confirmed: the page requests them again when the status no
+   * longer has `usesFallback`.
+   */
+  #fallbackWatches: Watches | null = null;
 
   constructor(
     private readonly replica: Replica,
@@ -49,6 +57,7 @@ export class Subscriptions {
     /** Whether the node is still joining, or its tab has shown a newer state than this copy has. */
     private readonly isBehind: () => boolean,
     markAt?: MarkAt,
+    private readonly fallback: () => Fallback | null = () => null,
   ) {
     this.watches = new Watches(replica.values, clock, markAt, () => replica.raft.appliedIndex);
     this.#watchdog = new PageWatchdog(replica, clock);
@@ -120,8 +129,9 @@ export class Subscriptions {
   /** Serves the watches that accept an unconfirmed state, once the node has one. Call it after each turn. */
   showEarlyCopy(): void {
     const { values, driver } = this.replica;
+    if (this.fallback() === null) this.#closeFallbackWatches();
     if (this.#withoutCopy.size === 0 || driver.stoppedReason !== null) return;
-    if (!values.hasRevisions || this.isBehind()) return;
+    if (this.fallback() === null && (!values.hasRevisions || this.isBehind())) return;
     for (const starting of this.#withoutCopy) this.#serve(starting, 'early');
   }
 
@@ -129,6 +139,12 @@ export class Subscriptions {
     this.#holders.cancel();
     this.#withoutCopy.clear();
     this.watches.close();
+    this.#closeFallbackWatches();
+  }
+
+  #closeFallbackWatches(): void {
+    this.#fallbackWatches?.close();
+    this.#fallbackWatches = null;
   }
 
   /** Takes a lock away from a blocked page. The page still sends its own `release`, which is confirmed as usual. */
@@ -157,7 +173,7 @@ export class Subscriptions {
       this.#confirm(this.watches.add(scope, port));
       return;
     }
-    const starting: StartingWatch = { request, watch: null };
+    const starting: StartingWatch = { request, watch: null, showsFallback: false };
     if (isEarly && !request.isResumed) this.#withoutCopy.add(starting);
     this.#readFirst(starting, WATCH_READ_MS);
     this.showEarlyCopy();
@@ -169,8 +185,10 @@ export class Subscriptions {
     const isNew = !isResumed && (scope.from === undefined || scope.standing === 'early');
     calls.read(timeoutMs, (failure) => {
       if (driver.stoppedReason !== null) return;
+      if (starting.showsFallback && (failure === null || this.fallback() === null)) return;
       const takesCopy = isNew && !this.isBehind() && failure?.code !== 'not-a-member';
       if (failure === null) this.#serve(starting, 'confirmed');
+      else if (isNew && this.fallback() !== null) this.#serve(starting, 'unconfirmed');
       else if (takesCopy) this.#confirm(this.#serve(starting, 'unconfirmed'));
       else
         this.clock.after(WATCH_RETRY_MS, () =>
@@ -182,9 +200,18 @@ export class Subscriptions {
   #serve(starting: StartingWatch, standing: CopyStanding): ServedWatch {
     const { scope, port } = starting.request;
     this.#withoutCopy.delete(starting);
-    if (starting.watch === null) starting.watch = this.watches.add(scope, port, standing);
-    else starting.watch.setStanding(standing);
+    if (starting.watch === null) {
+      const fallback = standing === 'confirmed' ? null : this.fallback();
+      const watches = fallback === null ? this.watches : this.#watchesOf(fallback);
+      starting.showsFallback = fallback !== null;
+      starting.watch = watches.add(scope, port, standing);
+    } else starting.watch.setStanding(standing);
     return starting.watch;
+  }
+
+  #watchesOf({ values, markAt, index }: Fallback): Watches {
+    this.#fallbackWatches ??= new Watches(values, this.clock, markAt, () => index);
+    return this.#fallbackWatches;
   }
 
   /**

@@ -9,14 +9,22 @@ export interface MemberClaim {
   readonly isNew: boolean;
   /** True if the member is new, and this browser had stored no other member of the cluster. */
   readonly isFirstStored?: boolean;
+  /** The other members that this browser stored when the claim began. */
+  readonly others: readonly OtherMember[];
   release(): void;
+}
+
+export interface OtherMember {
+  readonly memberId: MemberId;
+  /** The kind of worker that held the member's lock, or null if the lock was free. */
+  readonly runBy: 'tab' | 'stand-in' | null;
 }
 
 /**
  * How long to wait for a member's lock. After a reload, the tab's previous worker may hold the lock a moment longer. A
  * stand-in also needs time to notice the request and release the lock.
  */
-const PREDECESSOR_TIMEOUT_MS = 3000;
+export const PREDECESSOR_TIMEOUT_MS = 3000;
 
 export function memberLock(clusterId: string, memberId: string): string {
   return `tabraft/${clusterId}/${memberId}`;
@@ -61,6 +69,13 @@ export async function claimMember(
   const candidates = existing
     .filter((memberId) => wanted.removedMembers?.includes(memberId) !== true)
     .sort((a, b) => rank(b) - rank(a));
+  const othersOf = (claimed: string): OtherMember[] =>
+    stored
+      .filter((memberId) => memberId !== claimed)
+      .map((memberId) => ({
+        memberId: memberId as MemberId,
+        runBy: holderOf(memberLock(clusterId, memberId), locks.held),
+      }));
   const claim = async (memberId: string, timeoutMs: number): Promise<MemberClaim | null> => {
     const release = await acquire(memberId, timeoutMs);
     if (release === null) return null;
@@ -72,7 +87,12 @@ export async function claimMember(
       release();
     };
     if ((await list()).includes(memberId))
-      return { memberId: memberId as MemberId, isNew: false, release: releaseBoth };
+      return {
+        memberId: memberId as MemberId,
+        isNew: false,
+        others: othersOf(memberId),
+        release: releaseBoth,
+      };
     releaseBoth();
     return null;
   };
@@ -96,5 +116,10 @@ export async function claimMember(
   const memberId = platform.createId() as MemberId;
   const release = await acquire(memberId, 0);
   if (release === null) throw new Error('A lock with a random name is taken: this should be impossible.');
-  return { memberId, isNew: true, isFirstStored: stored.length === 0, release };
+  return { memberId, isNew: true, isFirstStored: stored.length === 0, others: othersOf(memberId), release };
+}
+
+function holderOf(lock: string, held: readonly string[]): OtherMember['runBy'] {
+  if (held.includes(standInLock(lock))) return 'stand-in';
+  return held.includes(lock) ? 'tab' : null;
 }

@@ -109,6 +109,11 @@ export const STORAGE_KEYS = {
    */
   seenWrite: define('localStorage', 'member', ofMember('seen')),
   /**
+   * The members whose `seenWrite` a starting tab reads, if the browser stores several. If lost, local reads in an outage
+   * may use an older replica than the browser's newest.
+   */
+  storedMembers: define('localStorage', 'room', ofRoom('members')),
+  /**
    * The last revision that the member's watches have shown, if it is above `seenWrite`. If lost, a watch that resumes
    * from it on the other side of a copied browser may skip writes.
    */

@@ -277,7 +277,7 @@ export class NodeHandle<
       });
     const [memberId, started] = await Promise.all([
       claiming,
-      this.#api.start({ bootstrap, initialState, config, shownIndex: this.shownIndex() }),
+      this.#api.start({ bootstrap, initialState, config, ...this.shownData() }),
     ]);
     this.#started = started;
     if (started.outcome === 'started') return memberId;
@@ -286,11 +286,9 @@ export class NodeHandle<
     return null;
   }
 
-  /**
-   * Returns the log index up to which this tab has already shown data. Local reads wait until the node has applied it.
-   */
-  protected shownIndex(): number {
-    return 0;
+  /** Describes the data that this tab and its browser have already shown. Local reads never return less. */
+  protected shownData(): Pick<StartOptions, 'shownIndex' | 'seenWrites'> {
+    return {};
   }
 
   /** Returns the links that the node has blocked because the peer's replica has diverged from its own. */

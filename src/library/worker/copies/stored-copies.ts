@@ -22,7 +22,7 @@ export interface ReadCopy {
 /**
  * Reads, creates and deletes the copies of one cluster in this browser. A copy is one member's stored log and state,
  * and is "closed" while no worker runs it. Copies are compared by their marks: the first entry of each leader. A caller
- * of `read`, `create`, `replace` or `delete` must hold the member's lock.
+ * of `load`, `read`, `create`, `replace` or `delete` must hold the member's lock.
  */
 export class StoredCopies {
   /**
@@ -46,17 +46,22 @@ export class StoredCopies {
     return (await this.platform.listMembers(this.clusterId, this.kind)) as MemberId[];
   }
 
-  /** Runs `work` while holding the member's lock. Returns null without waiting if the lock is already held. */
-  async ifClosed<T>(member: MemberId, work: () => Promise<T>): Promise<T | null> {
-    const release = await this.platform.acquireLock(memberLock(this.clusterId, member), 0);
+  /** Runs `work` while holding the member's lock. Returns null if the lock is not free within `timeoutMs`. */
+  async ifClosed<T>(member: MemberId, work: () => Promise<T>, timeoutMs = 0): Promise<T | null> {
+    const release = await this.platform.acquireLock(memberLock(this.clusterId, member), timeoutMs);
     return release === null ? null : work().finally(release);
   }
 
-  /** Loads a closed copy into memory, so that it can be compared or saved. Throws if it cannot be read. */
-  async read(member: MemberId): Promise<ReadCopy> {
-    const loaded = await this.#use(member, false, (storage) =>
+  /** Loads a closed copy into memory. Throws if it cannot be read. */
+  load(member: MemberId): Promise<Loaded> {
+    return this.#use(member, false, (storage) =>
       loadState(storage, createState(), this.platform.inShortTasks),
     );
+  }
+
+  /** Loads a closed copy and applies its whole log, so that it can be compared or saved. */
+  async read(member: MemberId): Promise<ReadCopy> {
+    const loaded = await this.load(member);
     const { stored } = loaded;
     const copy = copyOf(loaded);
     const { history } = copy;

@@ -75,7 +75,7 @@ const BUGS: readonly TabMutant[] = [
       const kind = Reflect.get(worker, 'kind') as { start: (parts: object) => unknown };
       Reflect.set(worker, 'kind', {
         ...kind,
-        start: (parts: object) => kind.start({ ...parts, shownIndex: 0 }),
+        start: (parts: object) => kind.start({ ...parts, shownIndex: 0, seenWrites: undefined }),
       });
       return claim(options);
     }),

@@ -54,6 +54,7 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
   readonly locks: ClusterLocks;
   readonly pendingWrites = new PendingWrites();
   readonly #onGarbled: OnGarbled = instanceWarner(this);
+  #usesFallback = false;
 
   constructor(override readonly deps: DataDeps<V>) {
     super(deps);
@@ -230,6 +231,13 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
       node.onEvent = (event) =>
         event.type === 'progress' ? this.progress.onAdvanced(node.waitingSince) : this.locks.onEvent(event);
     this.calls.setNode(node, stop);
+  }
+
+  /** Call this after each status. When the node stops using its fallback, the watches resume on its own replica. */
+  setUsesFallback(usesFallback: boolean): void {
+    const hasEnded = this.#usesFallback && !usesFallback;
+    this.#usesFallback = usesFallback;
+    if (hasEnded && this.calls.node !== null) this.feedAll();
   }
 
   /** Ends all watches and lock requests. Pass null when the cluster is closed, so that watches end without an error. */

@@ -1,0 +1,105 @@
+import { describe, expect, it } from 'vitest';
+import type { Cluster } from '../../../../src/library/index.ts';
+import { inTabs, SimTabs, type OpenTab } from '../../../support/sim-tabs.ts';
+
+const LOCAL = { consistency: 'local' } as const;
+const COMPLETE = { get: 'taken', entries: ['taken'], view: ['taken'], isExported: true };
+
+/** Reads the key `seat` in each way that works without a majority. */
+async function localData(tabs: SimTabs, cluster: Cluster) {
+  const view = cluster.live({ prefix: 'seat' });
+  await tabs.sleep(2000);
+  return {
+    get: (await cluster.get('seat', LOCAL))?.value,
+    entries: (await cluster.entries({ prefix: 'seat' }, LOCAL)).map(({ value }) => value),
+    view: view.getSnapshot().entries.map(({ value }) => value),
+    isExported: (await (await cluster.export(LOCAL)).text()).includes('taken'),
+  };
+}
+
+async function reload(tabs: SimTabs, { tab }: OpenTab): Promise<OpenTab> {
+  tab.closeWithGoodbye();
+  return tabs.open(tab);
+}
+
+/** The room removes Bob's member while he is away. He returns, and Ada closes her tab before he has joined again. */
+async function interruptRejoin(tabs: SimTabs, writer: 'ada' | 'bob') {
+  const [ada, first] = await tabs.gather('ab');
+  await (writer === 'ada' ? ada : first).cluster.put('seat', 'taken');
+  await tabs.sleep(5000);
+  first.tab.closeWithGoodbye();
+  while (ada.cluster.status.members.length > 1) await tabs.sleep(60_000);
+  const bob = await tabs.open(tabs.openTab(first.tab.browser));
+  await tabs.until(() => bob.cluster.status.phase === 'joining');
+  ada.tab.closeWithGoodbye();
+  await tabs.sleep(15_000);
+  expect([bob.cluster.status.phase, bob.tab.browser.storage.members.length]).toEqual(['joining', 2]);
+  return { ada, bob };
+}
+
+function forHours(body: (tabs: SimTabs) => Promise<void>): Promise<void> {
+  const tabs = new SimTabs();
+  return tabs.time.run(body(tabs), 2 * 3_600_000);
+}
+
+describe('after an interrupted rejoin', () => {
+  it.each(['ada', 'bob'] as const)(
+    'local reads use the old replica, also after a reload (%s wrote)',
+    (writer) =>
+      forHours(async (tabs) => {
+        const { bob } = await interruptRejoin(tabs, writer);
+        expect(await localData(tabs, bob.cluster)).toEqual(COMPLETE);
+        const reloaded = await reload(tabs, bob);
+        expect(await localData(tabs, reloaded.cluster)).toEqual(COMPLETE);
+
+        // The second tab takes the old member, so the third one finds no replica that it can load.
+        const second = await tabs.open(tabs.openTab(bob.tab.browser));
+        expect(await localData(tabs, second.cluster)).toEqual(COMPLETE);
+        const { cluster } = await tabs.open(tabs.openTab(bob.tab.browser));
+        await expect(cluster.export(LOCAL)).rejects.toMatchObject({ outcome: 'failed' });
+        await expect(cluster.get('seat', LOCAL)).rejects.toMatchObject({ outcome: 'failed' });
+      }),
+  );
+
+  it('views and watches continue on the new replica without going back', () =>
+    forHours(async (tabs) => {
+      const { ada, bob } = await interruptRejoin(tabs, 'ada');
+      const view = bob.cluster.live({ prefix: 'seat' });
+      const watch = bob.cluster.watch({ key: 'seat' });
+      expect((await watch.next()).value).toMatchObject({ value: 'taken' });
+      expect(view.getSnapshot()).toMatchObject({ stale: true, entries: [{ value: 'taken' }] });
+      const shown: string[] = [];
+      view.subscribe(() =>
+        shown.push(
+          view
+            .getSnapshot()
+            .entries.map(({ value }) => value)
+            .join(),
+        ),
+      );
+
+      await (await tabs.open(ada.tab)).cluster.put('seat', 'free');
+      await bob.cluster.put('seat', 'Bob');
+      expect(view.getSnapshot()).toMatchObject({ entries: [{ value: 'Bob' }] });
+      expect((await bob.cluster.get('seat', LOCAL))?.value).toBe('Bob');
+      expect((await watch.next()).value).toMatchObject({ value: 'free' });
+      expect((await watch.next()).value).toMatchObject({ value: 'Bob' });
+      expect(shown.filter((value) => !['taken', 'free', 'Bob'].includes(value))).toEqual([]);
+      await tabs.until(() => !view.getSnapshot().stale);
+      await tabs.until(() => bob.tab.browser.storage.members.length === 1);
+    }));
+});
+
+it(
+  'a tab that returns to an older member in an outage reads the browser’s newest replica',
+  inTabs(async (tabs) => {
+    const [ada, older, newer] = await tabs.gather('abb');
+    older.tab.closeWithGoodbye();
+    await ada.cluster.put('seat', 'taken');
+    await newer.cluster.get('seat');
+    newer.tab.closeWithGoodbye();
+    ada.tab.closeWithGoodbye();
+    const { cluster } = await tabs.open(older.tab);
+    expect(await localData(tabs, cluster)).toEqual(COMPLETE);
+  }),
+);
