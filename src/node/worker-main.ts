@@ -174,7 +174,12 @@ export class WorkerMain<
   async #tryToStart(options: StartOptions<C>): Promise<StartResult> {
     try {
       const storage = await this.#start(options);
-      return { outcome: 'started', storage, isFirstStored: this.#claim?.isFirstStored === true };
+      return {
+        outcome: 'started',
+        storage,
+        isFirstStored: this.#claim?.isFirstStored === true,
+        ...this.#newness,
+      };
     } catch (error) {
       if (error instanceof BackupError) return { outcome: 'bad-backup', reason: error.message };
       if (!(error instanceof StorageError)) throw error;
@@ -184,8 +189,13 @@ export class WorkerMain<
         reason: error.message,
         canRestart: error.isTransient,
         ...(code !== null && { code }),
+        ...this.#newness,
       };
     }
+  }
+
+  get #newness(): { readonly isNew?: true } {
+    return this.#claim?.isNew === true ? { isNew: true } : {};
   }
 
   /** Opens the storage and starts the node. Returns the kind of storage that the member uses. */
@@ -286,7 +296,8 @@ export class WorkerMain<
   async #close(): Promise<void> {
     await this.#starting?.catch(() => undefined); // The page that called `start` gets the error.
     this.#space?.close();
-    await this.#node?.close();
+    // If the node did not start, its storage may still be open, which would block the member's next reader.
+    await (this.#node ?? this.#storage)?.close();
   }
 
   // ── Reports to the page ───────────────────────────────────────────────────────────────────────

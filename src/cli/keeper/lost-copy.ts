@@ -25,7 +25,8 @@ export async function withLostCopy(
   // Report the room's state even if the backup folder cannot be read.
   const newest = await backups.newest().catch(() => null);
   const backup = newest === null ? 'No backup was found.' : `The newest backup is ${newest}.`;
-  if (storage.wasLost) return { state: 'lost', message: `${LOST} ${backup} ${CURE}` };
+  if (storage.wasLost || storage.unreadableReplicas !== undefined)
+    return { state: 'lost', message: `${LOST} ${backup} ${CURE}` };
   // The loss is unconfirmed, so add a hint only if a backup exists and the room already reports a problem.
   if (newest === null || seen.message === null) return seen;
   // `keeper-away`: the members wait for a keeper's vote, which may be the one that this profile had.

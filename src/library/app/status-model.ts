@@ -13,6 +13,7 @@ import { FailedConnections } from '../status/failed-connections.ts';
 import { WAIT_MESSAGES } from '../../tab/data/calls/long-waits.ts';
 import { OverdueTimer } from '../status/overdue-timer.ts';
 import { clusterStatus, type ClusterStatus } from '../status/status.ts';
+import { unreadableMembersOf } from '../status/unreadable.ts';
 import { electionTimeoutOf } from '../common/votes.ts';
 import type { PageLife } from './page-life.ts';
 
@@ -190,6 +191,7 @@ export class StatusModel<V> {
       isElectionOverdue: this.#electionTimer.isOverdue,
       isOutageLong: this.#outageTimer.isOverdue,
       isKeeper: this.deps.tab.setup.keeper === true,
+      unreadable: unreadableMembersOf(run),
       ...forkSourcesOf(run),
       isLinked: peers.some(({ state }) => state === 'connected'),
       // Do not report the data as missing while another page has a quorum, or has yet to announce its state.

@@ -39,12 +39,14 @@ export async function fetchSuccessor<V>(
 ): Promise<FetchedCopy | null> {
   const { platform, app } = deps.tab.setup;
   let secret: string | undefined = first;
+  const unreadableMembers: string[] = [];
   for (let left = MAX_GENERATIONS; left > 0 && secret !== undefined; left -= 1) {
     const keys = await platform.deriveKeys(secret, app);
     const run = deps.createRun({
       keys,
       preferredMember: null,
       isSameMember: false,
+      unreadableMembers,
       bootstrap: false,
       initialState: null,
       onJoined: () => undefined,
@@ -66,6 +68,11 @@ export async function fetchSuccessor<V>(
     await run.end(isObsolete || (status?.lastIndex === 0 && status.leader === null));
     if (!deps.run.isRunning) throw new Error('This tab’s node has ended.');
     if (isForked && !isObsolete) throw newerCopy();
+    // Keep a corrupt replica of the successor, and try another member.
+    if (run.stopCode === 'corrupt' && run.memberId !== null && !run.isNewMember) {
+      unreadableMembers.push(run.memberId);
+      continue;
+    }
     if (stoppedReason !== null && !isObsolete) throw new Error(stoppedReason);
     if (!isObsolete) secret = nextAfter(deps, run.destination);
   }

@@ -5,6 +5,7 @@ import { redact } from './logger.ts';
 import type { IceProblem, IceReport } from '../../tab/webrtc/ice-report.ts';
 import type { LinkChannel, PathKind } from '../../tab/net/path.ts';
 import type { ClusterStatus } from './status.ts';
+import { unreadableMembersOf } from './unreadable.ts';
 
 /** The state of one tab, as plain JSON for a bug report. It holds no keys, lock names, values or credentials. */
 export interface Diagnosis extends ClusterStatus {
@@ -66,6 +67,8 @@ export interface StorageDiagnosis {
   readonly isPersistent: boolean | null;
   /** True if the browser had lost its stored replica when this tab opened the room. */
   readonly wasLost: boolean;
+  /** How many of this browser's replicas the tab has skipped because they are corrupt. Absent if there are none. */
+  readonly unreadableReplicas?: number;
 }
 
 /** The state of actions in this tab's replica. */
@@ -119,6 +122,7 @@ export async function diagnose(
   ]);
   const status = statusOf();
   const report = run?.status ?? null;
+  const unreadableReplicas = unreadableMembersOf(run).length;
   const gaps: string[] = [];
   if (isFresh !== true) gaps.push(SILENT_NODE);
   if (site?.quota === undefined) gaps.push('The browser did not report its storage.');
@@ -150,6 +154,7 @@ export async function diagnose(
       quotaBytes: site?.quota ?? null,
       isPersistent: site?.isPersistent ?? null,
       wasLost,
+      ...(unreadableReplicas > 0 && { unreadableReplicas }),
     },
     gaps,
   };

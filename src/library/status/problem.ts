@@ -13,6 +13,7 @@ import {
   type Outage,
 } from './outage.ts';
 import type { ForkSources, StatusSources } from './status-sources.ts';
+import { hasUnreadableVoter } from './unreadable.ts';
 
 /** Chooses the message and the advice of a member's status. */
 
@@ -153,10 +154,14 @@ function whileJoining(sources: StatusSources): Problem {
     };
   }
   const outage = status && outageOf(status, sources);
-  // Advise a joining tab to start anew only if it is a keeper, or has data that may be the last replica.
+  // Advise a joining tab to start anew only if it is a keeper, has data that may be the last replica, or has lost a vote.
   const knowsVoters = outage !== null && outage.missing.length > 0;
   const mayStartAnew =
-    knowsVoters && (sources.isKeeper || status?.lastIndex !== 0 || sources.standIns.length > 0);
+    knowsVoters &&
+    (sources.isKeeper ||
+      status?.lastIndex !== 0 ||
+      sources.standIns.length > 0 ||
+      hasUnreadableVoter(sources));
   if (outage?.cause === 'keeper-away' || (outage?.cause === 'others-left' && mayStartAnew))
     return withoutMajority(describeOutage(outage), outage.cause, sources);
   return wait('This tab is waiting for the others to add it. A majority of them must be open.');

@@ -34,6 +34,8 @@ export interface StatusSources extends Surroundings, ForkSources {
   readonly isOutageLong: boolean;
   /** True if this tab has the `keeper` option. */
   readonly isKeeper: boolean;
+  /** The members of this browser whose replicas are corrupt. */
+  readonly unreadable: readonly string[];
   readonly failedConnections: number;
   /** True if this tab is connected to another tab. */
   readonly isLinked: boolean;

@@ -7,6 +7,7 @@ import { phaseOf } from '../../tab/supervisor/phase.ts';
 import type { ForkKind } from '../common/departure-messages.ts';
 import { problemOf, successorProblem } from './problem.ts';
 import type { StatusSources } from './status-sources.ts';
+import { withUnreadable } from './unreadable.ts';
 
 /**
  * The lifecycle state of a member's tab:
@@ -100,7 +101,7 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
   const problem =
     hasSuccessor && sources.move !== 'start-anew'
       ? successorProblem(sources)
-      : problemOf(phase, outage, sources);
+      : withUnreadable(problemOf(phase, outage, sources), sources);
   return {
     phase: hasQuorum ? (sources.lacksTime ? 'joining' : 'ready') : phase,
     message: problem?.message ?? null,

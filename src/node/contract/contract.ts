@@ -38,7 +38,7 @@ export interface ClaimOptions {
    * running in another tab.
    */
   readonly isReplaceable?: boolean;
-  /** The stored members that the cluster has removed. The worker never claims them. */
+  /** The stored members that the cluster has removed, or that cannot be read. The worker never claims them. */
   readonly removedMembers?: readonly string[];
   readonly storage: StorageKind;
 }
@@ -70,15 +70,23 @@ export interface StartOptions<C extends NodeConfig = NodeConfig> {
 export type StartResult =
   /**
    * The node is running. `storage` is the kind of storage in use, which may differ from the configured kind.
-   * `isFirstStored` is true if this browser had not stored any member of the cluster before.
+   * `isFirstStored` is true if this browser had not stored any member of the cluster before. `isNew` is true if the
+   * worker created the member.
    */
-  | { readonly outcome: 'started'; readonly storage: StorageKind; readonly isFirstStored?: boolean }
+  | {
+      readonly outcome: 'started';
+      readonly storage: StorageKind;
+      readonly isFirstStored?: boolean;
+      readonly isNew?: true;
+    }
   /** The node cannot run. `reason` is shown to the user. */
   | {
       readonly outcome: 'stopped';
       readonly reason: string;
       readonly canRestart: boolean;
       readonly code?: StopCode;
+      /** True if the worker created the member, instead of claiming a stored one. */
+      readonly isNew?: true;
     }
   /** The backup cannot be restored. Nothing was stored. */
   | { readonly outcome: 'bad-backup'; readonly reason: string };

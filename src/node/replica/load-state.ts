@@ -7,7 +7,7 @@ import {
 import { storedVersion } from '../../core/raft/cluster-versions.ts';
 import type { SnapshotMetadata } from '../../core/raft/log-entry.ts';
 import { applyEntry } from '../driver/state-machine.ts';
-import { newerVersion } from '../storage/common/errors.ts';
+import { corrupt, newerVersion } from '../storage/common/errors.ts';
 import { CHUNK_BYTES } from '../storage/common/chunks.ts';
 import type { StagingStorage, Storage } from '../storage/common/storage.ts';
 import { inShortTasks } from '../storage/common/tasks.ts';
@@ -31,6 +31,8 @@ export async function loadState(
   const stored = await storage.load();
   if (storedVersion(stored) > CLUSTER_VERSION) throw newerVersion();
   const { snapshot, entries, hardState } = stored;
+  // Every log is written together with a term, so this member would have forgotten its vote.
+  if (hardState === null && (snapshot !== null || entries.length > 0)) throw corrupt('its vote is missing');
   if (snapshot?.data !== null) return { stored, state };
 
   const { machine } = state;
@@ -69,7 +71,7 @@ export async function readState(
     const range = [index, from, bytesAtOnce] as const;
     const found = await (staging?.readChunks?.(...range) ?? staging?.read(...range));
     const chunks = found instanceof Uint8Array ? [found] : found;
-    if (!chunks?.[0]?.length) throw new Error('The storage has lost a part of a snapshot.');
+    if (!chunks?.[0]?.length) throw corrupt('it has lost a part of a snapshot');
     return chunks;
   };
   let clusterVersion = FIRST_CLUSTER_VERSION;

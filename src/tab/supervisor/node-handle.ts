@@ -34,6 +34,8 @@ export interface RunOptions {
   readonly isSameMember: boolean;
   /** The stored members that the worker must not run, because the cluster has removed them. */
   readonly removedMembers?: readonly string[];
+  /** The stored members that the worker must not run, because their replicas are corrupt. */
+  readonly unreadableMembers?: readonly string[];
   /** True if this run stands in for a closed tab. It starts only if no other worker is running `preferredMember`. */
   readonly isStandIn?: true;
   /** True if this run creates the cluster, with its member as the first voter. */
@@ -75,6 +77,11 @@ export interface NodeStop {
    * page must restart the node to find out.
    */
   readonly fullDisk?: 'watched' | 'unwatched';
+  /**
+   * Set if the member's replica is corrupt. The value says whether this run has created the replica (`new`), or found it
+   * in the browser (`stored`).
+   */
+  readonly corruptReplica?: 'new' | 'stored';
   readonly advice: StopAdvice;
 }
 
@@ -188,6 +195,16 @@ export class NodeHandle<
     return this.#started?.outcome === 'started' && this.#started.isFirstStored === true;
   }
 
+  /** True if this run has created its member, instead of claiming a stored one. */
+  get isNewMember(): boolean {
+    return this.#started !== null && 'isNew' in this.#started;
+  }
+
+  /** The stored members that this run has skipped, because their replicas are corrupt. */
+  get unreadableMembers(): readonly string[] {
+    return this.options.unreadableMembers ?? [];
+  }
+
   /** True if the node could not start because the backup could not be restored. */
   get hasBadBackup(): boolean {
     return this.#started?.outcome === 'bad-backup';
@@ -253,8 +270,15 @@ export class NodeHandle<
    * worker's port until the node runs. If the worker takes too long to accept a link, `Remote` reconnects.
    */
   async #startNode(): Promise<string | null> {
-    const { keys, config, preferredMember, isSameMember, removedMembers, bootstrap, initialState } =
-      this.options;
+    const {
+      keys,
+      config,
+      preferredMember,
+      isSameMember,
+      removedMembers = [],
+      bootstrap,
+      initialState,
+    } = this.options;
     // Open the socket early, except for a stand-in, which often ends at once because its member is already running.
     if (!this.options.isStandIn) this.connections.openSocket();
     const claiming = this.#api
@@ -263,7 +287,7 @@ export class NodeHandle<
         preferredMember,
         isSameMember,
         isStandIn: this.options.isStandIn ?? false,
-        ...(removedMembers && { removedMembers }),
+        removedMembers: [...removedMembers, ...this.unreadableMembers],
         isReplaceable: this.options.isReplaceable ?? false,
         storage: config.storage.kind,
         lastLeader: this.options.platform.browserStorage.getItem(
@@ -396,6 +420,7 @@ export class NodeHandle<
    */
   #onNodeStopped(reason: string, canRestart: boolean, isPaused = false): void {
     this.stop({
+      ...(this.#stopCode === 'corrupt' && { corruptReplica: this.isNewMember ? 'new' : 'stored' }),
       reason,
       canRestart: canRestart && !isPaused,
       advice: adviceOfStop(this.#stopCode, canRestart),

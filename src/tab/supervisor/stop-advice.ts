@@ -10,19 +10,25 @@ export interface StopAdvice {
 
 export const RELOAD: StopAdvice = { code: 'reload', text: 'Reload the page.' };
 
+const WIPE = 'If most other tabs of the cluster have its data, wipe the storage to rejoin as a new member.';
+
 const ADVICE_CODES = {
   'newer-version': 'reload',
   // A reload alone may not help, because the site may have to deploy a newer release first.
   'newer-storage': 'follow-message',
   'storage-failed': 'reload',
   'no-space': 'follow-message',
+  corrupt: 'follow-message',
 } as const satisfies Record<StopCode, StopAdvice['code']>;
 
 /** The advice for a stop that the node has reported. */
 export function adviceOfStop(code: StopCode | null, canRestart: boolean): StopAdvice {
   // Don't advise a reload for a full disk, because reloading frees no space.
   if (canRestart && code !== 'no-space') return RELOAD;
-  return { code: code === null ? 'follow-message' : ADVICE_CODES[code], text: '' };
+  return {
+    code: code === null ? 'follow-message' : ADVICE_CODES[code],
+    text: code === 'corrupt' ? WIPE : '',
+  };
 }
 
 /**

@@ -7,6 +7,10 @@ import type { ClusterKeys } from '../net/secret.ts';
 import { ATTEMPTS, HEALTHY_MS, Recovery } from './recovery.ts';
 import type { Catalog, Platform } from './platform.ts';
 
+const SKIPPED = 'It is kept, and this tab continues as another member.';
+const ALSO_CORRUPT =
+  'This browser cannot read the data that it has just stored. Check the device’s disk, or use another browser.';
+
 /** The part of a node's handle that the supervisor uses. */
 export type Supervised = Pick<
   NodeHandle,
@@ -20,7 +24,8 @@ export interface SupervisorDeps<R extends Supervised> {
   /** The `tabStorage` key that stores this tab's member id. */
   readonly memoryKey: TabKey;
   /**
-   * If true, a removed member stays stored until another node has downloaded the data. Otherwise it is wiped at once.
+   * If true, a removed member stays stored until another node has downloaded the data, and a corrupt one is kept and
+   * skipped. Otherwise a removed member is wiped at once, and a corrupt one stops the tab.
    */
   readonly keepsRemoved?: boolean;
   /**
@@ -59,6 +64,9 @@ export class Supervisor<R extends Supervised> {
   #remembering: Promise<void> | null = null;
   #obsolete: R | null = null;
   #removedMembers: readonly string[] = [];
+  #unreadableMembers: readonly string[] = [];
+  /** The replacement of a member that has proved corrupt, while it is in progress. */
+  #skipping: Promise<void> | null = null;
   readonly #recovery: Recovery;
   /**
    * True once the tab's member has started. Earlier failures go to the caller of `start` instead of causing a restart.
@@ -98,6 +106,7 @@ export class Supervisor<R extends Supervised> {
    */
   async start(): Promise<void> {
     await this.#start(false);
+    while (this.#skipping !== null) await this.#skipping;
   }
 
   /** Starts a run. Resolves with false if the node cannot run. */
@@ -114,6 +123,7 @@ export class Supervisor<R extends Supervised> {
       initialState,
       isSameMember,
       removedMembers: this.#removedMembers,
+      unreadableMembers: this.#unreadableMembers,
       memoryKey: deps.memoryKey,
       preferredMember: deps.platform.tabStorage.getItem(deps.memoryKey),
       onJoined: () => {
@@ -155,20 +165,24 @@ export class Supervisor<R extends Supervised> {
       if (wipe) await this.#bringBackToWipe();
       const problem = (await this.run?.end(wipe)) ?? null;
       if (wipe && problem === null) this.#forgetMember();
-      await this.start();
+      await this.#start(false);
       if (wipe && problem !== null) throw new Error(`The storage was not wiped: ${problem} Try again.`);
     });
   }
 
   /** Runs another member in place of a removed one, which stays stored. */
   async rejoin({ memberId }: R): Promise<void> {
-    this.#recovery.cancel();
     if (memberId !== null) this.#removedMembers = [...this.#removedMembers, memberId];
+    await this.#replace(memberId);
+  }
+
+  async #replace(memberId: string | null): Promise<void> {
+    this.#recovery.cancel();
     await this.#change(async () => {
       if (this.run?.memberId !== memberId) return;
       await this.run.end(false);
       this.#forgetMember();
-      await this.start();
+      await this.#start(false);
     });
   }
 
@@ -286,7 +300,7 @@ export class Supervisor<R extends Supervised> {
     const former = this.run;
     if (former === null || former.hasNode) return;
     await former.end(false);
-    await this.start();
+    await this.#start(false);
     if (former.memberId === null || this.run?.memberId !== former.memberId)
       throw new Error('The storage was not wiped: this tab no longer runs that member.');
   }
@@ -305,7 +319,10 @@ export class Supervisor<R extends Supervised> {
     this.#recover(this.#givenUp);
   }
 
-  #onStopped(run: R, { reason, canRestart, isResolved, fullDisk, advice }: NodeStop): StopView {
+  #onStopped(run: R, stop: NodeStop): StopView {
+    const { reason, canRestart, isResolved, fullDisk, advice } = stop;
+    const maySkip = this.deps.keepsRemoved === true && !this.bootstrap && run === this.run && !this.isClosed;
+    if (stop.corruptReplica !== undefined && maySkip) return this.#skip(run, stop);
     if (!canRestart || !this.#hasRun || run !== this.run || this.isClosed)
       return {
         reason: [reason, advice.text].join(' ').trim(),
@@ -325,6 +342,26 @@ export class Supervisor<R extends Supervised> {
     const text = `${reason} ${outlook}`;
     this.deps.onNotice({ level: isRestarting ? 'warning' : 'error', text });
     return { reason: text, isRestarting };
+  }
+
+  /**
+   * Runs another member in place of one whose replica is corrupt. That member never runs with less than it has stored,
+   * so it cannot forget a vote. The next page tries it again, in case the error was temporary.
+   */
+  #skip({ memberId }: R, { reason, corruptReplica }: NodeStop): StopView {
+    // Give up if the replacement is corrupt too, because each further attempt would store another replica.
+    if (memberId === null || (corruptReplica === 'new' && this.#unreadableMembers.length > 0))
+      return { reason: `${reason} ${ALSO_CORRUPT}`, isRestarting: false };
+    this.#unreadableMembers = [...this.#unreadableMembers, memberId];
+    const text = `${reason} ${SKIPPED}`;
+    this.deps.onNotice({ level: 'warning', text });
+    const skipping = this.#replace(memberId)
+      .catch((error: unknown) => this.deps.onNotice({ level: 'error', text: messageOf(error) }))
+      .finally(() => {
+        if (this.#skipping === skipping) this.#skipping = null;
+      });
+    this.#skipping = skipping;
+    return { reason: text, isRestarting: true };
   }
 
   /** Restarts a stopped node with the same member, because that member holds this tab's data. */

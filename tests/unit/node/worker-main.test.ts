@@ -117,7 +117,12 @@ describe('a worker', () => {
     const rig = new Rig();
     expect(rig.main.status()).toBeNull();
     expect(() => rig.main.node).toThrow('still starting');
-    expect(await rig.start()).toEqual({ outcome: 'started', storage: 'opfs', isFirstStored: true });
+    expect(await rig.start()).toEqual({
+      outcome: 'started',
+      storage: 'opfs',
+      isFirstStored: true,
+      isNew: true,
+    });
     expect(rig.parts).toMatchObject({ clusterId: 'c', memberId: id('A'), isCreator: false });
     await expect(rig.start()).rejects.toThrow('each once');
   });

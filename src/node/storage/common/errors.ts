@@ -3,15 +3,13 @@ import { StorageError } from './storage.ts';
 
 /** The errors that every kind of store reports. */
 
-export function corrupt(what: string): StorageError {
-  return new StorageError(
-    'corrupt',
-    `This tab’s stored log is damaged (${what}). If most other tabs of the cluster have its data, wipe the storage to rejoin as a new member.`,
-  );
+/** The error for a replica that cannot be read. It gives no advice, because apps and the lab recover differently. */
+export function corrupt(what: string, options?: ErrorOptions): StorageError {
+  return new StorageError('corrupt', `This tab’s stored log is damaged (${what}).`, options);
 }
 
 export function anotherMembers(): StorageError {
-  return new StorageError('corrupt', 'This tab’s storage belongs to another member. Wipe it to start anew.');
+  return new StorageError('corrupt', 'This tab’s storage belongs to another member.');
 }
 
 export function deleted(): StorageError {
@@ -76,6 +74,8 @@ export function storageError(error: unknown): StorageError {
   const name = error instanceof DOMException ? error.name : '';
   if (name === 'VersionError') return newerVersion(options);
   if (name === 'QuotaExceededError') return noSpace(options);
+  // IndexedDB reports a permanently lost value this way, and a read that may succeed later as `UnknownError`.
+  if (name === 'NotReadableError') return corrupt('the browser cannot read one of its values', options);
   const text = `This tab’s storage has failed: ${messageOf(error)}. Reload the page.`;
   return new StorageError('io', text, options);
 }

@@ -135,7 +135,7 @@ export type FreeSpace = () => Promise<void>;
  * - `lost`: the storage was closed, by the browser or by its owner. What it holds is still there.
  * - `deleted`: what the member has stored is gone.
  * - `blocked`: another tab holds the storage.
- * - `corrupt`: the stored data cannot be decoded, or entries are missing.
+ * - `corrupt`: the stored data cannot be read or decoded, or entries are missing.
  * - `contract`: the caller broke the rules of this interface.
  * - `not-loaded`: the back end's script could not be loaded.
  * - `io`: anything else.

@@ -171,6 +171,7 @@ class IndexedDbStorage implements Storage {
       transaction.objectStore('log').getAll(),
       transaction.done,
     ]);
+    checkRecords([state, ...runs]);
     const snapshot = await this.#loadSnapshot();
     const entries: LogEntry[] = [];
     await inShortTasks(runs, (run) => {
@@ -193,6 +194,7 @@ class IndexedDbStorage implements Storage {
       hasChunks ? transaction.objectStore('pieces').getAllKeys() : [],
       transaction.done,
     ]);
+    checkRecords([stored]);
     if (stored !== undefined && 'pieces' in stored) return this.#chunks.load(stored, ids);
     this.#chunks.known.load(0, [], ids);
     return stored === undefined ? null : decodeSnapshot(stored);
@@ -437,6 +439,12 @@ class IndexedDbStorage implements Storage {
       this.#rejectRunningCall = null;
     }
   }
+}
+
+/** Throws if a value that was read is not a record. Undefined stands for a key that was never written. */
+function checkRecords(values: readonly unknown[]): void {
+  if (values.some((value) => value === null || (value !== undefined && typeof value !== 'object')))
+    throw corrupt('one of its records cannot be decoded');
 }
 
 /** The stores that the batch changes. The transaction locks no others. */
