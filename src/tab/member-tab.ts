@@ -64,7 +64,8 @@ export interface TabSetup<C extends NodeConfig, V> {
   readonly schemas?: Schemas;
   readonly log?: DataLog;
   /**
-   * If true, a removed member stays stored until another node has downloaded the data. Otherwise it is wiped at once.
+   * If true, a removed member stays stored until another node has downloaded the data, and a corrupt one is kept and
+   * skipped. Otherwise a removed member is wiped at once, and a corrupt one stops the tab.
    */
   readonly keepsRemoved?: boolean;
   /**
@@ -72,6 +73,8 @@ export interface TabSetup<C extends NodeConfig, V> {
    * so this hook lets the caller track whether it finished.
    */
   readonly trackJoin?: (secret: string, write: Promise<void>) => Promise<void>;
+  /** Called when the catalog lists the tab's cluster. */
+  readonly onListed?: (keys: ClusterKeys) => void;
   /** Replaces `catalog.list` when the tab looks up the successor of `secret`. */
   readonly listCatalog?: (catalog: Catalog) => Promise<CatalogEntry[]>;
   /** The `tabStorage` key that stores this tab's member id. By default, each opening of a cluster gets its own key. */
@@ -175,6 +178,7 @@ export class MemberTab<
         catalog,
         keepsRemoved: setup.keepsRemoved ?? false,
         trackJoin: setup.trackJoin,
+        onListed: setup.onListed,
         // This is a getter because the key changes when the tab moves to another cluster.
         get memoryKey() {
           return memoryKey();

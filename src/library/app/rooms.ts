@@ -1,7 +1,8 @@
-import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
+import { roomPrefix, STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { Rollbacks } from '../rollbacks/rollbacks.ts';
 import { PendingRooms } from '../member/pending-rooms.ts';
 import { Redirects } from '../member/redirects.ts';
+import { UnlistedRooms } from '../member/unlisted-rooms.ts';
 import { fragmentOf } from '../../tab/net/fragment.ts';
 import type { ClusterKeys } from '../../tab/net/secret.ts';
 import { lastSuccessor, type CatalogEntry } from '../../tab/supervisor/platform.ts';
@@ -55,6 +56,33 @@ export async function deleteRoom(platform: RoomPlatform, app: string, secret: st
   // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the cluster and delete
   // it again.
   for (const keys of all) await catalog.forget(keys.secret);
+  await eraseHiddenRooms(platform, app);
+}
+
+/**
+ * Once no room is listed, deletes the rooms that `listRooms` does not show, so that signing out leaves no data. These
+ * are predecessors whose successor is gone, and rooms whose creation or first join never finished. A room stays if a tab
+ * has it open, or if it was joined and only waits for its catalog entry.
+ */
+async function eraseHiddenRooms(platform: RoomPlatform, app: string): Promise<void> {
+  const catalog = platform.openCatalog(app);
+  const keysOf = (secret: string): Promise<ClusterKeys> => platform.deriveKeys(secret, app);
+  // A room goes from unlisted and open to pending and then listed. Checking in that order cannot miss it.
+  const unlisted = new UnlistedRooms(platform.browserStorage, app).clusterIds;
+  const locks = await platform.heldLocks();
+  const pending = await Promise.all(new PendingRooms(platform, app).secrets.map(keysOf));
+  const known = await new Redirects(catalog, platform.browserStorage).list();
+  if (known.some(({ successor }) => successor === undefined)) return;
+  const isUnused = (id: string): boolean =>
+    !locks.some((name) => name.startsWith(roomPrefix(id))) &&
+    !pending.some(({ clusterId }) => clusterId === id);
+  for (const clusterId of unlisted.filter(isUnused)) await eraseRoom(platform, app, clusterId);
+  for (const { secret } of known) {
+    const { clusterId } = await keysOf(secret);
+    if (!isUnused(clusterId)) continue;
+    await eraseRoom(platform, app, clusterId);
+    await catalog.forget(secret);
+  }
 }
 
 /**
@@ -64,6 +92,7 @@ export async function deleteRoom(platform: RoomPlatform, app: string, secret: st
 export async function eraseRoom(platform: RoomPlatform, app: string, clusterId: string): Promise<void> {
   await platform.erase(clusterId);
   await eraseShared(platform, app, clusterId);
+  new UnlistedRooms(platform.browserStorage, app).remove(clusterId);
 }
 
 /** After `leave()`, deletes the room's rollbacks and catalog entry, unless the browser has another replica. */

@@ -16,6 +16,7 @@ import { nullIfGone } from '../../tab/supervisor/operation-calls.ts';
 import { NodeHandle, type HandleOptions, type NetworkTiming } from '../../tab/supervisor/node-handle.ts';
 import { electionTimeoutOf, type LogView, roundTripOf } from '../common/votes.ts';
 import { TabProgress } from './tab-progress.ts';
+import { UnlistedRooms } from './unlisted-rooms.ts';
 
 const ROOM_OPTIONS = { isReplaceable: true, features: { comparesCopies: true, canQuiesce: true } } as const;
 const STOP_MS = 5000;
@@ -43,6 +44,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   protected override readonly messages =
     this.options.config.voting === undefined ? null : this.#createMessages();
   readonly #progress: TabProgress;
+  readonly #unlistedRooms: UnlistedRooms;
   /** Records each member's last applied write in `localStorage`, so that its loss can be detected after a restart. */
   readonly #seenWrites: SeenWrites;
   #announcements: Announcements | null = null;
@@ -56,6 +58,9 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     private readonly isKeeper = false,
   ) {
     super({ ...options, ...(options.config.voting && ROOM_OPTIONS) });
+    this.#unlistedRooms = new UnlistedRooms(options.platform.browserStorage, options.app);
+    // A stand-in runs a member that is already stored.
+    if (options.isStandIn !== true) this.#unlistedRooms.add(options.keys.clusterId);
     this.lineage = new Lineage(options.platform, options.keys.clusterId, () =>
       parseAncestors(this.status?.ancestors),
     );
@@ -188,7 +193,11 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     await this.#handOver('yield');
     await this.#sayGoodbye();
     if (wipe || this.isOutdated || this.status?.removed === true) await this.#retire();
-    return super.end(wipe, formerMembers);
+    const problem = await super.end(wipe, formerMembers);
+    // Wiping a room's creator undoes the creation.
+    if (wipe && problem === null && this.options.bootstrap)
+      this.#unlistedRooms.remove(this.options.keys.clusterId);
+    return problem;
   }
 
   /**

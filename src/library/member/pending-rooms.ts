@@ -18,7 +18,7 @@ export class PendingRooms {
 
   /** Marks the room as pending until `write` has stored its catalog entry. If the write fails, `finish` retries it. */
   async track(secret: string, write: Promise<void>): Promise<void> {
-    this.#store([...new Set([...this.#secrets, secret])]);
+    this.#store([...new Set([...this.secrets, secret])]);
     await write;
     this.remove(secret);
   }
@@ -26,11 +26,11 @@ export class PendingRooms {
   /** Adds the recorded rooms to the catalog. Call it before looking up a room. */
   async finish(): Promise<void> {
     const { platform, app } = this;
-    for (const secret of this.#secrets) {
+    for (const secret of this.secrets) {
       try {
         const { clusterId } = await platform.deriveKeys(secret, app);
         // Skip the room if the browser has left or deleted it in the meantime.
-        if ((await platform.hasReplica(clusterId)) && this.#secrets.includes(secret))
+        if ((await platform.hasReplica(clusterId)) && this.secrets.includes(secret))
           await platform.openCatalog(app).remember(secret);
         this.remove(secret);
       } catch {
@@ -40,10 +40,10 @@ export class PendingRooms {
   }
 
   remove(secret: string): void {
-    this.#store(this.#secrets.filter((each) => each !== secret));
+    this.#store(this.secrets.filter((each) => each !== secret));
   }
 
-  get #secrets(): string[] {
+  get secrets(): string[] {
     return this.platform.browserStorage.getItem(this.#key)?.split(' ') ?? [];
   }
 

@@ -8,6 +8,8 @@ import { clusterIdsOf, KnownRevocations, revocationsOf } from './known-revocatio
 import { KnownUpdates, updatesOf } from './known-updates.ts';
 import { PendingRooms } from './pending-rooms.ts';
 import { Redirects } from './redirects.ts';
+import { UnlistedRooms } from './unlisted-rooms.ts';
+import type { ClusterKeys } from '../../tab/net/secret.ts';
 
 export interface RoomSetup<V> extends TabSetup<RoomConfig, V> {
   readonly platform: RoomPlatform;
@@ -28,7 +30,10 @@ export function openRoomTab<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) 
     new Redirects(catalog, setup.platform.browserStorage).list();
   const trackJoin = (secret: string, write: Promise<void>): Promise<void> =>
     setup.app === null ? write : new PendingRooms(setup.platform, setup.app).track(secret, write);
-  const complete = { ...setup, keepsRemoved, listCatalog, trackJoin };
+  const onListed = ({ clusterId }: ClusterKeys): void => {
+    if (setup.app !== null) new UnlistedRooms(setup.platform.browserStorage, setup.app).remove(clusterId);
+  };
+  const complete = { ...setup, keepsRemoved, listCatalog, trackJoin, onListed };
   return setup.from === undefined ? MemberTab.open(complete, start) : openRestored(complete, start);
 }
 

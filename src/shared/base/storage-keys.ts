@@ -63,6 +63,11 @@ export const STORAGE_KEYS = {
    * write leaves its room unlisted until the link is opened again.
    */
   pendingRooms: define('localStorage', 'room', (app: string) => `tabraft/pending/${app}`),
+  /**
+   * The ids of the rooms that may have a replica, but no catalog entry. If lost, signing out leaves the replica of a room
+   * whose creation or first join was interrupted.
+   */
+  unlistedRooms: define('localStorage', 'room', (app: string) => `tabraft/unlisted/${app}`),
   /** The member id for the tab's nth opening of a room. If lost, a reload may run a different stored member. */
   tabMember: define(
     'sessionStorage',

@@ -33,6 +33,8 @@ export interface SupervisorDeps<R extends Supervised> {
    * so this hook lets the caller track whether it finished.
    */
   readonly trackJoin?: ((secret: string, write: Promise<void>) => Promise<void>) | undefined;
+  /** Called when the catalog lists the cluster. */
+  readonly onListed?: ((keys: ClusterKeys) => void) | undefined;
   createRun(options: RunOptions): R;
   /** Called once the cluster exists, so that its secret may be shared. */
   onNamed(secret: string): void;
@@ -388,7 +390,9 @@ export class Supervisor<R extends Supervised> {
 
   /** Adds the cluster to the catalog, once for each cluster. */
   async #remember(): Promise<void> {
-    await (this.#remembering ??= this.deps.catalog.remember(this.keys.secret));
+    const { keys, deps } = this;
+    await (this.#remembering ??= deps.catalog.remember(keys.secret));
+    deps.onListed?.(keys);
   }
 
   #onJoined(): void {
