@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { existsSync, realpathSync } from 'node:fs';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
-import { isIPv6, Server as NetServer } from 'node:net';
+import { isIPv6, Server as NetServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { AppFiles, isInside } from './site/app-files.ts';
 import { INVITATION, LAB_FRAGMENT, restoreLink } from './site/encoded-links.ts';
@@ -132,6 +132,8 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const fragment = appDir === null ? LAB_FRAGMENT : INVITATION;
   const authority = tls?.authority ?? null;
   const unanswered = new UnansweredRequests();
+  /** The HTTP server's own list lacks upgraded sockets, and those that are still in their TLS handshake. */
+  const sockets = new Set<Socket>();
   const makeServer = () => {
     const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
       unanswered.add(response);
@@ -150,6 +152,12 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     };
     const server: Server = tls === null ? createServer(onRequest) : createSecureServer(tls, onRequest);
     server.keepAliveTimeout = KEEP_ALIVE_MS;
+    // Also close a connection whose client has stopped reading its response. `ws` lifts this timeout for WebSockets.
+    server.timeout = KEEP_ALIVE_MS;
+    server.on('connection', (socket) => {
+      sockets.add(socket);
+      socket.once('close', () => sockets.delete(socket));
+    });
     offerUpgrades(server, (...upgrade) => signaling.handleUpgrade(...upgrade));
     return server;
   };
@@ -174,7 +182,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
       );
       await signaling.close();
       await unanswered.settled(RESPONSE_TIMEOUT_MS);
-      for (const server of servers) server.closeAllConnections();
+      for (const socket of sockets) socket.destroy();
       await Promise.all(closed);
     },
   };

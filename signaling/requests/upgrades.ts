@@ -3,6 +3,7 @@ import type { Http2SecureServer } from 'node:http2';
 import type { Server as SecureServer } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { declineUpgrades } from './declined-upgrades.ts';
+import { destroyWhenSent } from './refused-sockets.ts';
 
 /** A server of Node's `http` or `https`, or of `http2` if it allows HTTP/1. */
 export type HttpServer = Server | SecureServer | Http2SecureServer;
@@ -66,4 +67,5 @@ function isWebSocket({ headers }: IncomingMessage): boolean {
 function rejectUpgrade(socket: Duplex): void {
   socket.on('error', () => socket.destroy());
   socket.end('HTTP/1.1 404 Not Found\r\nCache-Control: no-store\r\nConnection: close\r\n\r\n');
+  destroyWhenSent(socket);
 }

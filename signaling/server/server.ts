@@ -20,6 +20,7 @@ import {
 import { type ClientMessage, type Ice, parseClientMessage, type RefusalCode } from '../protocol/messages.ts';
 import { clientAddressOf, clientKeyOf, type ProxyTrust, seemsProxied } from '../requests/proxies.ts';
 import { openRedis } from '../redis/redis.ts';
+import { destroyWhenSent } from '../requests/refused-sockets.ts';
 import { Relay } from './relay.ts';
 import { RelayQueues } from './relay-queues.ts';
 import { parseTarget } from '../requests/request-target.ts';
@@ -180,6 +181,8 @@ export class Server implements SignalingServer {
       if (rejection === null) this.#accept(webSocket, clientKeyOf(request, this.#trust));
       else this.#open(webSocket, null).dismiss(rejection);
     });
+    // `ws` has refused the upgrade, because the handshake is invalid or this server has closed.
+    if (socket.writableEnded) destroyWhenSent(socket);
     return true;
   }
 
