@@ -4,6 +4,7 @@ import { originOf } from '../../src/shared/config/page-origin.ts';
 import { isRedisUrl } from '../../src/shared/config/redis-url.ts';
 import { RELAY_RATES } from '../../src/shared/config/relay-rates.ts';
 import { parseIceServers } from '../../src/shared/config/schema.ts';
+import { TEXT_RATES } from '../../src/shared/config/text-rates.ts';
 import type { IceSettings } from './ice.ts';
 import { MAX_FRAME_BYTES, SIGNALING_PATH } from '../protocol/messages.ts';
 import { parseTrust, type ProxyTrust } from '../requests/proxies.ts';
@@ -100,6 +101,20 @@ export interface SignalingLimits {
    * 1048576.
    */
   sendBufferBytes: number;
+  /**
+   * The byte rate of text messages from one connection. A message counts 512 bytes more than its length. Senders over a
+   * rate are read more slowly. Default: 1048576.
+   */
+  textConnectionBytesPerSecond?: number;
+  /** The byte rate of text messages from one address. Default: 16777216. */
+  textAddressBytesPerSecond?: number;
+  /** The byte rate of text messages from all pages. Default: 33554432. */
+  textServerBytesPerSecond?: number;
+  /**
+   * The bytes of messages queued for all receivers. Beyond that, the connection with the longest queue is closed.
+   * Default: 134217728.
+   */
+  textServerBufferBytes?: number;
   /** The time between pings. A connection that leaves two in a row unanswered is closed. Default: 15000. */
   heartbeatMs: number;
   /** How long a client has to complete the closing handshake before its connection is terminated. Default: 1000. */
@@ -128,7 +143,7 @@ export interface SignalingLimits {
   stunServerRequestsPerSecond: number;
 }
 
-const DEFAULT_LIMITS: Readonly<SignalingLimits> = {
+const DEFAULT_LIMITS: Readonly<Required<SignalingLimits>> = {
   frameBytes: MAX_FRAME_BYTES,
   rooms: 10_000,
   peersPerRoom: 500,
@@ -141,6 +156,8 @@ const DEFAULT_LIMITS: Readonly<SignalingLimits> = {
   joinTimeoutMs: 10_000,
   violations: 20,
   sendBufferBytes: 1024 * 1024,
+  ...TEXT_RATES,
+  textServerBufferBytes: 128 * 1024 * 1024,
   heartbeatMs: 15_000,
   closeGraceMs: 1000,
   ...RELAY_RATES,
@@ -180,7 +197,7 @@ export interface CheckedOptions {
   origins: readonly string[];
   /** Null if any host name is allowed. */
   allowedHosts: readonly string[] | null;
-  limits: Readonly<SignalingLimits>;
+  limits: Readonly<Required<SignalingLimits>>;
   redis: string | null;
   relay: boolean;
   ice: IceSettings;
@@ -293,7 +310,7 @@ function checkOrigins(origins: unknown): readonly string[] {
   });
 }
 
-function checkLimits(limits: unknown): Readonly<SignalingLimits> {
+function checkLimits(limits: unknown): Readonly<Required<SignalingLimits>> {
   const checked = { ...DEFAULT_LIMITS };
   const names = Object.keys(DEFAULT_LIMITS) as (keyof SignalingLimits)[];
   const given = checkKeys(limits, 'limits', names);

@@ -4,6 +4,7 @@ import type { Counts } from './counts.ts';
 import type { PeerPlace } from '../redis/fleet-messages.ts';
 import type { SignalingLimits } from '../options/options.ts';
 import type { RefusalCode, ServerMessage } from '../protocol/messages.ts';
+import { FRAME_COST_BYTES, type QueueTotal } from './queue-total.ts';
 import { Throttle } from './throttle.ts';
 
 /** WebSocket close codes (RFC 6455, section 7.4). 4001 is in the range for private use. */
@@ -21,8 +22,10 @@ const NOTICE_MS = 5000;
 export class ClientConnection {
   /** Null until the connection joins a room, and after it leaves. Only `Rooms` sets it. */
   place: PeerPlace | null = null;
-  /** The size of the relay frames queued for this page, including overhead. Only `RelayQueues` sets it. */
+  /** The size of the relay frames queued for this page, including overhead. Only `QueueTotal` sets it. */
   relayQueueBytes = 0;
+  /** The size of all other frames queued for this page, including overhead. Only `QueueTotal` sets it. */
+  textQueueBytes = 0;
   /** Each sender's share of `relayQueueBytes`. Tracked only in guest rooms. */
   readonly relayQueueShares = new Map<string, number>();
   readonly throttle: Throttle;
@@ -47,6 +50,7 @@ export class ClientConnection {
     readonly address: string | null,
     private readonly limits: Readonly<SignalingLimits>,
     private readonly counts: Counts,
+    private readonly textQueues: QueueTotal,
   ) {
     this.#tokens = limits.messagesBurst;
     // Pings and pongs go unread while the socket is throttled. Treat the page as alive and send it a pong, so that
@@ -55,6 +59,7 @@ export class ClientConnection {
       this.hear();
       this.send({ type: 'pong' });
     });
+    socket.on('ping', (data) => this.#write(data.length, (onSent) => socket.pong(data, false, onSent)));
     socket.on('pong', () => this.hear());
     socket.once('close', () => {
       clearTimeout(this.#timer);
@@ -117,12 +122,26 @@ export class ClientConnection {
 
   /** Sends a message of the server, or the frame that closes a circuit. */
   send(message: ServerMessage | Uint8Array): void {
-    if (this.#isDismissed) return;
+    const frame = message instanceof Uint8Array ? message : JSON.stringify(message);
+    this.#write(frame.length, (onSent) => this.socket.send(frame, onSent));
+  }
+
+  /** Writes a frame within the bounds of this client's queue, and of all queues together. */
+  #write(length: number, write: (onSent: () => void) => void): void {
+    const { socket, textQueues } = this;
+    // The socket of a dismissed client is closing.
+    if (socket.readyState !== socket.OPEN) return;
     // Relayed messages are rejected before the queue overflows, so an overflow means that the client has stopped
     // reading. Terminate the connection in that case.
-    if (this.hasRoomFor(0))
-      this.socket.send(message instanceof Uint8Array ? message : JSON.stringify(message));
-    else this.socket.terminate();
+    if (!this.hasRoomFor(0)) {
+      socket.terminate();
+      return;
+    }
+    let cost = 0;
+    write(() => textQueues.release(this, cost));
+    // A frame that the kernel has taken at once costs nothing. The callback never runs before this line.
+    if (socket.bufferedAmount > 0) cost = length + FRAME_COST_BYTES;
+    textQueues.add(this, cost);
   }
 
   reject({ code, reason }: JoinRejection): void {

@@ -12,6 +12,7 @@ export interface SignalingHealth {
   /** Rejections since the start, by code. */
   refused: Partial<Record<RefusalCode, number>>;
   relay: RelayCounts;
+  text: TextCounts;
   stun: StunCounts;
 }
 
@@ -28,6 +29,16 @@ export interface RelayCounts {
   drops: Record<DropReason, number>;
   /** How often a sender was paused, by the rate that it exceeded. */
   pauses: Record<RelayRate, number>;
+  /** Connections that were closed for having the longest queue when all queues together were full. */
+  closedReaders: number;
+  /** The bytes that are queued for receivers now. */
+  queuedBytes: number;
+}
+
+/** The counters for text messages since the start. */
+export interface TextCounts {
+  /** How often a sender was paused, by the rate that it exceeded. */
+  pauses: Record<'connection' | 'address' | 'server', number>;
   /** Connections that were closed for having the longest queue when all queues together were full. */
   closedReaders: number;
   /** The bytes that are queued for receivers now. */
@@ -53,6 +64,11 @@ export class Counts {
     closedReaders: 0,
     queuedBytes: 0,
   };
+  readonly text: TextCounts = {
+    pauses: { connection: 0, address: 0, server: 0 },
+    closedReaders: 0,
+    queuedBytes: 0,
+  };
   readonly stun: StunCounts = { answered: 0, limited: 0, ignored: 0 };
   readonly #rejected = new Map<RefusalCode, number>();
   readonly #messages: Record<ClientMessage['type'], number> = { join: 0, relay: 0, leave: 0, ping: 0 };
@@ -70,7 +86,7 @@ export class Counts {
   }
 
   /** The counts and the state of a server in the text format of Prometheus. */
-  toMetrics({ connections, rooms, peers, relay, stun }: SignalingHealth, otherServers: number): string {
+  toMetrics({ connections, rooms, peers, relay, text, stun }: SignalingHealth, otherServers: number): string {
     const rejected = REJECTION_CODES.map((code) => [code, this.#rejected.get(code) ?? 0] as const);
     return [
       ...gauge('tabraft_connections', 'Open client connections.', connections),
@@ -90,6 +106,14 @@ export class Counts {
       ...counter('tabraft_relay_pauses_total', 'Throttling events.', 'rate', Object.entries(relay.pauses)),
       ...total('tabraft_relay_closed_readers_total', 'Closed slow readers.', relay.closedReaders),
       ...gauge('tabraft_relay_queued_bytes', 'Bytes queued for receivers.', relay.queuedBytes),
+      ...counter(
+        'tabraft_text_pauses_total',
+        'Throttling events for messages.',
+        'rate',
+        Object.entries(text.pauses),
+      ),
+      ...total('tabraft_text_closed_readers_total', 'Closed slow readers of messages.', text.closedReaders),
+      ...gauge('tabraft_text_queued_bytes', 'Bytes of messages queued for receivers.', text.queuedBytes),
       ...counter(
         'tabraft_stun_packets_total',
         'Packets received on the STUN port.',

@@ -1,7 +1,7 @@
 import { ByteRate } from './byte-rate.ts';
 import type { ClientConnection } from './connection.ts';
 import type { SignalingLimits } from '../options/options.ts';
-import { FRAME_COST_BYTES } from './relay-queues.ts';
+import { FRAME_COST_BYTES } from './queue-total.ts';
 
 /**
  * Limits the byte rate of each guest, and of all guests in a room, counting both text and binary frames. This stops

@@ -7,7 +7,8 @@ import type { Fleet, OwnRelay } from '../redis/fleet.ts';
 import type { DropReason, PeerPlace, FleetRoute } from '../redis/fleet-messages.ts';
 import { reaches } from './guests.ts';
 import type { SignalingLimits } from '../options/options.ts';
-import { FRAME_COST_BYTES, type RelayQueues } from './relay-queues.ts';
+import { FRAME_COST_BYTES } from './queue-total.ts';
+import type { RelayQueues } from './relay-queues.ts';
 import type { Rooms } from './rooms.ts';
 
 const TOO_LARGE: JoinRejection = {

@@ -21,11 +21,13 @@ import { type ClientMessage, type Ice, parseClientMessage, type RefusalCode } fr
 import { clientAddressOf, clientKeyOf, type ProxyTrust, seemsProxied } from '../requests/proxies.ts';
 import { openRedis } from '../redis/redis.ts';
 import { destroyWhenSent } from '../requests/refused-sockets.ts';
+import { QueueTotal } from './queue-total.ts';
 import { Relay } from './relay.ts';
 import { RelayQueues } from './relay-queues.ts';
 import { parseTarget } from '../requests/request-target.ts';
 import { Rooms } from './rooms.ts';
 import { StunResponder } from './stun.ts';
+import { TextRates } from './text-rates.ts';
 import { type HttpServer, offerUpgrades } from '../requests/upgrades.ts';
 
 /**
@@ -117,6 +119,8 @@ export class Server implements SignalingServer {
   /** Null if the relay is off. */
   readonly #relay: Relay | null;
   readonly #guestRates: GuestRates;
+  readonly #textRates: TextRates;
+  readonly #textQueues: QueueTotal;
   readonly #sockets: WebSocketServer;
   readonly #connections = new Set<ClientConnection>();
   readonly #perAddress = new Map<string, number>();
@@ -136,6 +140,14 @@ export class Server implements SignalingServer {
     const queues = new RelayQueues(limits, this.#connections, this.counts.relay);
     this.#rooms = new Rooms(limits, queues);
     this.#guestRates = new GuestRates(limits);
+    const { text } = this.counts;
+    this.#textRates = new TextRates(limits, text);
+    this.#textQueues = new QueueTotal(
+      'textQueueBytes',
+      limits.textServerBufferBytes,
+      this.#connections,
+      text,
+    );
     this.#relay = relay ? new Relay(limits, this.#rooms, queues, this.counts.relay) : null;
     this.stun = new StunResponder(limits, this.counts.stun);
     if (redis !== null) {
@@ -149,11 +161,13 @@ export class Server implements SignalingServer {
     // Reads frames of up to twice the limit, so that the server can send a rejection. `ws` closes the connection on a
     // larger one.
     const maxPayload = 2 * Math.max(limits.frameBytes, relay ? MAX_CIRCUIT_FRAME_BYTES : 0);
-    this.#sockets = new WebSocketServer({ noServer: true, maxPayload });
+    // `ClientConnection` answers pings, because `ws` would queue its pongs without a bound.
+    this.#sockets = new WebSocketServer({ noServer: true, maxPayload, autoPong: false });
     this.#heartbeat = setInterval(() => {
       for (const connection of this.#connections) connection.ping();
       this.#relay?.sweep();
       this.#guestRates.sweep();
+      this.#textRates.sweep();
     }, limits.heartbeatMs);
     // Only connections keep the process alive, not this timer.
     this.#heartbeat.unref();
@@ -188,13 +202,13 @@ export class Server implements SignalingServer {
 
   health(): SignalingHealth {
     const { size: rooms, peers } = this.#rooms;
-    const { refused, relay, stun } = this.counts;
+    const { refused, relay, text, stun } = this.counts;
     return {
       connections: this.#connections.size,
       rooms,
       peers,
       refused,
-      ...structuredClone({ relay, stun }),
+      ...structuredClone({ relay, text, stun }),
     };
   }
 
@@ -205,6 +219,7 @@ export class Server implements SignalingServer {
       'addresses with connections': this.#perAddress.size,
       rooms: this.#rooms.size,
       'bytes that wait for receivers': this.counts.relay.queuedBytes,
+      'bytes of messages that wait for receivers': this.counts.text.queuedBytes,
       'bytes that wait for Redis': this.#relay?.redisBytes ?? 0,
       ...(!this.#isClosing && this.#rooms.fleet?.levels),
     };
@@ -259,9 +274,10 @@ export class Server implements SignalingServer {
   }
 
   #open(socket: WebSocket, address: string | null): ClientConnection {
-    const connection = new ClientConnection(socket, address, this.#limits, this.counts);
+    const connection = new ClientConnection(socket, address, this.#limits, this.counts, this.#textQueues);
     this.#connections.add(connection);
     socket.on('message', (data, isBinary) => this.#onFrame(connection, data, isBinary));
+    socket.on('ping', ({ length }) => this.#textRates.hold(connection, length));
     socket.on('close', () => this.#onClose(connection));
     socket.on('error', ({ message }) => this.#dismiss(connection, { code: 'malformed', reason: message }));
     return connection;
@@ -307,6 +323,7 @@ export class Server implements SignalingServer {
     if (isBinary && this.#relay !== null && place?.circuits === true && Buffer.isBuffer(data)) {
       return this.#relay.forward(connection, place, data);
     }
+    if (Buffer.isBuffer(data)) this.#textRates.hold(connection, data.length);
     const { messagesPerSecond, messagesBurst, frameBytes } = this.#limits;
     if (!connection.takeToken()) {
       const reason = `at most ${messagesPerSecond} messages a second, ${messagesBurst} at once`;

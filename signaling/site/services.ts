@@ -133,7 +133,16 @@ function withConfig(options: SignalingOptions, config: Config | null): Signaling
   if (config === null) return options;
   const { redis, relay, connectionsPerAddress } = config.signaling;
   const { relayRoomBytesPerSecond, relayAddressBytesPerSecond, relayServerBytesPerSecond } = config.signaling;
-  const rates = { relayRoomBytesPerSecond, relayAddressBytesPerSecond, relayServerBytesPerSecond };
+  const { textConnectionBytesPerSecond, textAddressBytesPerSecond, textServerBytesPerSecond } =
+    config.signaling;
+  const rates = {
+    relayRoomBytesPerSecond,
+    relayAddressBytesPerSecond,
+    relayServerBytesPerSecond,
+    textConnectionBytesPerSecond,
+    textAddressBytesPerSecond,
+    textServerBytesPerSecond,
+  };
   return {
     ...options,
     limits: { connectionsPerAddress, ...rates, ...options.limits },

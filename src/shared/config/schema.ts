@@ -6,6 +6,7 @@ import { originOf } from './page-origin.ts';
 import { parseUrl } from './parse-url.ts';
 import { isRedisUrl } from './redis-url.ts';
 import { RELAY_RATES } from './relay-rates.ts';
+import { TEXT_RATES } from './text-rates.ts';
 import { ticksOf } from './ticks.ts';
 
 const { timing: TIMING, limits: LIMITS, storage: STORAGE, servers: SERVERS } = NODE_DEFAULTS;
@@ -184,6 +185,9 @@ const ConfigSchema = Keys({
       relayRoomBytesPerSecond: v.optional(ByteRate, RELAY_RATES.relayRoomBytesPerSecond),
       relayAddressBytesPerSecond: v.optional(ByteRate, RELAY_RATES.relayAddressBytesPerSecond),
       relayServerBytesPerSecond: v.optional(ByteRate, RELAY_RATES.relayServerBytesPerSecond),
+      textConnectionBytesPerSecond: v.optional(ByteRate, TEXT_RATES.textConnectionBytesPerSecond),
+      textAddressBytesPerSecond: v.optional(ByteRate, TEXT_RATES.textAddressBytesPerSecond),
+      textServerBytesPerSecond: v.optional(ByteRate, TEXT_RATES.textServerBytesPerSecond),
     }),
     {},
   ),

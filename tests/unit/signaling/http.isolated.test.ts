@@ -83,6 +83,7 @@ describe('the server of npm start', () => {
         peers: 1,
         refused: {},
         relay: expect.objectContaining({ frames: 0 }) as object,
+        text: { pauses: { connection: 0, address: 0, server: 0 }, closedReaders: 0, queuedBytes: 0 },
         stun: { answered: 0, limited: 0, ignored: 0 },
       },
     });

@@ -51,6 +51,9 @@ describe('config.json', () => {
         relayRoomBytesPerSecond: 1,
         relayAddressBytesPerSecond: 2,
         relayServerBytesPerSecond: 3,
+        textConnectionBytesPerSecond: 4,
+        textAddressBytesPerSecond: 5,
+        textServerBytesPerSecond: 6,
       },
       iceServers: [
         { urls: 'stun:10.0.0.1' },

@@ -86,11 +86,11 @@ test.each([
   expect(await alice.drain()).toMatchObject(responses);
 });
 
-test('the server forgets the idle senders of its three rates for the relay, and its two for guests', async () => {
+test('the server forgets the idle senders of its three rates for the relay, two for guests and two for messages', async () => {
   const sweep = vi.spyOn(ByteRate.prototype, 'sweep');
   onTestFinished(() => sweep.mockRestore());
   await startSite({ limits: { heartbeatMs: 400 } });
-  await expect.poll(() => new Set(sweep.mock.contexts).size, { timeout: 30_000 }).toBe(5);
+  await expect.poll(() => new Set(sweep.mock.contexts).size, { timeout: 30_000 }).toBe(7);
 });
 
 describe('a sender over a rate', () => {

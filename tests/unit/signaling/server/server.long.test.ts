@@ -265,7 +265,13 @@ describe('limits', () => {
   });
 
   test('what is queued for a receiver that does not read', async () => {
-    await start({ sendBufferBytes: 100_000, messagesBurst: 10_000 });
+    await start({
+      sendBufferBytes: 100_000,
+      messagesBurst: 10_000,
+      textConnectionBytesPerSecond: 1e9,
+      textAddressBytesPerSecond: 1e9,
+      textServerBytesPerSecond: 1e9,
+    });
     const bob = await join(BOB);
     const alice = await join(ALICE);
     bob.socket.pause();
