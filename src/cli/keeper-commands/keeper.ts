@@ -4,6 +4,7 @@ import type { LinkFile } from './link-file.ts';
 import { applyLimits, parseLinks, type BadLink, type LinkLimits, type RoomLink } from '../keeper/links.ts';
 import { causeOf, withoutSecrets, type KeptReport, type KeptState } from '../keeper/room-state.ts';
 import type { TaskJournal } from './task-journal.ts';
+import { TrialSlots } from '../keeper/trial.ts';
 
 export interface KeeperDeps {
   readonly file: LinkFile;
@@ -38,6 +39,8 @@ export class Keeper {
   #problems = new Map<string, KeptReport>();
   /** The last queued task of each busy room, by room id. `sync` neither opens nor closes these rooms. */
   readonly #tasks = new Map<string, Promise<unknown>>();
+  /** All rooms share one limit on simultaneous trials, because they share one browser. */
+  readonly #slots = new TrialSlots();
   #syncing: Promise<void> = Promise.resolve();
   #isStopped = false;
 
@@ -112,17 +115,18 @@ export class Keeper {
       if (!isQuiet) deps.print(open.report);
     };
     const onError = (message: string): void => deps.print(reportOf(open.link, { state: 'error', message }));
-    const room = new KeptRoom({ ...deps.depsOf(link), backups, onChange, onError });
+    const room = new KeptRoom({ ...deps.depsOf(link), backups, onChange, onError }, this.#slots);
     const open: ListedRoom = { link, room, backups, report: null };
     this.#rooms.set(link.id, open);
     void room.run();
     return room;
   }
 
-  async close(id: string): Promise<void> {
+  /** Closes the room's pages. See `KeptRoom.stop` for `intent`. */
+  async close(id: string, intent: 'close' | 'leave' = 'close'): Promise<void> {
     const open = this.#rooms.get(id);
     this.#rooms.delete(id);
-    await open?.room.stop();
+    await open?.room.stop(intent);
   }
 
   /** Stops opening rooms, and writes a final backup of each room that has data. */
@@ -167,12 +171,16 @@ export class Keeper {
       // Keep a room open if a task is using it, or if its line has become invalid, which may be only a typo.
       if (!isFree(id) || (link === undefined && problems.some(({ ids }) => ids.includes(id)))) continue;
       if (link === undefined) print(reportOf(open.link, { state: 'unlisted', message: REMOVED }));
-      if (link?.url === open.link.url) open.link = link;
-      else await this.close(id);
+      // A page that has the room open serves until the page of a changed link works.
+      if (link !== undefined && (link.url === open.link.url || open.room.diagnosis !== null)) {
+        open.link = link;
+        open.room.relink(this.deps.depsOf(link));
+      } else await this.close(id);
     }
     for (const link of links.filter(({ id }) => !this.#rooms.has(id) && isFree(id))) {
       const pending = await journal.read(link.id);
-      if (pending?.step === 'leave' || pending?.step === 'unlist')
+      // An unfinished release does not close the room, because the keeper may still have its votes.
+      if (pending?.step === 'unlist')
         problems.push({
           line: link.line,
           problem: 'A command for this room has not finished yet.',

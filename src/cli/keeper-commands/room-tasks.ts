@@ -10,6 +10,7 @@ import {
   finishTask,
   CREATING,
   linkOf,
+  NOT_RELEASED,
   obstacleToLeaving,
   takeLeaveStep,
   withLendingPage,
@@ -102,14 +103,16 @@ async function backUpRoom(keeper: Keeper, id: string): Promise<TaskResult> {
 async function releaseRoom(keeper: Keeper, id: string): Promise<TaskResult> {
   const link = await expectLink(keeper, id);
   await keeper.expectWritableFile();
-  // Check for obstacles before closing the room's page, so that a refused release does not interrupt the room.
+  // Refuse at once if the serving page already shows an obstacle.
   const diagnosis = keeper.roomOf(id)?.diagnosis ?? null;
   const obstacle = diagnosis && obstacleToLeaving(diagnosis);
-  if (obstacle !== null) throw new Error(`The room was not released. ${obstacle}`);
+  if (obstacle !== null) throw new Error(`${NOT_RELEASED} ${obstacle}`);
   await takeLeaveStep(keeper, link).catch(async (error: unknown) => {
     // Ignore the error if the keeper has started leaving. `finishTask` then retries, which shows whether it has left.
     const step = (await keeper.deps.journal.read(id))?.step;
-    if (step !== 'leave' && step !== 'unlist') throw error;
+    if (step === 'leave' || step === 'unlist') return;
+    const cause = causeOf(error);
+    throw cause.startsWith(NOT_RELEASED) ? error : new Error(`${NOT_RELEASED} ${cause}`, { cause: error });
   });
   const left = await finishTask(keeper, id);
   return {

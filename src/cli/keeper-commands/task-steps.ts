@@ -1,8 +1,9 @@
 import type { Diagnosis } from '../../library/index.ts';
 import type { Keeper } from './keeper.ts';
+import { MAX_LEAVES } from '../keeper/kept-room.ts';
 import { parseLink, roomIdOf, roomsIn, type RoomLink } from '../keeper/links.ts';
 import { pollPage } from '../keeper/poll-page.ts';
-import type { RoomPage } from '../keeper/room-page.ts';
+import { BULK_FACTOR, type RoomPage } from '../keeper/room-page.ts';
 import { causeOf, stateOf, withoutSecrets } from '../keeper/room-state.ts';
 
 // The steps of the commands that change a room. `TaskJournal` records the next step, so that an interrupted command can
@@ -13,11 +14,7 @@ import { causeOf, stateOf, withoutSecrets } from '../keeper/room-state.ts';
  * delete another's room.
  */
 export const CREATING = 'founding';
-/**
- * The most replicas that `--release` removes before it gives up. Deploys leave only a few replicas of a room in a
- * profile.
- */
-const MAX_LEAVES = 8;
+export const NOT_RELEASED = 'The room was not released.';
 
 /**
  * Runs the room's remaining steps. Throws if the command has to be undone, or cannot continue now. If only the deletion
@@ -67,10 +64,14 @@ function forgetPredecessor(keeper: Keeper, id: string): Promise<string | null> {
  *
  * Only the library knows whether the room still needs a replica, because the other members may leave at any moment. So
  * the keeper leaves with each of its replicas, until the library has deleted them all.
+ *
+ * A page that serves the room continues until a second page has joined the room and can take over. Otherwise a broken
+ * deploy would leave the votes with a keeper that cannot open the room.
  */
 export async function takeLeaveStep(keeper: Keeper, link: RoomLink): Promise<void> {
   const { id, url } = link;
-  await keeper.close(id);
+  const serving = keeper.roomOf(id)?.diagnosis ?? null;
+  if (serving === null || hasNoReplica(serving)) await keeper.close(id);
   for (let leaves = 0; leaves < MAX_LEAVES; leaves += 1)
     if (await withPage(keeper, link, (page) => leaveOnce(keeper, link, page)))
       return keeper.deps.journal.write(id, { step: 'unlist', url, note: `Room ${id} was released` });
@@ -82,21 +83,29 @@ async function leaveOnce(keeper: Keeper, link: RoomLink, page: RoomPage): Promis
   const { journal } = keeper.deps;
   const { id, url } = link;
   const deps = keeper.deps.depsOf(link);
+  const serving = keeper.roomOf(id);
   const hasBegun = (await journal.read(id))?.step === 'leave';
   await page.load(link, 'leave');
-  const deadline = deps.clock.now() + deps.timeoutMs;
+  const loadedAt = deps.clock.now();
   for await (const state of pollPage(page, deps)) {
     if (state.kind !== 'open') continue;
-    const obstacle = obstacleToLeaving(state.diagnosis);
+    const obstacle = obstacleToLeaving(state.diagnosis, serving?.diagnosis?.links);
     if (obstacle === null) break;
-    if (deps.clock.now() < deadline) continue;
+    // Alongside the serving page, this page may have to copy all of the room's data first.
+    const isCopying = serving !== null && state.diagnosis.phase === 'joining';
+    if (deps.clock.now() - loadedAt < (isCopying ? BULK_FACTOR : 1) * deps.timeoutMs) continue;
     return (hasBegun && hasNoReplica(state.diagnosis)) || refuseRelease(keeper, id, obstacle);
   }
-  const backups = keeper.deps.backupsOf(id);
-  await backups.add(await page.export());
-  // Save the rollbacks first, because leaving deletes them from the browser.
-  await page.withRollbacks((rollbacks) => backups.addRollbacks(rollbacks));
+  const save = async (): Promise<void> => {
+    const backups = keeper.deps.backupsOf(id);
+    await backups.add(await page.export());
+    // Save the rollbacks first, because leaving deletes them from the browser.
+    await page.withRollbacks((rollbacks) => backups.addRollbacks(rollbacks));
+  };
+  await (serving?.inTurn(save) ?? save());
   await journal.write(id, { step: 'leave', url });
+  // The serving page removes its own replica, so that the release usually needs no further page from the site.
+  await keeper.close(id, 'leave');
   return page.leave().catch((error: unknown) => {
     if (hasBegun) return refuseRelease(keeper, id, causeOf(error));
     throw error;
@@ -113,12 +122,16 @@ function hasNoReplica({ phase, node, links }: Diagnosis): boolean {
 
 async function refuseRelease(keeper: Keeper, id: string, obstacle: string): Promise<never> {
   if (!keeper.isStopped) await keeper.deps.journal.write(id, null);
-  throw new Error(`The room was not released. ${obstacle}`);
+  throw new Error(`${NOT_RELEASED} ${obstacle}`);
 }
 
-export function obstacleToLeaving(diagnosis: Diagnosis): string | null {
+/** `servingLinks` are the links of the page that serves the room. In a large room, only voters link to every member. */
+export function obstacleToLeaving(
+  diagnosis: Diagnosis,
+  servingLinks: Diagnosis['links'] = [],
+): string | null {
   if (diagnosis.phase !== 'ready') return stateOf(diagnosis).message ?? 'It is not ready.';
-  const hasHeir = diagnosis.links.some(
+  const hasHeir = [...diagnosis.links, ...servingLinks].some(
     ({ name, state, channel }) => name !== null && state === 'connected' && channel !== 'local',
   );
   return hasHeir ? null : 'No other member has it open.';

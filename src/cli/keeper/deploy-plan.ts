@@ -18,7 +18,7 @@ const REPORTED_FAILURES = 3;
 /**
  * Decides when `tabraft keep` starts a *trial*: it opens a second page of the app, which replaces the page that serves
  * the room if it works. The usual reason is a *deploy*, which shows as code that the app's server has and the serving
- * page lacks.
+ * page lacks. A new link to the room counts as a deploy too.
  */
 export class DeployPlan {
   readonly early: EarlyChecks;
@@ -26,6 +26,10 @@ export class DeployPlan {
   #newCode: readonly string[] = [];
   /** `#newCode` at the end of the last trial. If a fresh page still lacks this code, a further trial would not help. */
   #triedCode: readonly string[] = [];
+  /** The room's URL, if the serving page has loaded another. */
+  #newLink: string | null = null;
+  /** The URL of the last trial. */
+  #triedLink: string | null = null;
   #failure: { readonly cause: string; readonly retries: number; readonly retryAt: number } | null = null;
   #failedChecks = { count: 0, cause: '' };
   #checkedAt: number;
@@ -56,9 +60,20 @@ export class DeployPlan {
     this.#checkedAt = clock.now();
   }
 
-  /** Records a check's result. If there is no new code, any failed deploy was reverted, so its failure is cleared. */
+  /** Called after polls of the serving page, with the room's URL if that page has loaded another. */
+  setNewLink(url: string | null): void {
+    this.#newLink = url;
+    if (url === null) this.#triedLink = null;
+    if (!this.#isDeployPending) this.#failure = null;
+  }
+
+  /** If this is false, any failed deploy was reverted. */
+  get #isDeployPending(): boolean {
+    return this.#newCode.length > 0 || this.#newLink !== null;
+  }
+
+  /** Records a check's result. */
   #setNewCode(found: readonly string[]): void {
-    if (found.length === 0) this.#failure = null;
     // A shorter list means that a trial succeeded or a deploy was reverted. Forget which code was tried, so that any
     // code that remains or reappears gets a new trial.
     if (found.length < this.#triedCode.length) this.#triedCode = [];
@@ -76,6 +91,7 @@ export class DeployPlan {
   }
 
   get #hasUntriedCode(): boolean {
+    if (this.#newLink !== null && this.#newLink !== this.#triedLink) return true;
     return this.#newCode.some((digest) => !this.#triedCode.includes(digest));
   }
 
@@ -83,15 +99,15 @@ export class DeployPlan {
    * Records a trial's result. `cause` is why it has failed, or null. The backoff doubles while the same code keeps
    * failing.
    */
-  onTrialEnd(cause: string | null): void {
+  onTrialEnd(cause: string | null, url: string): void {
     const now = this.deps.clock.now();
     const retries = this.#failure === null || this.#hasUntriedCode ? 0 : this.#failure.retries + 1;
     const retryAt = now + backoffMs(RETRY_MS, retries);
     // A trial without new code was caused by missing or outdated actions. Its failure is not reported as a bad deploy,
     // and `#reloadAt` schedules the retry.
-    const isDeploy = this.#newCode.length > 0;
-    this.#failure = cause !== null && isDeploy ? { cause, retries, retryAt } : null;
+    this.#failure = cause !== null && this.#isDeployPending ? { cause, retries, retryAt } : null;
     this.#triedCode = this.#newCode;
+    this.#triedLink = url;
     this.#reloadAt = now + RELOAD_MS;
   }
 

@@ -23,22 +23,26 @@ export interface KeptRoomDeps extends DeployPlanDeps {
   onError(message: string): void;
 }
 
+/** Where a room's pages come from. */
+type PageSource = Pick<KeptRoomDeps, 'link' | 'newPage'>;
+
 interface SavedBackup {
   readonly file: string;
   /** False: the backup is a local export, which can lack writes that the browser has stored. */
   readonly isLinearizable: boolean;
 }
 
+/** The most replicas that one page or one `--release` removes. Deploys leave only a few replicas of a room in a profile. */
+export const MAX_LEAVES = 8;
 const RETRY_MS = { first: 500, most: 30_000 };
 const BACKUP_RETRY_MS = 60_000;
 const STARTING: KeptState = { state: 'starting', message: null };
-/** All rooms in the process share one limit on simultaneous trials, because they share one browser. */
-const SHARED_SLOTS = new TrialSlots();
 
 /**
  * Keeps one room open for `tabraft keep`: it loads the app's page, reports the room's state, and writes backups.
- * Whenever that *serving* page fails, it closes, and a new one opens after a backoff. After a deploy of the app, a
- * second page opens as a *trial*, and replaces the serving page only if it works (docs/decisions/keepers.md).
+ * Whenever that *serving* page fails, it closes, and a new one opens after a backoff. After a deploy of the app or a
+ * change of its link, a second page opens as a *trial*, and replaces the serving page only if it works
+ * (docs/decisions/keepers.md).
  */
 export class KeptRoom {
   /** The serving page's last diagnosis. Null: no page has the room open. */
@@ -46,6 +50,9 @@ export class KeptRoom {
   #state: KeptState | null = null;
   /** The page that serves the room. */
   #page: RoomPage | null = null;
+  #source: PageSource;
+  /** The URL that the serving page has loaded. */
+  #servedUrl = '';
   /** Each page that is open or closing. */
   readonly #pages = new Set<RoomPage>();
   /** Resolves once the page that was last requested is in `#pages`, or has failed to open. */
@@ -64,8 +71,9 @@ export class KeptRoom {
 
   constructor(
     private readonly deps: KeptRoomDeps,
-    private readonly slots = SHARED_SLOTS,
+    private readonly slots = new TrialSlots(),
   ) {
+    this.#source = deps;
     this.#errors = new ErrorLog(deps.clock, (text) => deps.onError(withoutSecrets(text, deps.link.secret)));
   }
 
@@ -74,10 +82,12 @@ export class KeptRoom {
     this.#report(STARTING);
     while (!this.#isStopped) {
       try {
+        const { link } = this.#source;
         const page = await this.#newPage();
         this.#page = page;
+        this.#servedUrl = link.url;
         // `keep`: the page serves the room at once, without a trial.
-        await page.load(this.deps.link, 'keep');
+        await page.load(link, 'keep');
         await this.#serve(page);
       } catch (error) {
         this.#hasFailed = true;
@@ -90,13 +100,27 @@ export class KeptRoom {
     }
   }
 
+  /** Loads later pages from another link to the same room. The serving page stays until one of them works. */
+  relink(source: PageSource): void {
+    this.#source = source;
+  }
+
   /**
    * Resolves once all pages of the room are closed. No further one opens. Called when the keeper ends, when the room's
-   * link is changed or removed in the file of links, and when a command leaves or unlists the room. It writes no
-   * backup.
+   * link is removed from the file of links, and when a command leaves or unlists the room. It writes no backup.
+   *
+   * With `leave`, the serving page first tries to remove its replica from the room. If that fails, the replica stays.
    */
-  async stop(): Promise<void> {
+  async stop(intent: 'close' | 'leave' = 'close'): Promise<void> {
     this.#isStopped = true;
+    const page = this.#page;
+    if (intent === 'leave' && page !== null) {
+      // The page's poll fails when its room closes. That must not close the page before it has left.
+      this.#page = null;
+      this.#pages.delete(page);
+      await this.#leaveWith(page);
+      await page.close();
+    }
     await this.#closePages();
     // Wait for a backup in progress, so that its file cannot appear after `--forget` has deleted the others.
     await this.#lastBackup;
@@ -110,7 +134,7 @@ export class KeptRoom {
    */
   backUp(kind: 'rotated' | 'manual' = 'rotated'): Promise<SavedBackup> {
     const { backups } = this.deps;
-    return this.#inTurn(() => {
+    return this.inTurn(() => {
       // Capture the page now, so that if it fails after the export, saving its rollbacks fails instead of being
       // skipped.
       const page = this.diagnosis === null ? null : this.#page;
@@ -124,7 +148,7 @@ export class KeptRoom {
   }
 
   /** Backups and rollbacks are written one at a time, because they share the room's temporary file. */
-  #inTurn<T>(write: () => Promise<T>): Promise<T> {
+  inTurn<T>(write: () => Promise<T>): Promise<T> {
     const result = this.#lastBackup.then(write);
     this.#lastBackup = result.catch(() => undefined);
     return result;
@@ -161,7 +185,7 @@ export class KeptRoom {
    * if it is still opening.
    */
   async #newPage(): Promise<RoomPage> {
-    const opening = this.deps.newPage().then((page) => {
+    const opening = this.#source.newPage().then((page) => {
       this.#pages.add(page);
       return page;
     });
@@ -170,6 +194,15 @@ export class KeptRoom {
     if (this.#isStopped) throw new Error('The keeper is stopping.');
     page.onError = (text) => this.#errors.add(page === this.#page ? text : `In the second page: ${text}`);
     return page;
+  }
+
+  /** Removes the page's replicas from the room, one for each time that the app has opened it. It never rejects. */
+  async #leaveWith(page: RoomPage): Promise<void> {
+    const leave = async (): Promise<void> => {
+      // This also ends with the error of a page that has no room left open.
+      for (let count = 0; count < MAX_LEAVES; count += 1) if (await page.leave()) return;
+    };
+    await this.inTurn(leave).catch(() => undefined);
   }
 
   async #close(page: RoomPage): Promise<void> {
@@ -228,6 +261,8 @@ export class KeptRoom {
       if (clock.now() - since >= RETRY_MS.most) this.#retries = 0;
       await this.#backUpIfDue(page, pageState.diagnosis);
       const failed = state.state === 'ready' ? this.#failedBackup : null;
+      const { url } = this.#source.link;
+      plan.setNewLink(url === this.#servedUrl ? null : url);
       this.#report(plan.withDeployState(failed ? { state: 'no-backup', message: failed.message } : state));
       plan.early.onPoll(pageState);
       if (this.#trial !== null || page !== this.#page) continue;
@@ -253,23 +288,28 @@ export class KeptRoom {
    * taken.
    */
   async #runTrial(old: RoomPage, plan: DeployPlan): Promise<void> {
+    const { link } = this.#source;
     let page: RoomPage | null = null;
     try {
       page = await this.#newPage();
-      await page.load(this.deps.link, 'trial');
+      await page.load(link, 'trial');
       const diagnosis = await verifyTrialPage(page, () => this.diagnosis, this.deps);
       // Allow the new page's actions to commit.
       await page.endTrial();
       if (this.#page !== old) throw new Error('The old page has closed.');
+      const hasMoved = new URL(link.url).origin !== new URL(this.#servedUrl).origin;
       this.#page = page;
+      this.#servedUrl = link.url;
       this.diagnosis = diagnosis;
-      plan.onTrialEnd(null);
+      plan.onTrialEnd(null, link.url);
       // A backup may still be reading from the old page.
       await this.#lastBackup;
+      // Another origin has its own storage, so the room sees two keepers. The old one would keep its vote if it only closed.
+      if (hasMoved) await this.#leaveWith(old);
       // The old page hands its vote over before it closes. The app's actions then run in the new leader's page.
       await this.#close(old);
     } catch (error) {
-      plan.onTrialEnd(causeOf(error));
+      plan.onTrialEnd(causeOf(error), link.url);
       if (page !== null) await this.#close(page);
     }
     this.slots.release();
@@ -288,7 +328,7 @@ export class KeptRoom {
       const saved = this.#rollbacksSaved;
       if (diagnosis.phase === 'ready' && (await backups.isDue())) await this.backUp();
       else if (this.#failedBackup || saved?.page !== page || saved.mark !== mark)
-        await this.#inTurn(() => this.#saveRollbacks(page));
+        await this.inTurn(() => this.#saveRollbacks(page));
       this.#rollbacksSaved = { page, mark };
       this.#failedBackup = null;
     } catch (error) {

@@ -45,7 +45,7 @@ export interface RoomPage extends LoadedPage {
   storedRooms(): Promise<string[]>;
   /**
    * Hands the keeper's vote to the other members, and removes it from the room, for `--release`. Rejects if that fails.
-   * Resolves with whether the library has deleted the browser's last replica of the room. It needs the purpose `leave`.
+   * Resolves with whether the library has deleted the browser's last replica of the room.
    */
   leave(): Promise<boolean>;
   /** Closes the page. It never rejects, and is safe to call more than once. */

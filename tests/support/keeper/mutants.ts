@@ -1,9 +1,10 @@
 import { patch } from '../../../src/sim/scenarios/tabs/patch.ts';
+import { Keeper } from '../../../src/cli/keeper-commands/keeper.ts';
 import { RoomBackups } from '../../../src/cli/keeper/backups.ts';
-import { KeptRoom } from '../../../src/cli/keeper/kept-room.ts';
+import { KeptRoom, type KeptRoomDeps } from '../../../src/cli/keeper/kept-room.ts';
 import { ChromiumPage } from '../../../src/cli/keeper/room-page.ts';
 
-/** Bugs of `tabraft keep` in release 0.7.0. They are not in the simulator's catalog, because it does not run the command. */
+/** Bugs of `tabraft keep` in releases 0.7.0 and 0.8.0. They are not in the simulator's catalog, because it does not run the command. */
 export const KEEPER_MUTANTS = {
   'older-backup-replaces-newer': patch(
     RoomBackups.prototype,
@@ -24,4 +25,13 @@ export const KEEPER_MUTANTS = {
     ...(await real(kind)),
     isLinearizable: true,
   })),
+  'release-closes-page-first': patch(Keeper.prototype, 'expectWritableFile', (real, keeper) => async () => {
+    await real();
+    await keeper.closeAll();
+  }),
+  'new-link-closes-page-first': patch(KeptRoom.prototype, 'relink', (_real, room) => (source) => {
+    void room
+      .stop()
+      .then(() => new KeptRoom({ ...(Reflect.get(room, 'deps') as KeptRoomDeps), ...source }).run());
+  }),
 };

@@ -25,16 +25,24 @@ const TIMEOUT_MS = 30_000;
 export class SimKeeper {
   readonly keeper: Keeper;
   readonly process: Thread;
+  /** The deploy that the site serves. A broken one throws before it opens its room. */
+  deploy: 'first' | 'second' | 'broken' = 'first';
+  /** Called before a page gets the site's deploy. */
+  onLoad = (): void => undefined;
   readonly #pages: SimTab[] = [];
+  /** Each origin has its own storage, as if it were another browser. */
+  readonly #storages = new Map<string, SimBrowser>();
+  readonly #loaded = new WeakMap<object, string>();
 
   /** The app opens its room `openings` times. Like a tab, each opening runs a replica of its own. */
   constructor(
     private readonly tabs: SimTabs,
-    private readonly browser: SimBrowser,
+    browser: SimBrowser,
     private readonly openings: number,
   ) {
     const clock = new Thread(tabs.time, browser);
     this.process = clock;
+    this.#storages.set('https://app.test', browser);
     MemoryFiles.mounted.isDown = false;
     vi.stubGlobal('setTimeout', (task: () => void, delayMs: number) => clock.after(delayMs, task));
     vi.stubGlobal('clearTimeout', (cancel?: () => void) => cancel?.());
@@ -49,9 +57,11 @@ export class SimKeeper {
         clock,
         timeoutMs: TIMEOUT_MS,
         deployEveryMs: 30_000,
-        deploys: { findNewCode: () => Promise.resolve([]) },
+        deploys: {
+          findNewCode: (page) => Promise.resolve(this.#loaded.get(page) === this.deploy ? [] : [this.deploy]),
+        },
         diskSpace: () => 'enough',
-        newPage: () => clock.sleep(1).then(() => this.#newPage()),
+        newPage: () => clock.sleep(1).then(() => this.#newPage(new URL(link.url).origin)),
       }),
       print: () => undefined,
     });
@@ -83,14 +93,23 @@ export class SimKeeper {
     for (const tab of this.#pages) tab.crash();
   }
 
-  #newPage(): ChromiumPage {
-    const tab = this.tabs.openTab(this.browser);
+  #newPage(origin: string): ChromiumPage {
+    const tab = this.tabs.openTab(this.#storages.get(origin));
+    this.#storages.set(origin, tab.browser);
     this.#pages.push(tab);
     const app = (invitation: string): void => {
+      this.onLoad();
+      this.#loaded.set(page, this.deploy);
+      if (this.deploy === 'broken') return;
       // The agent reports a failure.
       for (let count = 0; count < this.openings; count += 1)
         tab.openCluster({ ...APP, invitation }).catch(() => undefined);
     };
-    return new ChromiumPage(playwrightPageOf(tab, this.process, app), TIMEOUT_MS, () => undefined);
+    const page = new ChromiumPage(
+      playwrightPageOf(tab, this.process, origin, app),
+      TIMEOUT_MS,
+      () => undefined,
+    );
+    return page;
   }
 }

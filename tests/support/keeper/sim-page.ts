@@ -25,8 +25,13 @@ export function withoutAgent<T>(task: () => T): T {
  * The part of Playwright's `Page` that `ChromiumPage` uses, on a simulated tab. It runs the keeper's real agents. `keeper` is
  * the process that gets the results, and `app` is the page's own script.
  */
-export function playwrightPageOf(tab: SimTab, keeper: Thread, app: (url: string) => void): Page {
-  const scope = { location: { origin: 'https://app.test' }, isSecureContext: true } as typeof globalThis;
+export function playwrightPageOf(
+  tab: SimTab,
+  keeper: Thread,
+  origin: string,
+  app: (url: string) => void,
+): Page {
+  const scope = { location: { origin }, isSecureContext: true } as typeof globalThis;
   const { page } = tab;
   vi.stubGlobal(HOOK, DISPATCHER);
 

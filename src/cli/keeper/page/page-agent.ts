@@ -45,7 +45,7 @@ export interface KeeperAgent {
     /** Absent in release 0.6.0 and older. */
     rollbacks?(): Promise<{ readonly savedAt: number; readonly backup: Blob }[]>;
   };
-  /** The app's pending call on a page with the purpose `restore` or `leave`. Throws if there is none. */
+  /** The app's call for the room, which stays pending with the purpose `restore` or `leave`. Throws if there is none. */
   pendingOpening(): RoomOpening<unknown>;
 }
 
@@ -99,7 +99,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       const forever = new Promise<never>(() => undefined);
       if (purpose === 'leave' && pendingOpening !== null) return forever;
       page.set({ kind: 'opening' });
-      if (purpose === 'restore' || purpose === 'leave') pendingOpening = opening as RoomOpening<unknown>;
+      pendingOpening = opening as RoomOpening<unknown>;
       if (purpose === 'restore') return forever;
       try {
         const room = await opening.asKeeper();

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright';
 import { deriveKeys, lastSuccessor, type CatalogEntry } from '../../../library/keep.ts';
 
-// Lists and deletes the rooms in the browser of `tabraft keep`. The page's library does that, through the app's pending
+// Lists and deletes the rooms in the browser of `tabraft keep`. The page's library does that, through the app's
 // call of `openCluster`. The library of release 0.5.0 lacks these operations, so for its pages these functions access
 // the storage directly. A *catalog* is the database that lists an app's rooms. A *successor* is the room by which
 // `startAnew` has replaced another.

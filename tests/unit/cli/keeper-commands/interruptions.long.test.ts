@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { failOperation } from '../../../support/keeper/failed-command.ts';
 import { interruptCommand } from '../../../support/keeper/interrupted-command.ts';
 import { KEEPER_MUTANTS } from '../../../support/keeper/mutants.ts';
 
@@ -21,3 +22,21 @@ test.each([
     await expect(interruptCommand(command, setup, [fault])).rejects.toThrow(violation);
   },
 );
+
+test.each([
+  ['release-closes-page-first', 'release'],
+  ['new-link-closes-page-first', 'move'],
+] as const)('only with the mutant %s does a %s on a broken site stop the room', async (name, operation) => {
+  const run = () => failOperation(operation, 'alone', ['a broken deploy'], (step) => step === 'load a page');
+  await run();
+  onTestFinished(KEEPER_MUTANTS[name]());
+  await expect(run()).rejects.toThrow('the member cannot write');
+});
+
+test('a release removes the replicas of a running keeper without loading the site again', async () => {
+  const { steps } = await failOperation('release', 'with a second tab and room', [], (step) =>
+    /^(load a page|delete a replica)$/.test(step),
+  );
+  // The last page only cleans up, after the room has been released.
+  expect(steps).toEqual(['load a page', ...Array<string>(3).fill('delete a replica'), 'load a page']);
+});

@@ -344,6 +344,31 @@ describe('a restore', () => {
 });
 
 describe('a release', () => {
+  test.each([
+    ['The page cannot be loaded.', (machine: FakeMachine) => (machine.isSiteDown = true)],
+    ['export has failed', (machine: FakeMachine) => machine.failing.add('export')],
+  ])('that fails with "%s" leaves the serving page open', async (cause, spoil) => {
+    const { machine, keeper } = await running();
+    const room = keeper.roomOf(LINK.id);
+    spoil(machine);
+    expect(await ask(keeper, RELEASE)).toEqual({
+      error: expect.stringContaining(`The room was not released. ${cause}`) as string,
+    });
+    expect(keeper.roomOf(LINK.id)).toBe(room);
+    expect(machine.pages).toContain(SECRET);
+  });
+
+  test('that cannot be finished yet lets the keeper serve the room meanwhile', async () => {
+    const machine = machineWithRooms();
+    await machine.start().deps.journal.write(LINK.id, { step: 'leave', url: LINK.url });
+    machine.failing.add('export');
+    const keeper = machine.run();
+    await eventually(() => expect(machine.pages).toContain(SECRET));
+    machine.failing.clear();
+    await eventually(() => expect(machine.links).toContain('was released'));
+    expect(keeper.roomOf(LINK.id)).toBeNull();
+  });
+
   test('that resumes does not mistake a replica that cannot be loaded for a deleted one', async () => {
     const machine = machineWithRooms();
     const keeper = machine.start();

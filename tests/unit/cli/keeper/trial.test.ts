@@ -215,3 +215,44 @@ test('the third failed check in a row is reported, and the room stays healthy', 
   await pass(10_000);
   expect(lines.slice(2)).toEqual(['ready: The deploy check keeps failing: Failed to fetch', 'ready']);
 });
+
+/** Changes the room's link, and returns the page that the new link gives. */
+function relink(room: KeptRoom, url: string, shown = withActions(1)) {
+  const page = fakePage();
+  page.poll.mockResolvedValue(shown);
+  room.relink({ link: { ...LINK, url }, newPage: () => Promise.resolve(page) });
+  return page;
+}
+
+test.each([
+  ['path', LINK.url.replace('#', 'moved#'), 0],
+  ['origin', LINK.url.replace('app.test', 'moved.test'), 1],
+])('a link with another %s replaces the page once, after a trial', async (_part, url, leaves) => {
+  const { room, page, lines, pass } = await start();
+  const next = relink(room, url);
+  await pass(1000);
+  expect(page.close).not.toHaveBeenCalled();
+  await pass(600_000);
+  expect(next.load.mock.calls).toEqual([[{ ...LINK, url }, 'trial']]);
+  expect(page.close).toHaveBeenCalledOnce();
+  expect(page.leave).toHaveBeenCalledTimes(leaves);
+  expect(lines.at(-1)).toBe('ready');
+});
+
+test('a link that does not work is retried after a minute, and reported until it is reverted', async () => {
+  const { room, page, lines, pass } = await start();
+  const url = LINK.url.replace('#', 'typo#');
+  const next = relink(room, url, { kind: 'no-room' });
+  await pass(50_000);
+  expect(lines.at(-1)).toMatch(/^bad-deploy: .*did not open a room/);
+  expect(next.load).toHaveBeenCalledOnce();
+  await pass(30_000);
+  expect(next.load).toHaveBeenCalledTimes(2);
+  relink(room, LINK.url);
+  await pass(1000);
+  expect(lines.at(-1)).toBe('ready');
+  expect(page.close).not.toHaveBeenCalled();
+  const fixed = relink(room, url);
+  await pass(1000);
+  expect(fixed.load).toHaveBeenCalledOnce();
+});
