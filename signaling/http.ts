@@ -132,7 +132,6 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
   const fragment = appDir === null ? LAB_FRAGMENT : INVITATION;
   const authority = tls?.authority ?? null;
   const unanswered = new UnansweredRequests();
-  /** The HTTP server's own list lacks upgraded sockets, and those that are still in their TLS handshake. */
   const sockets = new Set<Socket>();
   const makeServer = () => {
     const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
@@ -151,13 +150,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
       }
     };
     const server: Server = tls === null ? createServer(onRequest) : createSecureServer(tls, onRequest);
-    server.keepAliveTimeout = KEEP_ALIVE_MS;
-    // Also close a connection whose client has stopped reading its response. `ws` lifts this timeout for WebSockets.
-    server.timeout = KEEP_ALIVE_MS;
-    server.on('connection', (socket) => {
-      sockets.add(socket);
-      socket.once('close', () => sockets.delete(socket));
-    });
+    watchSockets(server, sockets);
     offerUpgrades(server, (...upgrade) => signaling.handleUpgrade(...upgrade));
     return server;
   };
@@ -186,6 +179,20 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
       await Promise.all(closed);
     },
   };
+}
+
+/**
+ * Times out a server's idle sockets, and lists the open ones in `sockets`. The server's own list lacks upgraded sockets,
+ * and those that are still in their TLS handshake.
+ */
+function watchSockets(server: Server, sockets: Set<Socket>): void {
+  server.keepAliveTimeout = KEEP_ALIVE_MS;
+  // Also close a connection whose client has stopped reading its response. `ws` lifts this timeout for WebSockets.
+  server.timeout = KEEP_ALIVE_MS;
+  server.on('connection', (socket) => {
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  });
 }
 
 function checkApp(appDir: string, configFile: string | null): void {
