@@ -317,6 +317,7 @@ describe('IndexedDB storage', () => {
       (runs: IDBObjectStore) => runs.put({ first: 4, last: 6, bytes: new Uint8Array([1, 2, 3]) }, 4),
     ],
     ['a missing run', (runs: IDBObjectStore) => runs.delete(4)],
+    ['a run that is null', (runs: IDBObjectStore) => runs.put(null, 4)],
     [
       'a run that is not what it says',
       (runs: IDBObjectStore) => runs.put({ first: 4, last: 6, bytes: new Uint8Array([0, 0]) }, 4),

@@ -1,9 +1,12 @@
-import { describe, expect, it, vi } from 'vitest';
+import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { corrupt, databaseError, takenAway } from '../../../../src/node/storage/common/errors.ts';
 import type { Storage } from '../../../../src/node/storage/common/storage.ts';
 import { SimDisk } from '../../../../src/sim/disk/disk.ts';
+import { hasReleases } from '../../../support/release-sources.ts';
+import { loadRelease, ReleaseTab, type ReleaseCode } from '../../../support/release-tabs.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
+const APP = { app: 'test', signaling: '/signaling' };
 const LOCAL = { consistency: 'local' } as const;
 const UNREADABLE = 'This browser cannot read its stored copy of the room.';
 
@@ -18,16 +21,17 @@ const LOST_VOTE: Damage = (storage) => ({
   load: async () => ({ ...(await storage.load()), hardState: null }),
 });
 
+function damageMember({ tab }: OpenTab, member: string, how = LOST_VALUE) {
+  const disk = tab.browser.storage.diskOf(member) ?? expect.unreachable();
+  const open = disk.open.bind(disk);
+  return vi.spyOn(disk, 'open').mockImplementation((...given) => how(open(...given)));
+}
+
 /** Closes the tab and damages all replicas of its browser. */
-function damage({ tab }: OpenTab, how = LOST_VALUE) {
-  tab.closeWithGoodbye();
-  const { storage } = tab.browser;
-  const { members } = storage;
-  const spies = members.map((member) => {
-    const disk = storage.diskOf(member) ?? expect.unreachable();
-    const open = disk.open.bind(disk);
-    return vi.spyOn(disk, 'open').mockImplementation((...given) => how(open(...given)));
-  });
+function damage(opened: OpenTab, how = LOST_VALUE) {
+  opened.tab.closeWithGoodbye();
+  const { members } = opened.tab.browser.storage;
+  const spies = members.map((member) => damageMember(opened, member, how));
   const repair = (): void => {
     for (const spy of spies) spy.mockRestore();
   };
@@ -59,7 +63,7 @@ describe('a browser whose replica is corrupt', () => {
       expect(cluster.status).toMatchObject({ phase: 'ready', message: null });
       expect(tab.browser.storage.members).toEqual([...members, expect.any(String)]);
       expect(ada.cluster.status.members.map(({ id }) => id)).not.toContain(members[0]);
-      await tab.deleteCluster({ app: 'test', invitation: tabs.invitation });
+      await tab.deleteCluster({ app: APP.app, invitation: tabs.invitation });
       expect(tab.browser.storage.members).toEqual([]);
     })(),
   );
@@ -143,6 +147,29 @@ describe('a browser whose replica is corrupt', () => {
   );
 
   it(
+    'joins a successor although its earlier replica of that room is corrupt',
+    inTabs(async (tabs) => {
+      const [ada, bob, cleo] = await tabs.gather('abc');
+      await ada.cluster.put('seat', 'taken');
+      await tabs.sleep(1000);
+      ada.tab.crash();
+      cleo.tab.crash();
+      await tabs.until(() => bob.cluster.status.advice === 'start-anew');
+      await bob.cluster.startAnew();
+      const { storage } = cleo.tab.browser;
+      const visit = await cleo.tab.openCluster({ ...APP, invitation: bob.cluster.invitation });
+      await visit.ready();
+      cleo.tab.closeWithGoodbye();
+      damageMember(cleo, storage.members[1] ?? '');
+
+      const { cluster } = await tabs.open(cleo.tab);
+      await tabs.until(() => cluster.status.advice === 'join-other-side');
+      await cluster.joinOtherSide();
+      expect([cluster.roomId, (await cluster.get('seat'))?.value]).toEqual([bob.cluster.roomId, 'taken']);
+    }),
+  );
+
+  it(
     'does not answer local reads from an older replica',
     inTabs(async (tabs) => {
       const [ada, older, newer] = await tabs.gather('abb');
@@ -151,9 +178,7 @@ describe('a browser whose replica is corrupt', () => {
       await newer.cluster.put('seat', 'taken');
       newer.tab.closeWithGoodbye();
       ada.tab.closeWithGoodbye();
-      const disk = storage.diskOf(storage.members[1] ?? '') ?? expect.unreachable();
-      const open = disk.open.bind(disk);
-      vi.spyOn(disk, 'open').mockImplementation((...given) => LOST_VALUE(open(...given)));
+      damageMember(newer, storage.members[1] ?? '');
       const { cluster } = await tabs.open(older.tab);
       await expect(cluster.get('seat', LOCAL)).rejects.toMatchObject({ outcome: 'failed' });
       expect(cluster.status.message).not.toContain(UNREADABLE);
@@ -189,3 +214,27 @@ it(
     expect(voter.tab.browser.storage.members).toEqual(members);
   }),
 );
+
+describe.runIf(hasReleases())('among tabs of 0.8.0', () => {
+  let earlier: ReleaseCode;
+  beforeAll(async () => {
+    earlier = await loadRelease('0.8.0');
+  }, 60_000);
+
+  it(
+    'an updated tab replaces the corrupt replica, after which an older tab of its browser can join too',
+    inTabs(async (tabs) => {
+      const leader = await tabs.open(new ReleaseTab(earlier, tabs));
+      const before = await tabs.open(new ReleaseTab(earlier, tabs));
+      await before.cluster.put('seat', 'taken');
+      damage(before);
+      const { browser } = before.tab;
+      const updated = await tabs.open(tabs.openTab(browser));
+      await updated.cluster.put('seat', 'free');
+      await tabs.sleep(60_000);
+      const { cluster } = await tabs.open(new ReleaseTab(earlier, tabs, browser));
+      expect((await cluster.get('seat'))?.value).toBe('free');
+      expect((await leader.cluster.get('seat'))?.value).toBe('free');
+    }),
+  );
+});

@@ -91,6 +91,23 @@ describe('after an interrupted rejoin', () => {
 });
 
 it(
+  'local reads omit the writes that the newest replica has not seen committed',
+  inTabs(async (tabs) => {
+    const [leader, bob, cleo, older] = await tabs.gather('abca');
+    older.tab.closeWithGoodbye();
+    await leader.cluster.put('seat', 'taken');
+    for (const { tab } of [bob, cleo]) tab.crash();
+    const { storage } = leader.tab.browser;
+    const lastIndex = () => storage.diskOf(storage.members[0] ?? '')?.stored.entries.at(-1)?.index;
+    const before = lastIndex();
+    leader.cluster.put('seat', 'uncommitted').catch(() => undefined);
+    await tabs.until(() => lastIndex() !== before);
+    leader.tab.crash();
+    expect(await localData(tabs, (await tabs.open(older.tab)).cluster)).toEqual(COMPLETE);
+  }),
+);
+
+it(
   'a tab that returns to an older member in an outage reads the browser’s newest replica',
   inTabs(async (tabs) => {
     const [ada, older, newer] = await tabs.gather('abb');

@@ -1,0 +1,88 @@
+import { expect, it, vi } from 'vitest';
+import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
+import { LocalReads, type Fallback, type NewerData } from '../../../../src/node/operations/local-reads.ts';
+import type { Replica } from '../../../../src/node/replica/replica.ts';
+
+const FALLBACK: Fallback = { values: new KeyValueMachine(), index: 10, markAt: () => 7 };
+
+function rig(newer: Partial<NewerData> = {}, shownIndex = 0) {
+  const raft = { appliedIndex: 5, leader: null as string | null };
+  const node = { isJoining: false, mark: 7 as number | undefined };
+  const reads: ((result: { outcome: string }) => void)[] = [];
+  const timers: (() => void)[] = [];
+  const driver = {
+    stoppedReason: null,
+    request: (_read: unknown, _timeoutMs: number, onResult: (typeof reads)[0]) => reads.push(onResult),
+  };
+  const onChange = vi.fn();
+  const local = new LocalReads(
+    {
+      ...({ raft, driver } as unknown as Replica),
+      clock: {
+        after: (_, callback) => {
+          timers.push(callback);
+          return () => undefined;
+        },
+      },
+      shownIndex,
+      markAt: () => node.mark,
+      isJoining: () => node.isJoining,
+      onChange,
+    },
+    { index: 10, isUnbounded: false, fallback: FALLBACK, ...newer },
+  );
+  const sourceAfterTurn = (): string => {
+    local.onTurn();
+    if (local.fallback !== null) return 'fallback';
+    return local.isBehind ? 'leader' : 'own';
+  };
+  return { raft, node, reads, timers, onChange, sourceAfterTurn };
+}
+
+it('local reads use the fallback until the node has applied its index', () => {
+  const { raft, sourceAfterTurn } = rig();
+  raft.appliedIndex = 9;
+  expect(sourceAfterTurn()).toBe('fallback');
+  raft.appliedIndex = 10;
+  expect(sourceAfterTurn()).toBe('own');
+});
+
+it('a fallback is not used if the tab has shown newer data', () => {
+  expect([rig({}, 10).sourceAfterTurn(), rig({}, 11).sourceAfterTurn()]).toEqual(['fallback', 'leader']);
+});
+
+it('a node waits until it has joined if another replica has an unknown position', () => {
+  const { node, sourceAfterTurn } = rig({ index: 0, isUnbounded: true, fallback: null });
+  node.isJoining = true;
+  expect(sourceAfterTurn()).toBe('leader');
+  node.isJoining = false;
+  expect(sourceAfterTurn()).toBe('own');
+});
+
+it('a member does not show the other side of a fork', () => {
+  const { node, sourceAfterTurn } = rig();
+  node.mark = undefined;
+  expect(sourceAfterTurn()).toBe('fallback');
+  node.mark = 8;
+  node.isJoining = true;
+  expect(sourceAfterTurn()).toBe('fallback');
+  node.isJoining = false;
+  expect(sourceAfterTurn()).toBe('own');
+});
+
+it('a linearizable read ends the fallback in a room that is behind it', () => {
+  const { raft, reads, timers, onChange, sourceAfterTurn } = rig();
+  expect([sourceAfterTurn(), reads.length]).toEqual(['fallback', 0]);
+  raft.leader = 'A';
+  expect([sourceAfterTurn(), sourceAfterTurn(), reads.length]).toEqual(['fallback', 'fallback', 1]);
+
+  reads.pop()?.({ outcome: 'failed' });
+  expect([sourceAfterTurn(), reads.length]).toEqual(['fallback', 0]);
+  timers.pop()?.();
+  expect([sourceAfterTurn(), reads.length]).toEqual(['fallback', 1]);
+
+  onChange.mockClear();
+  reads.pop()?.({ outcome: 'ok' });
+  expect(onChange).toHaveBeenCalledOnce();
+  expect(sourceAfterTurn()).toBe('own');
+});
