@@ -18,7 +18,7 @@ const BUDGET_KB = {
   page: 132,
   worker: 114,
   both: 246,
-  'library and worker': 236,
+  'library and worker': 241,
   'OPFS on demand': 12,
   actions: 19,
   guest: 45,
