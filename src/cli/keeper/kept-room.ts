@@ -50,9 +50,10 @@ export class KeptRoom {
   #state: KeptState | null = null;
   /** The page that serves the room. */
   #page: RoomPage | null = null;
+  /** The source of the room's current link. */
   #source: PageSource;
-  /** The URL that the serving page has loaded. */
-  #servedUrl = '';
+  /** The source of the serving page. */
+  #served: PageSource;
   /** Each page that is open or closing. */
   readonly #pages = new Set<RoomPage>();
   /** Resolves once the page that was last requested is in `#pages`, or has failed to open. */
@@ -74,6 +75,7 @@ export class KeptRoom {
     private readonly slots = new TrialSlots(),
   ) {
     this.#source = deps;
+    this.#served = deps;
     this.#errors = new ErrorLog(deps.clock, (text) => deps.onError(withoutSecrets(text, deps.link.secret)));
   }
 
@@ -82,12 +84,12 @@ export class KeptRoom {
     this.#report(STARTING);
     while (!this.#isStopped) {
       try {
-        const { link } = this.#source;
-        const page = await this.#newPage();
+        // The replica and its vote stay at the old origin until a trial has moved them.
+        if (isSameOrigin(this.#source, this.#served)) this.#served = this.#source;
+        const page = await this.#newPage(this.#served);
         this.#page = page;
-        this.#servedUrl = link.url;
         // `keep`: the page serves the room at once, without a trial.
-        await page.load(link, 'keep');
+        await page.load(this.#served.link, 'keep');
         await this.#serve(page);
       } catch (error) {
         this.#hasFailed = true;
@@ -184,8 +186,8 @@ export class KeptRoom {
    * Opens an empty page to serve the room or for a trial, and sends its errors to the log. `#closePages` closes it even
    * if it is still opening.
    */
-  async #newPage(): Promise<RoomPage> {
-    const opening = this.#source.newPage().then((page) => {
+  async #newPage(source: PageSource): Promise<RoomPage> {
+    const opening = source.newPage().then((page) => {
       this.#pages.add(page);
       return page;
     });
@@ -196,13 +198,14 @@ export class KeptRoom {
     return page;
   }
 
-  /** Removes the page's replicas from the room, one for each time that the app has opened it. It never rejects. */
-  async #leaveWith(page: RoomPage): Promise<void> {
-    const leave = async (): Promise<void> => {
-      // This also ends with the error of a page that has no room left open.
-      for (let count = 0; count < MAX_LEAVES; count += 1) if (await page.leave()) return;
+  /** Removes the page's replicas from the room, one for each time that the app has opened it. False: that has failed. */
+  #leaveWith(page: RoomPage): Promise<boolean> {
+    const leave = async (): Promise<boolean> => {
+      for (let count = 0; count < MAX_LEAVES; count += 1)
+        if ((await page.leave()) || (await page.poll(0)).kind !== 'open') return true;
+      return false;
     };
-    await this.inTurn(leave).catch(() => undefined);
+    return this.inTurn(leave).catch(() => false);
   }
 
   async #close(page: RoomPage): Promise<void> {
@@ -262,7 +265,7 @@ export class KeptRoom {
       await this.#backUpIfDue(page, pageState.diagnosis);
       const failed = state.state === 'ready' ? this.#failedBackup : null;
       const { url } = this.#source.link;
-      plan.setNewLink(url === this.#servedUrl ? null : url);
+      plan.setNewLink(url === this.#served.link.url ? null : url);
       this.#report(plan.withDeployState(failed ? { state: 'no-backup', message: failed.message } : state));
       plan.early.onPoll(pageState);
       if (this.#trial !== null || page !== this.#page) continue;
@@ -288,24 +291,26 @@ export class KeptRoom {
    * taken.
    */
   async #runTrial(old: RoomPage, plan: DeployPlan): Promise<void> {
-    const { link } = this.#source;
+    const source = this.#source;
+    const { link } = source;
     let page: RoomPage | null = null;
     try {
-      page = await this.#newPage();
+      page = await this.#newPage(source);
       await page.load(link, 'trial');
       const diagnosis = await verifyTrialPage(page, () => this.diagnosis, this.deps);
       // Allow the new page's actions to commit.
       await page.endTrial();
       if (this.#page !== old) throw new Error('The old page has closed.');
-      const hasMoved = new URL(link.url).origin !== new URL(this.#servedUrl).origin;
       this.#page = page;
-      this.#servedUrl = link.url;
       this.diagnosis = diagnosis;
       plan.onTrialEnd(null, link.url);
       // A backup may still be reading from the old page.
       await this.#lastBackup;
       // Another origin has its own storage, so the room sees two keepers. The old one would keep its vote if it only closed.
-      if (hasMoved) await this.#leaveWith(old);
+      if (!isSameOrigin(source, this.#served) && !(await this.#leaveWith(old)))
+        // This closes the new page, so `run` starts again at the old origin.
+        throw new Error('The old page could not hand over its vote.');
+      this.#served = source;
       // The old page hands its vote over before it closes. The app's actions then run in the new leader's page.
       await this.#close(old);
     } catch (error) {
@@ -346,6 +351,10 @@ export class KeptRoom {
     this.#state = { state, message };
     this.deps.onChange(this.#state);
   }
+}
+
+function isSameOrigin(one: PageSource, other: PageSource): boolean {
+  return new URL(one.link.url).origin === new URL(other.link.url).origin;
 }
 
 /**

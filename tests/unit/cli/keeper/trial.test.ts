@@ -256,3 +256,27 @@ test('a link that does not work is retried after a minute, and reported until it
   await pass(1000);
   expect(fixed.load).toHaveBeenCalledOnce();
 });
+
+test('the room stays at its old origin if the old page cannot hand over its vote', async () => {
+  const { room, page, deps, pass } = await start();
+  const next = relink(room, LINK.url.replace('app.test', 'moved.test'));
+  page.leave.mockRejectedValueOnce(new Error('not handed over'));
+  next.close.mockImplementationOnce(() => {
+    next.poll.mockRejectedValueOnce(new Error('The page has closed.'));
+    return Promise.resolve();
+  });
+  await pass(30_000);
+  expect(deps.newPage).toHaveBeenCalledTimes(2);
+  expect(page.load.mock.calls.at(-1)).toEqual([LINK, 'keep']);
+  expect(page.leave).toHaveBeenCalledTimes(2);
+  expect(next.close).toHaveBeenCalledOnce();
+});
+
+test('a page that fails is replaced by one with the new link, if that has the same origin', async () => {
+  const { room, page, pass } = await start();
+  const url = LINK.url.replace('#', 'moved#');
+  page.poll.mockRejectedValue(new Error('The page has crashed.'));
+  const next = relink(room, url);
+  await pass(5000);
+  expect(next.load.mock.calls).toEqual([[{ ...LINK, url }, 'keep']]);
+});
