@@ -79,6 +79,7 @@ export function createCommonSeam(
 
     layer: (below, writes) => new WriteOverlay(below, writes),
     openScope: (source, options) => openScope(data, source, options),
+    warnOnce: (problem) => data.warnOnce('', problem),
     toJson: (value) => toJson(value, instanceWarner(data)),
     checkText: (text, maxBytes = valueBytes) =>
       typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a string',

@@ -117,6 +117,8 @@ export interface CommonSeam {
   layer(below: Source, writes?: Map<string, Write>): WriteOverlay;
   /** Creates a `tx` object like the one that `runTransaction` provides, using the app's codec and schemas. */
   openScope(source: Source, options?: ScopeOptions): OpenScope<unknown>;
+  /** Logs a warning, unless the same text has been logged before. Absent in release 0.8.0. */
+  warnOnce?(problem: string): void;
   /** Serializes a value. Throws if the value would not survive a round trip through JSON. */
   toJson(value: unknown): string;
   /** Returns why a string cannot be stored, or null if it can. `maxBytes` defaults to the size limit for values. */

@@ -5,12 +5,12 @@ import {
   type MemberSeam,
   type Mirror,
   type Source,
-  type WaitOptions,
   type Write,
 } from '../../addon.ts';
 import type { RunFacts } from '../common/action-scope.ts';
 import type { ActionContext } from '../common/context.ts';
 import { invoke, type InvokeResult } from '../common/invoke.ts';
+import { LateCalls } from '../common/late-calls.ts';
 import type { PendingCall } from './pending-call.ts';
 
 /**
@@ -24,8 +24,6 @@ const MAX_GUEST_READ_SCOPES = 60;
  * microtasks, which run before any timer.
  */
 const PREDICTION_MS = 0;
-/** A prediction is never stored and must not delay the views, so it waits for a task only if code still awaits a read. */
-const SKIP_WAIT: WaitOptions = { deferWait: () => true };
 
 /** The predicted writes of actions by key, each with the `order` of its call. */
 export type PredictedWrites = Map<string, Write & { readonly order: number }>;
@@ -36,10 +34,13 @@ export class Predictor {
   readonly readScopes = new Map<string, KeyScope>();
   /** Lets predicted actions read this tab's earlier puts and updates. Null if no action view shows those writes. */
   pendingWrites: MemberSeam['pendingWrites'] | null = null;
+  readonly #lateCalls = new LateCalls();
 
+  /** `onLateCall` is called if a prediction has turned out to be half of an action, and must be recomputed. */
   constructor(
     private readonly context: ActionContext,
     private readonly onReadScopes: () => void,
+    private readonly onLateCall: () => void,
   ) {}
 
   /** Recomputes `call.prediction`. `earlier` contains the predicted writes of the preceding calls. */
@@ -51,9 +52,11 @@ export class Predictor {
     const source = this.#sourceFor(call, earlier, missing);
     const result = await invoke(this.context, call.invocation, facts, {
       source,
-      wait: SKIP_WAIT,
+      wait: { deferWait: (hasLateCall) => this.#lateCalls.defer(call.invocation.action, hasLateCall) },
       limitMs: PREDICTION_MS,
     });
+    // A prediction is never stored and must not delay the views, so they show it before the check has ended.
+    void this.#lateCalls.findAny().then((isFound) => isFound && this.onLateCall());
 
     if (seam.kind === 'guest' && missing.some((scope) => seam.refusal(scope) !== null)) {
       // Predict no writes, because the action depends on keys that this guest is not allowed to read.

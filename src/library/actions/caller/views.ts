@@ -54,7 +54,11 @@ export class ActionViews {
     private readonly fixedScopes: readonly KeyScope[],
   ) {
     this.#index = context.seam.createScopeIndex();
-    this.#predictor = new Predictor(context, () => this.updateScopes());
+    this.#predictor = new Predictor(
+      context,
+      () => this.updateScopes(),
+      () => void this.refresh('input-changed'),
+    );
     this.confirmation = new MirrorConfirmation(context, () => void this.refresh('confirmed'));
     context.seam.onSchemas(() => this.#reparse());
   }

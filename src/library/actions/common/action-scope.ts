@@ -39,6 +39,7 @@ export interface OpenActionScope {
 
 export function openActionScope(
   context: ActionContext,
+  name: string,
   source: Source,
   facts: RunFacts,
   wait: WaitOptions,
@@ -47,6 +48,7 @@ export function openActionScope(
   const { seam } = context;
   const scope = seam.openScope(withoutReservedKeys(source), {
     callsFinish: true,
+    subject: `The action "${name}"`,
     wait,
     wrapReads: (reads, writes) => (watcher === undefined ? reads : watchedReads(reads, writes, watcher)),
   });

@@ -38,7 +38,7 @@ export function invoke(
   { source, watcher, wait, limitMs, isExcused, isVoid }: RunSetup,
 ): Promise<InvokeResult> {
   const { clock } = context.seam;
-  const scope = openActionScope(context, source, facts, wait, watcher);
+  const scope = openActionScope(context, invocation.action, source, facts, wait, watcher);
   return new Promise((resolve) => {
     let cancelLimit = clock.after(limitMs, onLimit);
 

@@ -11,6 +11,7 @@ import type { RunFacts } from '../common/action-scope.ts';
 import { executorOf, timeOf, type MemberContext } from '../common/context.ts';
 import { failed, invalid, storedError } from '../common/errors.ts';
 import { invoke } from '../common/invoke.ts';
+import type { LateCalls } from '../common/late-calls.ts';
 import {
   deletionOf,
   FAILURES_KEY,
@@ -28,7 +29,6 @@ import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';
 import type { CallWatchdog } from './call-watchdog.ts';
 import type { CallerQueue } from './caller-queue.ts';
 import { EMPTY_COMMIT, grown, MAX_MEBIBYTES } from './commit-size.ts';
-import type { LateCalls } from './late-calls.ts';
 import type { LostRuns } from './lost-runs.ts';
 import type { ReceiptQuota } from './receipt-quota.ts';
 import type { CallSchedule, ScheduledCall } from './schedule.ts';
@@ -98,6 +98,8 @@ export class ActionBatch {
   readonly rejected = new Set<CallerQueue>();
   /** An id for each call and timer in this batch. It stays the same across retries. */
   readonly runIds: string[] = [];
+  /** The names of the actions that have started. */
+  readonly actionNames = new Set<string>();
   state: BatchState = 'open';
   readonly #reader: BatchReader;
   readonly #reads: ReadSet;
@@ -363,6 +365,7 @@ export class ActionBatch {
     const conditionsBefore = this.conditions.length;
     const tripsBefore = reader.trips;
     reader.beginAction();
+    this.actionNames.add(invocation.action);
     const result = await invoke(this.context, invocation, facts, {
       source: this.#layer,
       watcher: this.#numbers,

@@ -14,14 +14,15 @@ import {
 import type { TransactionResult } from '../../index.ts';
 import { isExecutor, timeOf, TICK_MS, type MemberContext } from '../common/context.ts';
 import { failed, isLasting, storedError } from '../common/errors.ts';
+import { LateCalls } from '../common/late-calls.ts';
 import type { ExecutorRecord } from '../common/stored-state.ts';
 import { ActionBatch } from './batch.ts';
 import { CallWatchdog } from './call-watchdog.ts';
 import type { CallerQueue } from './caller-queue.ts';
-import { LateCalls } from './late-calls.ts';
 import { LostRuns } from './lost-runs.ts';
 import { ReceiptQuota } from './receipt-quota.ts';
 import { CallSchedule } from './schedule.ts';
+import { watchStrayErrors } from './stray-errors.ts';
 import { TimerSuspects } from './suspects.ts';
 import { TimerGate } from './timer-gate.ts';
 
@@ -213,9 +214,11 @@ export class Executor {
       inFlight: this.#inFlight,
     };
     const batch = new ActionBatch(context, state);
+    const stopWatching = watchStrayErrors(context, batch.actionNames);
     const hasEnded = await this.#runToEnd(batch);
     this.#watchdog.endBatch();
-    const hasLateCall = this.#lateCalls.needsCheck && (await this.#lateCalls.findAny());
+    const hasLateCall = await this.#lateCalls.findAny();
+    stopWatching();
     this.#maxCommits = batch.state === 'needs-commits' ? 1 : context.seam.limits.commitsInFlight;
     for (const queue of batch.rejected) this.#tellRejected(queue);
 

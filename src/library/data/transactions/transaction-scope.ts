@@ -14,6 +14,8 @@ import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 const MAX_READS = 100_000;
 
 const MISSING_AWAIT = 'Is an `await` missing? For example, `forEach` does not await an async function.';
+const LATE_READ =
+  'returned while code was still waiting for a read. If that code throws, as a permission check does, it cannot stop the commit.';
 
 /** The state of one run of a transaction callback. Writes are buffered in the page until the callback returns. */
 export interface OpenScope<V> {
@@ -41,6 +43,8 @@ export interface ScopeOptions {
    * immediately, because the actions add-on of 0.7.0 never calls `finish`.
    */
   readonly callsFinish?: boolean;
+  /** Names the callback at the start of a message. */
+  readonly subject?: string;
   readonly wait?: WaitOptions;
   /** Wraps the read methods. A wrapper around `tx` itself would make every read appear to be used. */
   readonly wrapReads?: (reads: Reads, writes: ReadonlyMap<string, Write>) => Reads;
@@ -50,7 +54,7 @@ export interface ScopeOptions {
 export function openScope<V>(
   data: ReadableData<V>,
   source: Source,
-  { callsFinish = false, wait, wrapReads }: ScopeOptions = {},
+  { callsFinish = false, subject = 'A transaction or action', wait, wrapReads }: ScopeOptions = {},
 ): OpenScope<V> {
   const { keyBytes } = data.deps.config.limits;
   const layer = new WriteOverlay(source);
@@ -59,7 +63,7 @@ export function openScope<V>(
   let isOver = false;
   let writeCount = 0;
   const check = (problem: string | null): void => {
-    reads.noteCall();
+    reads.calls += 1;
     if (isOver) throw invalid(`This transaction has ended, so this call is not part of it. ${MISSING_AWAIT}`);
     if (problem !== null) throw invalid(problem);
   };
@@ -103,12 +107,11 @@ export function openScope<V>(
   };
   const finish = async <T>(result: T): Promise<T> => {
     const countAtReturn = writeCount;
-    if (reads.count > 0) await reads.drain();
+    const hadLateRead = await reads.drain();
     isOver = true;
     if (writeCount > countAtReturn)
-      throw invalid(
-        `A transaction or action wrote after it had returned, so nothing was changed. ${MISSING_AWAIT}`,
-      );
+      throw invalid(`${subject} wrote after it had returned, so nothing was changed. ${MISSING_AWAIT}`);
+    if (hadLateRead) data.warnOnce('', `${subject} ${LATE_READ} ${MISSING_AWAIT}`);
     return edit.finish(result);
   };
   return {

@@ -121,7 +121,10 @@ class Attempt<V> {
       item: async (key) => (await this.#read([key]))[0],
       range: (range) => this.#read(range),
     });
-    const { tx, writes, finish, end } = openScope(data, reads, { callsFinish: true });
+    const { tx, writes, finish, end } = openScope(data, reads, {
+      callsFinish: true,
+      subject: 'A transaction',
+    });
     const call = async (): Promise<{ value: Awaited<T> }> => {
       const value = await callback(tx);
       return { value: await finish(value) };

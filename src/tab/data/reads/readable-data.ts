@@ -115,14 +115,15 @@ export abstract class ReadableData<V> {
   }
 
   /** Warns once per problem and schema. `details` may quote the app's data, so it is not passed to the app's logger. */
-  warnOnce(key: string, problem: string, details: string): void {
+  warnOnce(key: string, problem: string, details?: string): void {
     const id = JSON.stringify([problem, prefixOf(this.#schemas, key)]);
     if (this.#warned.has(id)) return;
     this.#warned.add(id);
+    const text = details === undefined ? problem : `${problem} ${details}`;
     if (this.deps.log) this.deps.log('warn', problem, { type: 'notice' });
-    else if (this.deps.onNotice) this.deps.onNotice({ level: 'warning', text: `${problem} ${details}` });
+    else if (this.deps.onNotice) this.deps.onNotice({ level: 'warning', text });
     // eslint-disable-next-line no-console -- the default destination of warnings
-    else console.warn(`tabraft: ${problem} ${details}`);
+    else console.warn(`tabraft: ${text}`);
   }
 
   /** The current default timeout for reads and writes. */

@@ -1,6 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { withActions, type ActionScope } from '../../../../../src/library/actions/index.ts';
+import type { LogEvent } from '../../../../../src/library/index.ts';
 import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
 
 type Tx = Pick<ActionScope<string>, 'get' | 'entries' | 'put' | 'delete'>;
@@ -19,6 +20,10 @@ async function sell(tx: Tx, ...keys: string[]): Promise<void> {
   tx.put('stock', 'sold');
 }
 
+async function afterMicrotasks(count: number): Promise<void> {
+  for (let left = count; left > 0; left -= 1) await Promise.resolve();
+}
+
 /** Reads through `depth` async functions, each of which delays the result by a few microtasks. */
 async function readNested(tx: Tx, key: string, depth: number): Promise<unknown> {
   return depth === 0 ? tx.get(key) : readNested(tx, key, depth - 1).then((entry) => Promise.resolve(entry));
@@ -33,7 +38,9 @@ async function setUp(kind: string, body: Body) {
   await first.put('bad', 'too long');
   const { invitation } = first;
   const schemas = { '': z.string().max(4) };
-  const logger = () => undefined;
+  const warnings: string[] = [];
+  const logger = ({ level, type, message }: LogEvent) =>
+    level === 'warn' && type === 'notice' && message.includes('await') && warnings.push(message);
   const room = (await network
     .openTab()
     .openCluster({ ...options, invitation, schemas, logger })) as unknown as typeof first;
@@ -52,7 +59,7 @@ async function setUp(kind: string, body: Body) {
   });
   const run = () => (kind === 'transaction' ? room.runTransaction(buy) : app.run('buy'));
   const stored = async () => (await room.entries({ from: 'paid' })).map(({ value }) => value).join();
-  return { network, view, run, stored, predicted, strayErrors };
+  return { network, view, run, stored, predicted, strayErrors, warnings };
 }
 
 describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
@@ -102,6 +109,42 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
     });
     await expect(run()).rejects.toThrow(MISSING_AWAIT);
     expect([await stored(), view.getSnapshot().entries]).toMatchObject(['free', [{ value: 'free' }]]);
+  });
+
+  it.each([0, 5, 40, 5000].flatMap((steps) => [[steps, 0] as const, [steps, 1] as const]))(
+    'commits all writes or none if unawaited code takes %i microtasks, after %i awaited reads',
+    async (steps, reads) => {
+      const { run, stored } = await setUp(kind, async (tx, forget) => {
+        if (reads > 0) await tx.get('price');
+        forget(afterMicrotasks(steps).then(() => tx.put('stock', 'sold')));
+      });
+      for (let round = 0; round < 2; round += 1) {
+        const expected = await run().then(
+          () => 'yes,sold',
+          () => 'free',
+        );
+        expect(await stored()).toBe(expected);
+      }
+    },
+  );
+
+  it('warns once, with its name, if it has not awaited a check that reads', async () => {
+    const { run, warnings } = await setUp(kind, (tx, forget) =>
+      forget(tx.get('host').then(() => Promise.reject(new Error('Only the host may do this.')))),
+    );
+    await run();
+    await run();
+    const subject = kind === 'transaction' ? 'A transaction' : 'The action "buy"';
+    expect(warnings).toEqual([expect.stringMatching(`^${subject} returned while .*\`await\` missing`)]);
+  });
+
+  it.each<[string, Body]>([
+    ['an unused read', (tx) => void tx.get('stock')],
+    ['concurrent reads that it awaits', (tx) => Promise.all([tx.get('a'), readNested(tx, 'b', 3)])],
+  ])('does not warn about %s', async (_, body) => {
+    const { run, warnings } = await setUp(kind, body);
+    await run();
+    expect(warnings).toEqual([]);
   });
 
   it.each(['paid', 'stock'])(
@@ -181,4 +224,14 @@ it('an action that awaits concurrent reads is predicted within the task of its c
   for (let left = 1000; left > 0 && predicted.size === 0; left -= 1) await Promise.resolve();
   expect([...predicted]).toEqual(['yes,free']);
   await running;
+});
+
+it('a prediction of half an action is withdrawn at once, without waiting for the executor', async () => {
+  const { network, run, view } = await setUp('action', (tx, forget) =>
+    forget(afterMicrotasks(50).then(() => tx.put('stock', 'sold'))),
+  );
+  await network.hold({});
+  run().catch(() => undefined);
+  await network.sleep(5);
+  expect(view.getSnapshot().entries).toMatchObject([{ key: 'stock', value: 'free' }]);
 });

@@ -1,24 +1,20 @@
 /**
- * Detects actions that use `tx` after they have returned, with one task's wait per batch. On a busy page, a wait per
- * action would limit the executor to one action per animation frame (docs/decisions/views.md).
+ * Detects actions that use `tx` after they have returned, with one task's wait for several runs. On a busy page, a wait
+ * per run would allow only one action per animation frame (docs/decisions/views.md).
  */
 export class LateCalls {
   /** The actions that have made a late call. From then on, each of their runs waits for its own task. */
   readonly #suspects = new Set<string>();
   readonly #deferred: { readonly action: string; readonly hasLateCall: () => Promise<boolean> }[] = [];
 
-  get needsCheck(): boolean {
-    return this.#deferred.length > 0;
-  }
-
-  /** Postpones a run's check until the end of its batch. Returns false if the run must do the check itself. */
+  /** Postpones a run's check until `findAny`. Returns false if the run must do the check itself. */
   defer(action: string, hasLateCall: () => Promise<boolean>): boolean {
     if (this.#suspects.has(action)) return false;
     this.#deferred.push({ action, hasLateCall });
     return true;
   }
 
-  /** Runs the deferred checks. If it returns true, the batch may contain half of an action, and must be discarded. */
+  /** Runs the deferred checks. If it returns true, one of those runs may be half of an action, so discard them all. */
   async findAny(): Promise<boolean> {
     const countBefore = this.#suspects.size;
     await Promise.all(
