@@ -7,11 +7,12 @@ import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 import { instanceWarner, instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
 import { isMissing, judgeRewrite, mayStandFor, WARNINGS } from './inheritance.ts';
 import { Marks } from './marks.ts';
+import { hasLeftSchema, movesIn } from './moves.ts';
 import { partsOf } from './parts.ts';
 import { encodeWith, type Addition } from './restore.ts';
 import { inputsOf } from './schema-inputs.ts';
 import { storedValueOf, type StoredObject, type StoredValue } from './stored-value.ts';
-import { hasPropertiesOf, writtenObjectsOf, type WrittenObject } from './written-value.ts';
+import { writtenObjectsOf, type WrittenObject } from './written-value.ts';
 
 type Put = Instruction & { readonly val: string };
 
@@ -77,7 +78,9 @@ export class Edit<V> {
     for (const input of origins.keys())
       if (!traced.has(input) && originsOf(input).some(({ mark }) => mark !== null))
         this.#warn(key, 'dropped');
-    const objects = writtenObjectsOf(key, parts, inputs, originsOf, this.#lastReads.get(key));
+    const isForeign = ({ owner }: StoredObject): boolean =>
+      prefixOf(data.schemas, owner.key) !== prefixOf(data.schemas, key);
+    const objects = writtenObjectsOf(key, parts, inputs, originsOf, isForeign, this.#lastReads.get(key));
     const written = { write, root, objects };
     this.#count(objects, 1);
     this.#lastWrites.set(key, written);
@@ -94,9 +97,12 @@ export class Edit<V> {
    * the size limit.
    */
   restore(isIncluded: (key: string) => boolean = () => true): void {
+    const moves = new Map([...this.#unrestored.values()].flatMap(({ objects }) => movesIn(objects)));
+    for (const origin of [...moves.values()].flat()) origin.isCarried = true;
     for (const [key, { write, root, objects }] of this.#unrestored) {
       if (!isIncluded(key)) continue;
-      const additions = objects.flatMap((object) => this.#additionsTo(object));
+      const additions = objects.flatMap((object) => this.#additionsTo(object, moves.get(object)));
+      this.writes.set(key, write);
       if (additions.length > 0) {
         const { text, isComplete } = encodeWith(this.data, key, root, additions);
         const restored = { ...write, val: text };
@@ -104,7 +110,8 @@ export class Edit<V> {
         if (!isComplete) this.#warn(key, 'dropped');
         this.writes.set(key, restored);
       }
-      this.#unrestored.delete(key);
+      // A later write can turn a copy into a move, or a move into a copy.
+      if (objects.every(({ exports }) => exports.length === 0)) this.#unrestored.delete(key);
     }
   }
 
@@ -118,14 +125,15 @@ export class Edit<V> {
     const newObjects = [...this.#newObjects];
     const mayBeRebuilt = (stored: StoredObject): boolean =>
       isMissing(stored) && newObjects.some((object) => mayStandFor(object, stored));
+    const isDropped = (stored: StoredObject): boolean =>
+      stored.exports > 0
+        ? hasLeftSchema(stored) && !stored.isCarried && stored.rewrites === 0
+        : mayBeRebuilt(stored);
     for (const { key, objects, isLossy, fate } of this.#reads) {
       const all = [...objects.values()];
-      if (all.some((stored) => stored.mark !== null && mayBeRebuilt(stored))) this.#warn(key, 'dropped');
-      if (
-        isLossy &&
-        (fate === 'overwritten' || all.some((stored) => stored.uses > 0 || mayBeRebuilt(stored)))
-      )
-        this.#warn(key, 'lossy');
+      if (all.some((stored) => stored.mark !== null && isDropped(stored))) this.#warn(key, 'dropped');
+      const isWritten = (stored: StoredObject): boolean => stored.uses > 0 || mayBeRebuilt(stored);
+      if (isLossy && (fate === 'overwritten' || all.some(isWritten))) this.#warn(key, 'lossy');
     }
     return this.#marks.clear(result);
   }
@@ -148,13 +156,8 @@ export class Edit<V> {
   #change(key: string, change: Change<V>, fate: StoredValue['fate']): Instruction {
     const { data } = this;
     const { codec, config } = data.deps;
-    const [write] = instructionsOfChange(
-      change,
-      codec,
-      config.limits,
-      data.schemas,
-      instanceWarner(data),
-    ) as [Put];
+    const warn = instanceWarner(data);
+    const [write] = instructionsOfChange(change, codec, config.limits, data.schemas, warn) as [Put];
     this.writes.set(key, write);
     this.#count(this.#lastWrites.get(key)?.objects ?? [], -1);
     this.#lastWrites.delete(key);
@@ -168,46 +171,28 @@ export class Edit<V> {
   #count(objects: readonly WrittenObject[], step: 1 | -1): void {
     for (const object of objects) {
       for (const origin of object.origins) origin.uses += step;
+      for (const origin of object.exports) origin.exports += step;
       if (object.isRewrite && object.replaced !== undefined) object.replaced.rewrites += step;
+      if (object.isClone && object.replaced !== undefined) object.replaced.clones += step;
       if (step === 1 && object.origins.length === 0) this.#newObjects.add(object);
       else this.#newObjects.delete(object);
     }
   }
 
-  #additionsTo(object: WrittenObject): Addition[] {
-    const { key, part, removed, origins, replaced, isRewrite } = object;
+  #additionsTo(object: WrittenObject, moved: readonly StoredObject[] = []): Addition[] {
+    const { key, part, removed, origins, exports, replaced, isRewrite } = object;
     const additionsFrom = ({ unknown, part: source }: StoredObject): Addition[] =>
       unknown
         .filter(([name]) => !removed.includes(name) && !Object.hasOwn(part.value, name))
         .map(([name, value]) => ({ source, target: part, name, value }));
-    if (!isRewrite || replaced === undefined) {
-      return origins.flatMap((origin) => {
-        const carried = additionsFrom(origin);
-        if (carried.length === 0 || !this.#isExcerpt(object, origin)) return carried;
-        this.#warn(key, 'excerpt');
-        return [];
-      });
-    }
+    if (!isRewrite || replaced === undefined)
+      return origins.filter((each) => !exports.includes(each) || moved.includes(each)).flatMap(additionsFrom);
     const additions = additionsFrom(replaced);
     if (additions.length === 0) return [];
-    const { inherits, warning } = judgeRewrite(
-      object,
-      replaced,
-      this.#readById.get(part.id) ?? [],
-      this.#unmarked,
-    );
+    const sameId = this.#readById.get(part.id) ?? [];
+    const { inherits, warning } = judgeRewrite(object, replaced, sameId, this.#unmarked);
     if (warning !== null) this.#warn(key, warning);
     return inherits ? additions : [];
-  }
-
-  /**
-   * Whether the write copies only some properties of `origin` to a key with a different schema. Apps do this to redact
-   * data for guests, so unknown properties must not be copied along.
-   */
-  #isExcerpt({ key, part }: WrittenObject, origin: StoredObject): boolean {
-    const { schemas } = this.data;
-    if (prefixOf(schemas, key) === prefixOf(schemas, origin.owner.key)) return false;
-    return !hasPropertiesOf({ part, removed: [] }, origin.part);
   }
 
   #warn(key: string, warning: keyof typeof WARNINGS): void {

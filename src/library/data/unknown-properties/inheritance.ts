@@ -15,9 +15,6 @@ export const WARNINGS = {
   dropped:
     'A write dropped stored properties that its schema does not return. That is expected if it replaced their object, ' +
     'or if a transform migrates them. To keep them, change the old object or spread it: `{ ...old, name }`.',
-  excerpt:
-    'A write copied only part of an object to a key with another schema, so it also left out the stored properties ' +
-    'that the schema does not know, which may be private. If that is intended, name the properties that you copy.',
   lossy:
     'A write replaced stored data that its schema had changed or omitted while reading it. That is expected if a ' +
     'transform migrates the data. If a newer deploy wrote it, make the schema accept it without a fallback.',
@@ -44,13 +41,14 @@ export function judgeRewrite(
     other !== former &&
     (other.owner === former.owner || other.owner.key !== former.owner.key) &&
     hasPropertiesOf(object, other.part);
-  const hasMoved = former.uses > 0;
+  const hasMoved = former.uses > former.exports || (former.isCarried && !object.isClone);
   // Inherit nothing if two objects appear to have been swapped: `former` was written elsewhere, and a rival has left
   // its old place. The new object may be a copy of that rival. This cannot be verified, because only objects with
   // unknown properties carry a tracking symbol (`mark`).
   if (hasMoved && sameId.some((other) => other.mark === null && isReleased(other) && isRival(other)))
     return { inherits: false, warning: null };
-  if (id === undefined) return { inherits: !hasMoved, warning: hasMoved ? 'dropped' : 'assumed' };
+  if (id === undefined && !hasMoved) return { inherits: true, warning: 'assumed' };
+  if (id === undefined) return { inherits: false, warning: parent?.isArray === true ? null : 'dropped' };
   const isChanged = !isEqual(value, former.part.value);
   const isLikely = (other: StoredObject): boolean =>
     isMissing(other) ||

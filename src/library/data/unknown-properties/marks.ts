@@ -1,3 +1,9 @@
+import {
+  marksOf,
+  referencesIn,
+  shallowCopy,
+  withoutMarks,
+} from '../../../tab/data/writes/tracking-symbols.ts';
 import { childOf, isContainer, type Container, type Part } from './parts.ts';
 import type { StoredObject, StoredValue } from './stored-value.ts';
 
@@ -55,7 +61,7 @@ export class Marks {
     const copies = new Map<Container, Container>([[top, top]]);
     const origins = new Map<unknown, StoredObject[]>();
     for (const [original, copy] of copies) {
-      const marks = this.#marksOf(original);
+      const marks = marksOf(original);
       if (marks.length > 0) this.#marked.add(original);
       const found = new Set([
         this.#byIdentity.get(original),
@@ -82,55 +88,8 @@ export class Marks {
    */
   clear<T>(result: T): T {
     if (this.isEmpty) return result;
-    const top = { result };
-    const references = referencesIn(top);
-    for (const object of [...this.#marked, ...references.keys()])
-      for (const mark of this.#marksOf(object)) Reflect.deleteProperty(object, mark);
-
-    const copies = new Map<Container, Container>();
-    const copyOf = (object: Container): Container => {
-      const copy = copies.get(object) ?? shallowCopy(object);
-      copies.set(object, copy);
-      return copy;
-    };
-    for (const object of references.keys())
-      for (const mark of this.#marksOf(object)) Reflect.deleteProperty(copyOf(object), mark);
-    // A frozen parent cannot take the copy, so it is copied too, and this loop visits it later.
-    for (const [object, copy] of copies)
-      for (const { parent, name } of references.get(object) ?? [])
-        if (!Reflect.set(copies.get(parent) ?? parent, name, copy)) Reflect.set(copyOf(parent), name, copy);
-    for (const [object, copy] of copies) if (Object.isFrozen(object)) Object.freeze(copy);
-    return top.result;
+    for (const object of [...this.#marked, ...referencesIn({ result }).keys()])
+      for (const mark of marksOf(object)) if (this.#bySymbol.has(mark)) Reflect.deleteProperty(object, mark);
+    return withoutMarks(result);
   }
-
-  #marksOf(object: object): symbol[] {
-    return Object.getOwnPropertySymbols(object).filter((symbol) => this.#bySymbol.has(symbol));
-  }
-}
-
-interface Reference {
-  readonly parent: Container;
-  readonly name: string;
-}
-
-/** Maps each object within `root` to the properties that hold it. Getters are not called. */
-function referencesIn(root: Container): Map<Container, Reference[]> {
-  const references = new Map<Container, Reference[]>([[root, []]]);
-  for (const parent of references.keys()) {
-    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(parent))) {
-      if (!isContainer(value)) continue;
-      const found = references.get(value) ?? [];
-      found.push({ parent, name });
-      references.set(value, found);
-    }
-  }
-  return references;
-}
-
-/** Copies an array or a plain object. A class instance is returned as is, because a copy would lose private fields. */
-function shallowCopy(object: Container): Container {
-  if (Array.isArray(object)) return object.slice() as unknown as Container;
-  const prototype = Object.getPrototypeOf(object) as object | null;
-  if (prototype !== null && Object.getPrototypeOf(prototype) !== null) return object;
-  return Object.setPrototypeOf({ ...object }, prototype) as Container;
 }

@@ -3,8 +3,9 @@
  * thousands of levels deep would overflow the stack.
  */
 
-/** An object or an array. */
-export type Container = Record<string | symbol, unknown>;
+import { isContainer, type Container } from '../../../tab/data/writes/tracking-symbols.ts';
+
+export { isContainer, type Container };
 
 /** An object or an array within a schema's output. */
 export interface Part {
@@ -16,11 +17,6 @@ export interface Part {
   readonly id: string | undefined;
   readonly isArray: boolean;
   readonly children: Map<string, Part>;
-}
-
-export function isContainer(value: unknown): value is Container {
-  if (typeof value !== 'object') return false;
-  return Array.isArray(value) || Object.prototype.toString.call(value) === '[object Object]';
 }
 
 export function childOf(parent: unknown, name: string): unknown {
@@ -52,6 +48,12 @@ export function partsOf(root: unknown): Part[] {
   for (const part of parts.values())
     for (const name of Object.keys(part.value)) add(part.value[name], part, name);
   return [...parts.values()];
+}
+
+/** Returns a text that is the same for parts with equal properties in the same order, at any depth. */
+export function contentOf(part: Part): string {
+  const textOf = ([name, child]: [string, unknown]): string[] => [name, typeof child, String(leafOf(child))];
+  return JSON.stringify(partsOf(part.value).map(({ value }) => Object.entries(value).map(textOf)));
 }
 
 /** Whether `whole` equals `subset`, apart from additional properties at any depth. */

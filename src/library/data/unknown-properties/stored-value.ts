@@ -1,5 +1,6 @@
 import { validate } from '../../../tab/api/schemas.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
+import { createMark } from '../../../tab/data/writes/tracking-symbols.ts';
 import { contains, lengthOf, partsOf, type Container, type Part } from './parts.ts';
 import { inputsOf } from './schema-inputs.ts';
 
@@ -26,8 +27,14 @@ export interface StoredObject {
   readonly mark: symbol | null;
   /** How many times the writes contain this object, or a spread copy that carries its `mark`. */
   uses: number;
+  /** How many of those uses are under the prefix of another schema. */
+  exports: number;
   /** How many written objects are recognized as new versions of this one. */
   rewrites: number;
+  /** How many of those versions have its `id` or its content, and so are not replacements. */
+  clones: number;
+  /** Whether a move has taken its unknown properties to another schema. */
+  isCarried: boolean;
 }
 
 /** Finds the data that a schema stripped or changed, by comparing the stored `text` with its output, `parsed`. */
@@ -52,8 +59,18 @@ export function storedValueOf<V>(data: ReadableData<V>, key: string, text: strin
   for (const part of parts) {
     const stored = part.isArray ? [] : Object.entries(inputs.get(part) ?? {});
     const unknown = stored.filter(([name]) => !Object.hasOwn(part.value, name));
-    const mark = unknown.length === 0 ? null : Symbol('tabraft: unknown properties');
-    owner.objects.set(part, { owner, part, unknown, mark, uses: 0, rewrites: 0 });
+    const mark = unknown.length === 0 ? null : createMark();
+    owner.objects.set(part, {
+      owner,
+      part,
+      unknown,
+      mark,
+      uses: 0,
+      exports: 0,
+      rewrites: 0,
+      clones: 0,
+      isCarried: false,
+    });
   }
   return owner;
 }

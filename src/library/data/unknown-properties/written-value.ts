@@ -1,4 +1,4 @@
-import { groupBy, isEqual, onlyOne, type Container, type Part } from './parts.ts';
+import { contentOf, groupBy, isEqual, onlyOne, type Container, type Part } from './parts.ts';
 import type { StoredObject, StoredValue } from './stored-value.ts';
 
 /** An object or an array of a written value, as it was at the time of the write. */
@@ -9,18 +9,26 @@ export interface WrittenObject {
   readonly removed: readonly string[];
   /** The stored objects that this object is identical to, or was spread from. Empty for a new object. */
   readonly origins: readonly StoredObject[];
+  /** The `origins` that were read under another schema. */
+  readonly exports: readonly StoredObject[];
   /** The stored object that was previously at this position. Set only if this object is new (has no `origins`). */
   readonly replaced: StoredObject | undefined;
   /** True if this object's id or property names identify it as a new version of `replaced`. */
   readonly isRewrite: boolean;
+  /** True if it is a rewrite with an id, or with the same content. */
+  readonly isClone: boolean;
 }
 
-/** Relates the parts of a written value to the objects that were read. `former` is the key's value before the write. */
+/**
+ * Relates the parts of a written value to the objects that were read. `former` is the key's value before the write.
+ * `isForeign` tells whether an object was read under another schema.
+ */
 export function writtenObjectsOf(
   key: string,
   parts: readonly Part[],
   inputs: ReadonlyMap<Part, Container>,
   originsOf: (input: unknown) => readonly StoredObject[],
+  isForeign: (origin: StoredObject) => boolean,
   former: StoredValue | undefined,
 ): WrittenObject[] {
   const [root] = former?.objects.values() ?? [];
@@ -31,13 +39,17 @@ export function writtenObjectsOf(
     const origins = originsOf(input);
     const replaced = origins.length === 0 ? places.get(part) : undefined;
     const isSameKind = replaced?.part.isArray === part.isArray && replaced.part.id === part.id;
-    const parent = isSameKind ? replaced : origins[0];
-    if (parent !== undefined)
+    // New objects inherit nothing from another schema, because rebuilding an object is a way to redact it.
+    const parent = isSameKind ? replaced : origins.find((origin) => !isForeign(origin));
+    const isNew = (child: Part): boolean => originsOf(inputs.get(child)).length === 0;
+    if (parent !== undefined && [...part.children.values()].some(isNew))
       for (const [child, place] of placesIn(parent.part, part))
         places.set(child, parent.owner.objects.get(place));
     const isRewrite =
       isSameKind && (part.id !== undefined || hasPropertiesOf({ part, removed }, replaced.part));
-    return { key, part, removed, origins, replaced, isRewrite };
+    const isClone = isRewrite && (part.id !== undefined || isEqual(part.value, replaced.part.value));
+    const exports = origins.filter(isForeign);
+    return { key, part, removed, origins, exports, replaced, isRewrite, isClone };
   });
 }
 
@@ -48,13 +60,9 @@ export function hasPropertiesOf(
   return Object.keys(stored.value).every((name) => Object.hasOwn(part.value, name) || removed.includes(name));
 }
 
-/**
- * Maps the children of a written object to those of its stored version, by id or property name. Array indexes are used
- * only if the whole array is unchanged.
- */
+/** Maps the children of a written object to those of its stored version, by id, content or property name. */
 function placesIn(stored: Part, written: Part): Map<Part, Part> {
-  const places = new Map<Part, Part>();
-  const hasNames = !written.isArray || isEqual(stored.value, written.value);
+  const places = written.isArray ? equalRowsIn(stored, written) : new Map<Part, Part>();
   const storedById = groupBy(stored.children.values(), ({ id }) => id);
   for (const [id, children] of groupBy(written.children.values(), (child) => child.id)) {
     const sameId = id !== undefined && children.length === 1 ? onlyOne(storedById.get(id)) : undefined;
@@ -62,10 +70,23 @@ function placesIn(stored: Part, written: Part): Map<Part, Part> {
       // Outside arrays, require matching properties too, because different types can share an id (user 1 and team 1).
       const isSame =
         sameId !== undefined && (written.isArray || hasPropertiesOf({ part, removed: [] }, sameId));
-      const sameName = hasNames ? stored.children.get(part.name) : undefined;
+      const sameName = written.isArray ? undefined : stored.children.get(part.name);
       const place = isSame ? sameId : sameName;
       if (place !== undefined) places.set(part, place);
     }
+  }
+  return places;
+}
+
+/** Matches the elements whose content is unique in both arrays. Duplicates match only if none has changed its index. */
+function equalRowsIn(stored: Part, written: Part): Map<Part, Part> {
+  const places = new Map<Part, Part>();
+  const storedRows = groupBy(stored.children.values(), contentOf);
+  for (const [content, rows] of groupBy(written.children.values(), contentOf)) {
+    const formers = storedRows.get(content) ?? [];
+    if (formers.length !== rows.length) continue;
+    if (rows.length === 1 || rows.every(({ name }, at) => name === formers[at]?.name))
+      rows.forEach((row, at) => places.set(row, formers[at] as Part));
   }
   return places;
 }

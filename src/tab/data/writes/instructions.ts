@@ -9,6 +9,7 @@ import { readValue, validate, type Schemas } from '../../api/schemas.ts';
 import { toJson, type OnGarbled } from '../../api/to-json.ts';
 import type { ReadableData } from '../reads/readable-data.ts';
 import { parseLockName, storedName } from '../locks/lock-arguments.ts';
+import { withoutMarks } from './tracking-symbols.ts';
 
 /** A placeholder for the session of this tab, until the node has opened it. */
 export const PENDING_OWNER = 0;
@@ -158,7 +159,7 @@ function storedText<V>(
 
 function checked<V>(schemas: Schemas | undefined, key: string, value: V): V {
   try {
-    return schemas === undefined ? value : validate(schemas, key, value);
+    return schemas === undefined ? value : validate(schemas, key, withoutMarks(value));
   } catch (error) {
     throw invalid(`The value for the key "${key}" is invalid: ${messageOf(error)}`, { cause: error });
   }
@@ -178,7 +179,7 @@ function textOf<V>(
 function encode<V>(key: string, value: V, codec: Codec<V>, onGarbled?: OnGarbled): string {
   let text: unknown;
   try {
-    text = codec === JSON_CODEC ? toJson(value, onGarbled) : codec.encode(value);
+    text = codec === JSON_CODEC ? toJson(value, onGarbled) : codec.encode(withoutMarks(value));
   } catch (error) {
     throw invalid(`The codec cannot encode the value for the key "${key}": ${messageOf(error)}`, {
       cause: error,

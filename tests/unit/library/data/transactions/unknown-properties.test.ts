@@ -1,9 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { withActions } from '../../../../../src/library/actions/index.ts';
 import { withText } from '../../../../../src/library/bindings/react/text-path.ts';
-import type { Cluster, Json, LogEvent, Schema } from '../../../../../src/library/index.ts';
+import type { Cluster, Json, LogEvent, Schema, TransactionScope } from '../../../../../src/library/index.ts';
 import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
 
 /** A room whose key `k` was written without the schema. `raw` reopens it without one. */
@@ -119,7 +120,7 @@ describe('array elements', () => {
       '210',
       0,
     ],
-    ['cloned and reordered', itemsOf('abc'), (items) => structuredClone(items).reverse(), '---', 1],
+    ['cloned and reordered', itemsOf('abc'), (items) => structuredClone(items).reverse(), '210', 1],
     [
       'cloned and reordered with ids',
       itemsOf('abc', true),
@@ -127,7 +128,35 @@ describe('array elements', () => {
       '210',
       0,
     ],
-    ['cloned and shifted', itemsOf('ab'), (items) => [added, ...structuredClone(items)], '---', 1],
+    ['cloned and shifted', itemsOf('ab'), (items) => [added, ...structuredClone(items)], '-01', 1],
+    [
+      'cloned with duplicates, and one is appended',
+      itemsOf('aab'),
+      (items) => [...structuredClone(items), added],
+      '012-',
+      1,
+    ],
+    [
+      'cloned with duplicates, and shifted',
+      itemsOf('aab'),
+      (items) => [added, ...structuredClone(items)],
+      '---2',
+      2,
+    ],
+    [
+      'cloned, and one is repeated',
+      itemsOf('ab'),
+      (items) => structuredClone([...items.map(({ text, n }) => ({ text, n })), { text: 'a', n: 0 }]),
+      '-1-',
+      2,
+    ],
+    [
+      'edited, and a new one has the old content',
+      itemsOf('a'),
+      (items) => [...items.map(edit), { text: 'a', n: 0 }],
+      '0-',
+      0,
+    ],
     ['edited and moved with ids', itemsOf('aaa', true), (items) => items.map(edit).reverse(), '210', 0],
     ['replaced with another id', itemsOf('ab', true), (items) => items.with(0, { ...added, id: 9 }), '-1', 0],
     ['edited and moved without ids', itemsOf('ab'), (items) => items.map(edit).reverse(), '10', 0],
@@ -227,10 +256,7 @@ describe('a seat', () => {
     await room.runTransaction(async (tx) => {
       for (const { value } of await tx.entries()) tx.put('public', { ...value, ...redaction });
     });
-    expect([await raw('public'), warnings]).toEqual([
-      { state: 'sold' },
-      [expect.stringContaining('only part')],
-    ]);
+    expect([await raw('public'), warnings]).toEqual([{ state: 'sold' }, []]);
   });
 
   it('keeps its properties when a field edits it', async () => {
@@ -244,6 +270,191 @@ describe('a seat', () => {
     const { update, raw } = await setUp(schema, { seats: [stored, { ...known, row: 1 }], merged: {} });
     await update(({ seats }) => ({ seats: [], merged: { ...seats[0], ...seats[1] } }));
     expect(await raw()).toEqual({ seats: [], merged: { ...stored, row: 1 } });
+  });
+});
+
+describe('a write under another schema', () => {
+  const address = z.object({ city: z.string() });
+  const person = z.object({ name: z.string(), address, pets: z.array(z.object({ kind: z.string() })) });
+  type Person = z.infer<typeof person>;
+  type Tx = TransactionScope<unknown>;
+  const pets = [
+    { kind: 'cat', chip: 1 },
+    { kind: 'dog', chip: 2 },
+  ];
+  const stored = { name: 'Ada', email: 'e', address: { city: 'c', street: 's' }, pets };
+  const known = person.parse(stored);
+
+  async function run(body: (tx: Tx, read: Person) => unknown) {
+    const { room, raw, warnings } = await setUp<unknown>(person, stored, { public: person.partial() });
+    await room.runTransaction(async (tx) => body(tx, (await tx.get('k'))?.value as Person));
+    return { published: await raw('public'), source: await raw(), warnings };
+  }
+
+  it.each<[string, (tx: Tx, read: Person) => unknown, unknown]>([
+    ['is unchanged', () => undefined, stored],
+    ['is spread', (tx, read) => tx.put('k', { ...read, name: 'A' }), { ...stored, name: 'A' }],
+    ['is cloned', (tx, read) => tx.put('k', structuredClone(read)), stored],
+    [
+      'loses a row',
+      (tx, read) => tx.put('k', { ...read, pets: read.pets.slice(1) }),
+      { ...stored, pets: pets.slice(1) },
+    ],
+    ['moves within its schema', (tx, read) => (tx.delete('k'), tx.put('k2', read)), undefined],
+  ])('copies no unknown property if the source %s', async (_, changeSource, source) => {
+    const result = await run((tx, read) => {
+      tx.put('public', { ...read });
+      changeSource(tx, read);
+    });
+    expect([result.published, result.source]).toEqual([known, source]);
+  });
+
+  it('copies none from a named object or array', async () => {
+    const result = await run((tx, read) => {
+      tx.put('public', { address: read.address, pets: read.pets.map((pet) => ({ ...pet })) });
+      tx.put('k', { ...read, pets: read.pets.slice(1) });
+    });
+    expect(result.published).toEqual({ address: known.address, pets: known.pets });
+  });
+
+  it('copies none into objects that are rebuilt within a spread copy', async () => {
+    const result = await run((tx, read) =>
+      tx.put('public', { ...read, address: { city: read.address.city }, pets: structuredClone(read.pets) }),
+    );
+    expect(result).toEqual({ published: known, source: stored, warnings: [] });
+  });
+
+  it('leaves them to a changed clone of the source if it redacts the original', async () => {
+    const result = await run((tx, read) => {
+      tx.put('public', { ...read, name: undefined });
+      tx.put('k', person.parse({ ...read, name: 'A' }));
+    });
+    expect(result).toEqual({
+      published: { address: known.address, pets: known.pets },
+      source: { ...stored, name: 'A' },
+      warnings: [expect.stringContaining('inherited')],
+    });
+  });
+
+  it('moves them if the source is deleted, even after the write has been read back', async () => {
+    const result = await run(async (tx, read) => {
+      tx.put('public', read);
+      await tx.get('public');
+      tx.delete('k');
+    });
+    expect(result).toEqual({ published: stored, source: undefined, warnings: [] });
+  });
+
+  it('takes them back if a later write keeps the source', async () => {
+    const result = await run(async (tx, read) => {
+      tx.put('k', { name: 'Bob', address: { city: 'd' }, pets: [] });
+      tx.put('public', read);
+      await tx.get('public');
+      tx.put('k', read);
+    });
+    expect([result.published, result.source]).toEqual([known, stored]);
+  });
+
+  it('moves them if the source is replaced, and the replacement inherits none', async () => {
+    const bob = { name: 'Bob', address: { city: 'd' }, pets: [] };
+    const result = await run((tx, read) => {
+      tx.put('k', bob);
+      tx.put('public', read);
+    });
+    expect([result.published, result.source]).toEqual([stored, bob]);
+  });
+
+  it('moves those of a row, alongside a copy of another object', async () => {
+    const result = await run((tx, read) => {
+      tx.put('public', { address: read.address, pets: read.pets.slice(0, 1) });
+      tx.put('k', { ...read, pets: read.pets.slice(1) });
+    });
+    expect([result.published, result.warnings]).toEqual([{ address: known.address, pets: [pets[0]] }, []]);
+  });
+
+  it('drops those of a redacted object with a warning if the source is deleted', async () => {
+    const result = await run((tx, read) => {
+      tx.put('public', { ...read, name: undefined });
+      tx.delete('k');
+    });
+    expect([result.published, result.warnings]).toEqual([
+      { address: stored.address, pets },
+      [expect.stringContaining('dropped')],
+    ]);
+  });
+
+  it('moves none with a clone', async () => {
+    const result = await run((tx, read) => {
+      tx.put('public', structuredClone(read));
+      tx.delete('k');
+    });
+    expect(result.published).toEqual(known);
+  });
+});
+
+describe('a copy that still has a tracking symbol', () => {
+  type Room = Cluster<unknown>;
+  const texts = z.record(z.string(), z.string());
+  const undo = z.object({ steps: z.array(texts) });
+
+  it.each<[string, (room: Room, value: object) => Promise<unknown>]>([
+    ['put', (room, value) => room.put('undo', value)],
+    ['transact', (room, value) => room.transact({ then: [{ put: 'undo', value }] })],
+    ['update', (room, value) => room.update('undo', () => value)],
+    ['a transaction', (room, value) => room.runTransaction((tx) => tx.put('undo', value))],
+    [
+      'a transaction that has its own symbols',
+      (room, value) => room.runTransaction((tx) => tx.get('k').then(() => tx.put('undo', value))),
+    ],
+    [
+      'an action',
+      (room, value) =>
+        withActions(room, { version: 1, actions: { save: (tx) => tx.put('undo', value) } }).run('save'),
+    ],
+  ])('is accepted by %s, which leaves it unchanged', async (_, write) => {
+    const { room, update, raw } = await setUp<unknown>(
+      z.object({ name: z.string() }),
+      { name: 'a', tag: 1 },
+      { undo },
+    );
+    let kept = {};
+    await update((old) => ((kept = { ...(old as object) }), old));
+    const value = Object.freeze({ steps: [kept] });
+    await write(room, value);
+    expect(await raw('undo')).toEqual({ steps: [{ name: 'a' }] });
+    expect(Object.getOwnPropertySymbols(value.steps[0])).toHaveLength(1);
+  });
+
+  it('is accepted by a codec that rejects symbols', async () => {
+    const network = createTestNetwork({ seed: 1 });
+    onTestFinished(() => network.close());
+    const encode = (value: object) => JSON.stringify(z.record(z.string(), z.unknown()).parse(value));
+    const codec = { encode, decode: (text: string) => JSON.parse(text) as object };
+    const tab = network.openTab();
+    const first = await tab.openCluster({ app: 'test', codec });
+    await first.put('k', { name: 'a', tag: 1 });
+    await first.close();
+    const room = await tab.openCluster({
+      app: 'test',
+      codec,
+      schemas: { k: z.object({ name: z.string() }) },
+    });
+    let kept = {};
+    await room.update('k', (old) => ((kept = { ...old }), { name: 'b', ...old }));
+    await room.put('plain', kept);
+    expect(await room.transact({ if: [{ key: 'plain', value: kept }] })).toMatchObject({ applied: true });
+  });
+
+  it('can be compared, parsed and put into a query once it is cloned', async () => {
+    const { room, update, raw } = await setUp(z.object({ name: z.string() }), { name: 'a', tag: 1 });
+    const shown = (await room.get('k'))?.value;
+    await update((old) => {
+      const plain = structuredClone(old);
+      expect(isDeepStrictEqual(plain, shown)).toBe(true);
+      expect([texts.parse(plain), String(new URLSearchParams(plain))]).toEqual([shown, 'name=a']);
+      return { ...old, name: 'b' };
+    });
+    expect(await raw()).toEqual({ name: 'b', tag: 1 });
   });
 });
 
