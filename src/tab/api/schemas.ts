@@ -1,4 +1,5 @@
 import type { Codec, Json } from './codec.ts';
+import { validateNow } from './run-schema.ts';
 
 /** The part of Standard Schema (https://standardschema.dev) that tabraft uses. Schemas of zod and valibot fit it. */
 export interface Schema<T = unknown> {
@@ -103,16 +104,14 @@ export function prefixOf(schemas: Schemas | undefined, key: string): string | un
 /** Returns the value as its schema parses it. Throws a `TypeError` with the first issue. */
 export function validate<V>(schemas: Schemas, key: string, value: V): V {
   const prefix = prefixOf(schemas, key);
-  const result = prefix === undefined ? undefined : schemas[prefix]?.['~standard'].validate(value);
-  if (result === undefined) return value;
-  if ('then' in result) {
-    result.catch(() => undefined); // The caller gets the error below.
-    // Throw instead of awaiting the promise, which would let later calls overtake this one. The message names two
-    // causes, because Zod also returns a promise if a synchronous check throws.
+  const schema = prefix === undefined ? undefined : schemas[prefix];
+  if (schema === undefined) return value;
+  const result = validateNow(schema, value);
+  // The message names two causes, because Zod also returns a promise if a synchronous check throws.
+  if (result === null)
     throw new TypeError(
       `the schema of "${prefix}" returned a promise: either a refinement or transform threw an exception, or the schema has an asynchronous step, which is not supported`,
     );
-  }
   if (!result.issues) return result.value as V;
   const { message = 'the schema rejects it', path = [] } = result.issues[0] ?? {};
   const steps = path.map((step) => `.${String(typeof step === 'object' ? step.key : step)}`);

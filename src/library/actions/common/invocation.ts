@@ -1,6 +1,6 @@
 /** Validates, serializes and parses the name and arguments of an action call. */
 
-import type { Invocation } from '../../addon.ts';
+import { overflowAsIssue, type Invocation } from '../../addon.ts';
 import type { Schema, SchemaResult } from '../../index.ts';
 import type { ActionContext, AnyActionsOptions } from './context.ts';
 import { check, failed, invalid, storedError } from './errors.ts';
@@ -42,7 +42,7 @@ export async function argumentsOf(
   const outputs: unknown[] = [];
   for (const [at, schema] of schemas.entries()) {
     const validate = async (): Promise<SchemaResult<unknown>> => schema['~standard'].validate(given[at]);
-    const result = await validate().catch(rethrow);
+    const result = await validate().catch(overflowAsIssue).catch(rethrow);
     if (result.issues)
       throw invalid(`Argument ${at + 1} of "${action}"`, result.issues[0]?.message ?? 'invalid');
     outputs.push(result.value);

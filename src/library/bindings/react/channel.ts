@@ -1,4 +1,5 @@
 import { useEffect, useMemo } from 'react';
+import { validateNow } from '../../binding.ts';
 import type {
   Cluster,
   ClusterError,
@@ -87,7 +88,7 @@ export function useCheckedChannel(
 }
 
 function validate(name: string, schema: Schema | undefined, value: unknown): SchemaResult<unknown> {
-  const result = schema?.['~standard'].validate(value) ?? { value };
-  if ('then' in result) throw new TypeError(`The schema of the channel "${name}" must be synchronous.`);
+  const result = schema === undefined ? { value } : validateNow(schema, value);
+  if (result === null) throw new TypeError(`The schema of the channel "${name}" must be synchronous.`);
   return result;
 }
