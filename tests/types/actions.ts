@@ -5,6 +5,7 @@ import {
   type ActionMap,
   type ActionScope,
   type ActionsOptions,
+  type NamedActionScope,
   type Timer,
 } from '../../src/library/actions/index.ts';
 import type { Cluster, Json, NoSchemas } from '../../src/library/index.ts';
@@ -15,38 +16,45 @@ const plan = (_tx: ActionScope, day: Date) => day.getDay();
 const bid = (_tx: ActionScope, amount: number) => amount;
 
 export function rejectsFalseDeclarations(): void {
-  // @ts-expect-error -- the action would receive a string
-  withActions(room, { version, actions: { plan: (_tx, day: Date) => day.getDay() } });
-  // @ts-expect-error -- only another action has a schema
-  withActions(room, { version, actions: { plan, bid }, args: { bid: [z.number()] } });
-  // @ts-expect-error -- the schema does not convert the string
-  withActions(room, { version, actions: { plan }, args: { plan: [z.string()] } });
+  // @ts-expect-error -- a date is not a number, and neither is its JSON
+  withActions(room, { version, actions: { plan }, args: { plan: [z.number()] } });
   // @ts-expect-error -- a string is not a number
   withActions(room, { version, actions: { bid: (_tx, n: number) => n }, args: { bid: [v.string()] } });
   // @ts-expect-error -- an object is not a number
   withActions(room, { version, actions: { bid }, args: { bid: [z.object({ amount: z.number() })] } });
 }
 
-export function checksTimers(name: string, timer: Timer): void {
+export function acceptsSpreadActions(more: ActionMap, name: string, timer: Timer): void {
   withActions(room, {
     version,
     actions: {
-      start(tx) {
-        tx.schedule('t', { action: 'close', at: 1 });
+      ...more,
+      lock(tx) {
+        tx.schedule('t', { action: 'block', at: 1 });
         tx.schedule('t', { action: name, at: 1 });
         tx.schedule('t', timer);
-        // @ts-expect-error -- the name is misspelled
-        tx.schedule('t', { action: 'clsoe', at: 1 });
       },
-      close: (tx) => bid(tx, 1),
+      round1: (tx: NamedActionScope<Json, NoSchemas, 'round1'>) =>
+        tx.schedule('t', { action: 'round2', at: 1 }),
     },
   });
-  withActions(room, {
-    version,
-    // @ts-expect-error -- the name is misspelled
-    actions: { bid, start: (tx) => tx.schedule('t', { action: 'bit', at: 1 }) },
-    args: { bid: [z.number()] },
-  });
+  const args = { bid: [z.number()], other: [z.string()] } as const;
+  withActions(room, { version, actions: { ...more, bid }, args });
+}
+
+export function acceptsParametersThatCanWork(): void {
+  const store = (tx: ActionScope, day: Date) => tx.put('day', day);
+  const tag = (_tx: ActionScope, tags: Iterable<string>) => [...tags];
+  const count = (_tx: ActionScope, list: { length: number }) => list.length;
+  const link = (tx: ActionScope, url: URL) => tx.put('link', url);
+  void withActions(room, { version, actions: { store } }).run('store', new Date());
+  withActions(room, { version, actions: { store, bid }, args: { bid: [z.number()] } });
+  withActions(room, { version, actions: { store }, args: { store: [z.iso.datetime()] } });
+  withActions(room, { version, actions: { link }, args: { link: [z.url()] } });
+  withActions(room, { version, actions: { tag }, args: { tag: [z.array(z.string())] } });
+  withActions(room, { version, actions: { tag }, args: { tag: [z.string()] } });
+  withActions(room, { version, actions: { count }, args: { count: [z.tuple([z.number()])] } });
+  withActions(room, { version, actions: { bid }, args: { bid: [z.number().transform(String)] } });
 }
 
 export function acceptsWorkingPrograms(untyped: ActionMap): void {

@@ -74,8 +74,6 @@ export async function argsTypeTheCall(room: Room): Promise<void> {
   await run('rename', '7', 'Rent');
   // @ts-expect-error The title is a string.
   await run('rename', 7, 7);
-  // @ts-expect-error There is no such action.
-  withActions(room, { version: 1, args: { a: [], b: [] }, actions: { a: () => 1 } });
 }
 
 const actions = { bid: (tx: ActionScope<string>, price: number) => tx.put('price', String(price)) };

@@ -4,8 +4,8 @@ import { SEAM, SEAM_ADDITIONS, type Seam } from '../addon.ts';
 import type { Guest } from '../guest.ts';
 import type { Cluster, Schemas } from '../index.ts';
 import type { AnyActionsOptions, MemberContext } from './common/context.ts';
-import type { OptionsProblem, Unless } from './common/type-checks.ts';
-import type { ActionMap, Actions, ActionsOptions, NamedActionScope, WithArguments } from './common/types.ts';
+import type { ActionsProblem, Unless } from './common/type-checks.ts';
+import type { ActionMap, Actions, ActionsOptions, WithArguments } from './common/types.ts';
 import { GuestRuntime } from './guest-runtime.ts';
 import { MemberRuntime } from './member-runtime.ts';
 import { problemOf } from './options.ts';
@@ -24,36 +24,26 @@ interface Installed {
 /** A cluster or a guest, as the add-on sees it. */
 type Opening = MemberContext['cluster'] & { readonly [SEAM]: Seam; [INSTALLED]?: Installed };
 
+/* eslint-disable @typescript-eslint/no-unused-vars -- programs for 0.8.0 may pass the type argument `_N` */
 /**
  * Adds actions to a cluster or a guest. Call it in every tab, as soon as the cluster is open. A later call replaces the
  * options, and returns the same object. Throws a `TypeError` for invalid options.
  */
-export function withActions<
-  V,
-  S extends Schemas,
-  A extends ActionMap<V, S, NamedActionScope<V, S, N>>,
-  const G,
-  N extends string = string,
->(
-  this: Unless<OptionsProblem<A, G, N>>,
+export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G, _N = unknown>(
+  this: Unless<ActionsProblem<A, G>>,
   cluster: Cluster<V, S> | Guest<V, S>,
-  options: ActionsOptions<A> & {
-    readonly actions: Partial<Record<N, unknown>>;
-    readonly args: G & NoInfer<Record<Exclude<keyof G, keyof A>, never>>;
-  },
+  options: ActionsOptions<A> & { readonly args: G & NoInfer<Record<Exclude<keyof G, keyof A>, never>> },
 ): Actions<WithArguments<A, G>, V, S>;
-/** Adds actions to a cluster or a guest. Without `args`, argument types are inferred from the action functions. */
-export function withActions<
-  V,
-  S extends Schemas,
-  A extends ActionMap<V, S, NamedActionScope<V, S, N>>,
-  const G = unknown,
-  N extends string = string,
->(
-  this: Unless<OptionsProblem<A, G, N>>,
+/**
+ * Adds actions to a cluster or a guest. Without `args`, argument types are inferred from the action functions. `args`
+ * may name other actions than `A`, because an object's type omits those that were spread into it from an `ActionMap`.
+ */
+export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G = unknown, _N = unknown>(
+  this: Unless<ActionsProblem<A, G>>,
   cluster: Cluster<V, S> | Guest<V, S>,
-  options: ActionsOptions<A> & { readonly actions: Partial<Record<N, unknown>>; readonly args?: G },
+  options: ActionsOptions<A> & { readonly args?: G },
 ): Actions<A, V, S>;
+/* eslint-enable @typescript-eslint/no-unused-vars */
 export function withActions(cluster: unknown, options: AnyActionsOptions): unknown {
   if (!isOpening(cluster)) throw new TypeError('withActions: expected an open cluster of the same release');
   const problem = problemOf(options);

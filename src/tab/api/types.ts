@@ -121,6 +121,12 @@ export type LiveOptions<P extends string = string> = LiveRange<P> & {
   readonly predict?: boolean | undefined;
 };
 
+/**
+ * Lets `watch` accept a variable of the type `LiveOptions`, which may hold only a key or a prefix. The compiler still
+ * rejects an object literal with a range, because of its excess properties.
+ */
+export type DeclaredScope<P extends string> = Readonly<Partial<Record<'key' | 'prefix', P>>>;
+
 export interface WatchOptions {
   /** Ends the watch when it aborts. */
   readonly signal?: AbortSignal;
@@ -334,7 +340,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   ): Promise<TransactionResult>;
   /** Watches keys in batches. Each batch is either the full state or all changes from one transaction. */
   watch<P extends string>(
-    scope: Watched<P>,
+    scope: Watched<P> | DeclaredScope<P>,
     options: WatchOptions & { readonly batch: true },
   ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, P>, EntryKey<S, P>>>;
   /**
@@ -342,7 +348,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
    * the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
    */
   watch<P extends string>(
-    scope: Watched<P>,
+    scope: Watched<P> | DeclaredScope<P>,
     options?: WatchOptions,
   ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, P>, EntryKey<S, P>>>;
   /** Locks across browsers and devices, like `navigator.locks`. */

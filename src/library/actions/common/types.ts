@@ -13,7 +13,6 @@ import type {
   PredictingView,
   TransactionScope,
 } from '../../index.ts';
-import type { MisspelledAction, Unless } from './type-checks.ts';
 
 export interface Timer<N extends string = string> {
   /** The name of the action to run. */
@@ -48,11 +47,9 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   readonly isPrediction: boolean;
 }
 
-/** An `ActionScope` whose `schedule` rejects a misspelling of a name in `N`. Inline actions get this type. */
-export interface NamedActionScope<V, S extends Schemas, N extends string> extends ActionScope<V, S> {
-  /** Sets a timer, replacing any existing timer with the same id. */
-  schedule<T extends string>(this: Unless<MisspelledAction<T, N>>, id: string, timer: Timer<T>): void;
-}
+/** @deprecated Use `ActionScope`. */
+// eslint-disable-next-line @typescript-eslint/no-unused-vars -- programs for 0.8.0 pass this argument
+export type NamedActionScope<V, S extends Schemas, _N extends string> = ActionScope<V, S>;
 
 /** An app's actions by name. */
 export type ActionMap<V = Json, S extends Schemas = NoSchemas, Scope = ActionScope<V, S>> = Readonly<

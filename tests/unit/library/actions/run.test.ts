@@ -263,7 +263,6 @@ describe('bad input fails with `invalid`', () => {
       expect(() => withActions(Promise.resolve(cluster) as never, { version: 0, actions: {} })).toThrow(
         'an open cluster',
       );
-      // @ts-expect-error -- the types reject this too
       expect(() => withActions(cluster, { version: 0, actions: {}, args: { bid: [] } })).toThrow(
         'no action "bid"',
       );

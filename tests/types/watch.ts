@@ -1,0 +1,22 @@
+import type { Guest } from '../../src/library/guest.ts';
+import type { Cluster, Json, LiveOptions, Schema } from '../../src/library/index.ts';
+
+declare const room: Cluster<Json, { 'n/': Schema<number> }>;
+declare const guest: Guest;
+
+export async function acceptsLiveOptions(any: LiveOptions, numbers: LiveOptions<'n/'>): Promise<number> {
+  guest.watch(any);
+  room.watch(any, { batch: true });
+  room.watch<'n/'>(numbers);
+  for await (const { value } of room.watch(numbers)) return value ?? 0;
+  return 0;
+}
+
+export function rejectsRanges(): void {
+  // @ts-expect-error -- a watch has no limit
+  room.watch({ prefix: 'n/', limit: 1 });
+  // @ts-expect-error -- `from` is a revision
+  room.watch({ prefix: 'n/', from: '12' });
+  // @ts-expect-error -- a watch needs a key or a prefix
+  room.watch({ from: 12 });
+}
