@@ -66,9 +66,15 @@ export class Invitations<V> {
         const found = invitationIn(namesake);
         const link = linkOf({ address: guestKeysIn(guestKeys).address, token: found.token });
         const differing = differingTerms(terms, found.terms);
-        if (differing.length === 0) return link;
-        if (options.update !== true) throw nameTaken(terms, differing);
-        if (await this.#update(namesake, terms, guestKeys, timeLeft())) return link;
+        if (options.update !== true) {
+          if (differing.length > 0) throw nameTaken(terms, differing);
+          return link;
+        }
+        const nameKey = `${NAMES_PREFIX}${terms.name}`;
+        const isDone = await (differing.length === 0
+          ? this.#confirm(namesake, nameKey, timeLeft())
+          : this.#update(namesake, terms, guestKeys, unchangedIn(items, nameKey), timeLeft()));
+        if (isDone) return link;
       } else {
         // A retry skips the other expired invitations, because a stale entry of that index may be its cause.
         const others = isRetry ? [] : this.server.expiries.expired(sharedClock.estimate(), MAX_EXPIRED);
@@ -132,11 +138,25 @@ export class Invitations<V> {
     }
   }
 
-  /** Replaces the terms of an invitation. Returns false if a concurrent call has changed or deleted it. */
+  /**
+   * Completes an update whose terms are already stored. An earlier update may have ended as `unknown` and still be in
+   * flight, so this rewrites the name's key, on which that update depends. Rewriting the invitation would disconnect its
+   * guests. Returns false if the invitation has changed.
+   */
+  async #confirm(item: ItemView, nameKey: string, timeout: Timeout): Promise<boolean> {
+    const instructions: Instruction[] = [
+      { op: 'ASSERT_REVISION', key: item.key, revision: item.revision },
+      { op: 'SET', key: nameKey, val: invitationIn(item).terms.id },
+    ];
+    return (await this.server.data.commit(instructions, timeout, 'first')).applied;
+  }
+
+  /** Replaces the terms of an invitation. Returns false if a concurrent call has changed, confirmed or deleted it. */
   async #update(
     item: ItemView,
     wanted: WantedTerms,
     guestKeys: ItemView,
+    nameCondition: Instruction,
     timeout: Timeout,
   ): Promise<boolean> {
     const { data, sharedClock, channelGate } = this.server;
@@ -149,7 +169,8 @@ export class Invitations<V> {
       updatedAt: Math.max(Math.round(sharedClock.estimate()), updatedAt + 1),
     };
     this.#checkSize(updated);
-    const { applied, revision } = await data.commit(updateOf(item, updated, guestKeys), timeout, 'first');
+    const instructions = [nameCondition, ...updateOf(item, updated, guestKeys)];
+    const { applied, revision } = await data.commit(instructions, timeout, 'first');
     channelGate.onRevoked(revision);
     if (applied) this.server.updates.add([updated]);
     return applied;

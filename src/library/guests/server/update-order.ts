@@ -5,8 +5,8 @@ import { ClusterError } from '../../../tab/api/cluster-error.ts';
 const STILL_QUEUED = 'The call timed out while waiting for an earlier update of this invitation.';
 
 /**
- * Runs a tab's updates of each invitation in call order. Otherwise, an update that undoes a pending one would find its
- * terms still stored and write nothing, and the earlier update would win.
+ * Runs a tab's updates of each invitation in call order. Otherwise, an earlier update that conflicts with a later one
+ * would retry and win.
  */
 export class UpdateOrder {
   /** For each name with pending updates, a promise that resolves once all of them have settled. */
