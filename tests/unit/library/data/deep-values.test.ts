@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { withActions } from '../../../../src/library/actions/index.ts';
-import type { Json, Schema } from '../../../../src/library/index.ts';
+import type { Cluster, Json, Schema } from '../../../../src/library/index.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
@@ -24,7 +24,7 @@ describe.each<[string, Schema]>([
   it(
     'is named as the cause by writes, reads and actions',
     inTabs(async (tabs) => {
-      const plain = await tabs.openTab().openCluster(OPTIONS);
+      const plain = (await tabs.openTab().openCluster(OPTIONS)) as unknown as Cluster<Json>;
       await plain.put('tree/stored', deep);
       const { invitation } = plain;
       const room = await tabs.openTab().openCluster({ ...OPTIONS, invitation, schemas: { 'tree/': tree } });

@@ -53,7 +53,7 @@ async function resultsOf(release?: ReleaseCode): Promise<Result[]> {
         codec: 'json',
         logger: () => undefined,
       } as const;
-      const newer = await tabs.openTab().openCluster(options);
+      const newer = (await tabs.openTab().openCluster(options)) as unknown as Cluster<object>;
       const tab = release === undefined ? tabs.openTab() : new ReleaseTab(release, tabs);
       const { invitation } = newer;
       const room = (await tab.openCluster({
