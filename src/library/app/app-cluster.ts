@@ -45,6 +45,7 @@ import {
 import { nextChange } from '../status/next-change.ts';
 import { othersOf } from '../status/outage.ts';
 import { fragmentOf } from '../../tab/net/fragment.ts';
+import type { ClusterKeys } from '../../tab/net/secret.ts';
 import { CLOSED, DELETED, type ClusterStatus } from '../status/status.ts';
 
 export interface AppSetup<V> extends RoomSetup<V> {
@@ -79,6 +80,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #standIns: StandIns;
   /** A second node that a recovery call runs to download the data of the cluster that the tab is joining. */
   #fetchingRun: AppHandle | null = null;
+  /** The room in which the running recovery call began. */
+  #recoveringKeys: ClusterKeys | null = null;
   readonly #successorAnnouncer: SuccessorAnnouncer;
   readonly #renewal: CopyRenewal<V>;
   readonly #recovery: RecoveryCalls;
@@ -132,7 +135,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#published = this.#model.current;
     this.#subscribe();
     this.#stopListening = setup.platform.onDeletion((clusterId) => {
-      if (clusterId !== tab.supervisor.keys.clusterId) return;
+      if (!this.#currentRooms().some((keys) => keys.clusterId === clusterId)) return;
       this.#onDeleted().catch(this.#reportError);
     });
     // `await using` looks for this method. Older browsers do not have the symbol.
@@ -199,7 +202,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     listeners.add(() => {
       // Wait until a new room exists, because the tab returns to its old one if the creation fails.
       if (supervisor.keys.roomId === roomId || supervisor.isCreating) return;
-      tabRoom.onMoved(roomId, supervisor.keys.roomId);
+      tabRoom.onMoved(roomId, supervisor.keys).catch(this.#reportError);
       ({ roomId } = supervisor.keys);
     });
     await tabRoom.onOpened(supervisor.keys, askedSecret);
@@ -309,15 +312,20 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       onNotice: this.#setup.onNotice,
       createRun,
     };
+    this.#recoveringKeys = supervisor.keys;
     try {
       await operation(deps);
-      this.#requireRun(); // only a check: throws if the tab has closed or its node has stopped meanwhile
+      // Throw if the tab has closed or its node has stopped meanwhile. A tab that has moved, and is only replacing its
+      // new member, must not report failure.
+      const isReplacing = supervisor.keys !== this.#recoveringKeys && supervisor.isChanging;
+      if (supervisor.isClosed || !isReplacing) this.#requireRun();
     } catch (error) {
       if (supervisor.isClosed) throw closed();
       if (error instanceof ClusterError) throw error;
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
     } finally {
       this.#fetchingRun = null;
+      this.#recoveringKeys = null;
       // Recreate the stand-in manager if the operation closed it to move the tab to another cluster or replica.
       if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
     }
@@ -359,9 +367,20 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const hasOthers = status?.hasQuorum === true && othersOf(status).length > 0;
     this.#isDeleted = true;
     this.#forgetInTab();
+    const before = this.#currentRooms();
     await this.#close((run) => (hasOthers ? run.leave() : run.end(false)));
-    await eraseRoom(this.#setup.platform, this.#setup.app, supervisor.keys.clusterId);
-    await catalog.forget(supervisor.keys.secret);
+    // Closing waits for a recovery call, which may have moved the tab and listed both rooms.
+    this.#forgetInTab();
+    for (const { clusterId, secret } of new Set([...before, supervisor.keys])) {
+      await eraseRoom(this.#setup.platform, this.#setup.app, clusterId);
+      await catalog.forget(secret);
+    }
+  }
+
+  /** The tab's room, preceded by the one that a running recovery call has left. */
+  #currentRooms(): ClusterKeys[] {
+    const { keys } = this.#tab.supervisor;
+    return [this.#recoveringKeys ?? keys, keys];
   }
 
   /**

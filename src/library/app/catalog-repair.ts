@@ -1,5 +1,6 @@
 import type { AppHandle } from '../member/app-handle.ts';
 import type { RoomTab } from '../member/room-tab.ts';
+import { unreadableMembersOf } from '../status/unreadable.ts';
 import { Lineage } from '../successors/lineage.ts';
 import { lastSuccessor } from '../../tab/supervisor/platform.ts';
 
@@ -27,7 +28,18 @@ export class CatalogRepair<V> {
     if (this.#hadQuorum && !hadQuorum) await this.#undoRedirect();
     if (!findsNoCopy || run === this.#checkedRun) return;
     this.#checkedRun = run;
+    if (unreadableMembersOf(run).length > 0) await this.#revealPredecessors();
     await this.#returnToPredecessor(run);
+  }
+
+  /**
+   * Removes the redirects to this room, whose replica is unreadable. If no other browser has the room, its predecessor
+   * is the only way back to the data, so the old link must open that again.
+   */
+  async #revealPredecessors(): Promise<void> {
+    const { catalog, supervisor } = this.tab;
+    for (const { secret, successor } of await catalog.list())
+      if (successor === supervisor.keys.secret) await catalog.undoRedirect(secret);
   }
 
   /**

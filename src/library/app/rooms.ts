@@ -77,7 +77,11 @@ async function eraseHiddenRooms(platform: RoomPlatform, app: string): Promise<vo
     !locks.some((name) => name.startsWith(roomPrefix(id))) &&
     !pending.some(({ clusterId }) => clusterId === id);
   for (const clusterId of unlisted.filter(isUnused)) await eraseRoom(platform, app, clusterId);
-  for (const { secret } of known) {
+  // A successor that the browser has left still has Web Storage keys, which contain its predecessors' secrets.
+  for (const secret of new Set([
+    ...known.flatMap(({ successor }) => successor ?? []),
+    ...known.map((each) => each.secret),
+  ])) {
     const { clusterId } = await keysOf(secret);
     if (!isUnused(clusterId)) continue;
     await eraseRoom(platform, app, clusterId);

@@ -15,16 +15,19 @@ type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId' | 'create'>;
 
 /**
  * Chooses which room of an app a tab opens, and remembers it across reloads. The tab stores only the room's id, so a
- * deleted room leaves no secret here. The secrets are in the catalog, which is the browser's list of its rooms.
+ * deleted room leaves no secret here. The secrets are in the catalog, which is the browser's list of its rooms. The
+ * exception is a successor for which the catalog had no space.
  */
 export class TabRoom {
   readonly #key: TabKey;
+  readonly #secretKey: TabKey;
 
   constructor(
     private readonly platform: RoomPlatform,
     private readonly app: string,
   ) {
     this.#key = STORAGE_KEYS.tabRoom.key(app);
+    this.#secretKey = STORAGE_KEYS.tabSecret.key(app);
   }
 
   /**
@@ -73,23 +76,26 @@ export class TabRoom {
    * Remembers the opened room, and marks its link as used. `asked` is the requested secret, which differs from the
    * opened room's secret if the tab was redirected to a successor.
    */
-  async onOpened({ clusterId, roomId, secret }: ClusterKeys, asked: string | null): Promise<void> {
+  async onOpened(keys: ClusterKeys, asked: string | null): Promise<void> {
+    const { clusterId, roomId, secret } = keys;
     const { tabStorage } = this.platform;
     tabStorage.setItem(this.#key, roomId);
     tabStorage.removeItem(this.#moveKey(roomId));
     // Tie the stored link to this browser's id for the room in `localStorage`, if there is one. Deleting the room in
     // another tab removes that id, which invalidates the link too.
     if (asked !== null) onLinkOpened(tabStorage, asked, STORAGE_KEYS.selfId.key(clusterId), this.app);
-    if (asked !== null && asked !== secret) this.onMoved(await this.platform.roomIdOf(asked), roomId);
+    if (asked !== null && asked !== secret) await this.onMoved(await this.platform.roomIdOf(asked), keys);
   }
 
-  /** Records that an opening of this tab has moved between the rooms with these ids. */
-  onMoved(from: string, to: string): void {
+  /** Records that an opening of this tab has left the room with the id `from`. The record is written synchronously. */
+  async onMoved(from: string, { roomId: to, secret }: ClusterKeys): Promise<void> {
     const { tabStorage, usedKeys } = this.platform;
     if (tabStorage.getItem(this.#key) === from) tabStorage.setItem(this.#key, to);
     tabStorage.removeItem(this.#moveKey(to));
     tabStorage.setItem(this.#moveKey(from), to);
     usedKeys.add(this.#moveKey(from));
+    tabStorage.setItem(this.#secretKey, secret);
+    await this.#knownSecrets();
   }
 
   /**
@@ -113,6 +119,7 @@ export class TabRoom {
     // Forget the highest actions version that the tab has seen, because its next room may use a lower one.
     tabStorage.removeItem(STORAGE_KEYS.seenVersion.key(`actions/${this.app}`));
     if (tabStorage.getItem(this.#key) === keys.roomId) tabStorage.removeItem(this.#key);
+    if (tabStorage.getItem(this.#secretKey) === keys.secret) tabStorage.removeItem(this.#secretKey);
   }
 
   /**
@@ -145,9 +152,21 @@ export class TabRoom {
    */
   async #findSecret(roomId: string | null): Promise<string | null> {
     if (roomId === null) return null;
-    const known = await this.platform.openCatalog(this.app).list();
-    const ids = await Promise.all(known.map(({ secret }) => this.platform.roomIdOf(secret)));
+    const known = await this.#knownSecrets();
+    const ids = await Promise.all(known.map((secret) => this.platform.roomIdOf(secret)));
     const [found, other] = known.filter((_, at) => ids[at] === roomId);
-    return found === undefined || other !== undefined ? null : found.secret;
+    return found === undefined || other !== undefined ? null : found;
+  }
+
+  /** Returns the catalog's secrets and the tab's own. Forgets the latter once its room is listed or deleted. */
+  async #knownSecrets(): Promise<string[]> {
+    const { platform, app } = this;
+    const own = platform.tabStorage.getItem(this.#secretKey);
+    const listed = (await platform.openCatalog(app).list()).map(({ secret }) => secret);
+    if (own === null) return listed;
+    if (!listed.includes(own) && (await platform.hasReplica((await platform.deriveKeys(own, app)).clusterId)))
+      return [...listed, own];
+    platform.tabStorage.removeItem(this.#secretKey);
+    return listed;
   }
 }

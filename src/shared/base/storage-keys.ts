@@ -56,6 +56,11 @@ export const STORAGE_KEYS = {
   takenLink: define('sessionStorage', 'tab', () => 'tabraft/link'),
   /** The id of the tab's last room. If lost, a reload opens the browser's last room. */
   tabRoom: define('sessionStorage', 'tab', (app: string) => `tabraft/room/${app}`),
+  /**
+   * The secret of the room to which the tab has moved, while a full disk keeps that room out of the catalog. If lost, a
+   * reload returns to the old room.
+   */
+  tabSecret: define('sessionStorage', 'tab', (app: string) => `tabraft/unlisted-move/${app}`),
   /** The id of the room to which the tab has moved from this one. If lost, a reload with the old link may return. */
   tabMove: define('sessionStorage', 'tab', (app: string, roomId: string) => `tabraft/moved/${app}/${roomId}`),
   /**

@@ -2,6 +2,8 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { TAKEN_LINK_KEY } from '../../../../src/library/api/taken-link.ts';
 import type { Cluster, ClusterOptions } from '../../../../src/library/index.ts';
 import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { OPERATIONS } from '../../../support/interrupted/operations.ts';
+import { Scene } from '../../../support/interrupted/scene.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
@@ -28,6 +30,9 @@ async function roomAfterReload(tab: SimTab, options: Partial<ClusterOptions> = {
   tab.closeWithGoodbye();
   return (await tab.openCluster({ ...OPTIONS, ...options })).roomId;
 }
+
+const hasSecret = (tab: SimTab, { invitation }: Cluster): boolean =>
+  [...tab.sessionStorage.values()].some((value) => value.length > 20 && invitation.endsWith(value));
 
 /** Another browser starts anew while this one sleeps. Both of this browser's tabs are then advised to join it. */
 async function fork(tabs: SimTabs, { takesLink = false } = {}): Promise<Fork> {
@@ -62,6 +67,7 @@ it.each(['stays in the old room', 'moves at the same time'])(
         cluster.joinOtherSide(),
         other !== 'stays in the old room' && sibling.joinOtherSide(),
       ]);
+      expect(hasSecret(tab, successor)).toBe(false);
       for (const options of [{ invitation: old.invitation }, { roomId: old.roomId }, {}])
         expect(await roomAfterReload(tab, options)).toBe(successor.roomId);
     })(),
@@ -138,5 +144,41 @@ it(
       browser.catalogOf('test').filter(({ secret }) => !between.endsWith(secret)),
     );
     expect(await roomAfterReload(tab, { invitation: old.invitation })).toBe(cluster.roomId);
+  }),
+);
+
+/** The tab starts anew, and its disk fills up just before the catalog would list the successor. */
+function afterUnlistedMove(check: (scene: Scene, successor: Cluster) => Promise<void>): Promise<void> {
+  const scene = new Scene(false);
+  async function run(): Promise<void> {
+    await OPERATIONS['startAnew()'].prepare(scene);
+    scene.steps.onStep = ({ name }) => void (scene.steps.isFull ||= name === 'remember a room');
+    await scene.roomOf(scene.tab).startAnew();
+    scene.steps.onStep = () => undefined;
+    expect(await scene.listedLinks()).toEqual([scene.link]);
+    await check(scene, scene.roomOf(scene.tab));
+  }
+  return scene.tabs.time.run(run());
+}
+
+it('a tab keeps the secret of its successor only until the catalog has space for it', () =>
+  afterUnlistedMove(async ({ tab, tabs, steps }, successor) => {
+    expect(await roomAfterReload(tab)).toBe(successor.roomId);
+    expect(hasSecret(tab, successor)).toBe(true);
+    steps.isFull = false;
+    expect(await roomAfterReload(tab)).toBe(successor.roomId);
+    await tabs.sleep(2000);
+    expect(await roomAfterReload(tab)).toBe(successor.roomId);
+    expect(hasSecret(tab, successor)).toBe(false);
+  }));
+
+it.each(['this tab', 'another tab'])('a tab forgets an unlisted successor that %s deletes', (deleter) =>
+  afterUnlistedMove(async ({ tab, tabs, browser }, successor) => {
+    tab.closeWithGoodbye();
+    const { invitation } = successor;
+    await (deleter === 'this tab' ? tab : tabs.openTab(browser)).deleteCluster({ ...OPTIONS, invitation });
+    expect(hasSecret(tab, successor)).toBe(deleter === 'another tab');
+    expect(await roomAfterReload(tab)).not.toBe(successor.roomId);
+    expect(hasSecret(tab, successor)).toBe(false);
   }),
 );

@@ -257,6 +257,7 @@ it(
 it('an id that two rooms have opens neither', async () => {
   const platform = {
     browserStorage: { getItem: () => null },
+    tabStorage: { getItem: () => null },
     openCatalog: () => ({ list: () => Promise.resolve([{ secret: 'forged' }, { secret: 'real' }]) }),
     roomIdOf: () => Promise.resolve('00000000'),
   } as unknown as RoomPlatform;
