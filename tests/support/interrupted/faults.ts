@@ -1,8 +1,18 @@
+import { corrupt, databaseError } from '../../../src/node/storage/common/errors.ts';
+import type { StorageError } from '../../../src/node/storage/common/storage.ts';
 import type { Operation } from './operations.ts';
 import type { Scene } from './scene.ts';
+import { signOut } from './sign-out.ts';
+import type { StorageStep } from './storage-steps.ts';
 
 /** A nearly full disk has this much space: enough for votes and small entries, but not for a snapshot. */
 const SPARE_BYTES = 3000;
+
+/** A value in each replica that has data can no longer be read. A running node notices that only when it reads. */
+function damage({ browser: { storage }, steps }: Scene, error: StorageError): undefined {
+  for (const member of storage.members)
+    if (storage.diskOf(member)?.bytes !== 0) steps.damaged.set(member, error);
+}
 
 /** The interrupted step waits for a fault that returns a promise. */
 export const FAULTS = {
@@ -18,6 +28,13 @@ export const FAULTS = {
       (sum, id) => sum + (storage.diskOf(id)?.bytes ?? 0),
       SPARE_BYTES,
     );
+  },
+  'an unreadable value': (scene: Scene): undefined =>
+    damage(scene, databaseError(new DOMException('The file is missing.', 'NotReadableError'))),
+  'a corrupt value': (scene: Scene): undefined => damage(scene, corrupt('a checksum is wrong')),
+  /** The operation continues meanwhile. */
+  'a sign-out'(scene: Scene): undefined {
+    scene.signingOut = signOut(scene.tab, scene.rooms.get(scene.tab));
   },
   'the loss of the other browsers'(scene: Scene): undefined {
     scene.crash(scene.host, scene.other);
@@ -39,8 +56,17 @@ export const FAULTS = {
 
 export type Fault = keyof typeof FAULTS;
 
+/** The steps before which a fault makes a difference. */
+export function stepKindsOf(fault: Fault): StorageStep['kind'][] {
+  if (fault === 'an unreadable value' || fault === 'a corrupt value') return ['read'];
+  // These take time, so they can overtake a slow step, but not a synchronous one.
+  if (fault === 'the return of the majority' || fault === 'a sign-out') return ['read', 'change'];
+  return ['change', 'sync'];
+}
+
 export function faultsOf({ host }: Operation): Fault[] {
-  const local: Fault[] = ['a crash', 'a full disk', 'a nearly full disk'];
+  const local: Fault[] = ['a crash', 'a full disk', 'a nearly full disk', 'a sign-out'];
   if (host === 'none') return local;
-  return [...local, host === 'missing' ? 'the return of the majority' : 'the loss of the other browsers'];
+  const others = host === 'missing' ? 'the return of the majority' : 'the loss of the other browsers';
+  return [...local, others, 'an unreadable value', 'a corrupt value'];
 }

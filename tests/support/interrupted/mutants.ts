@@ -1,3 +1,7 @@
+import { TabRoom } from '../../../src/library/app/tab-room.ts';
+import { SeenWrites } from '../../../src/library/member/seen-writes.ts';
+import { UnlistedRooms } from '../../../src/library/member/unlisted-rooms.ts';
+import { NodeHandle } from '../../../src/tab/supervisor/node-handle.ts';
 import { Redirects } from '../../../src/library/member/redirects.ts';
 import { Supervisor } from '../../../src/tab/supervisor/supervisor.ts';
 import { StoredCopies } from '../../../src/library/worker/copies/stored-copies.ts';
@@ -25,7 +29,7 @@ export const STEP_MUTANTS: readonly StepMutant[] = [
     name: 'omits-first-snapshot',
     bug: 'a full disk omits each snapshot that truncates nothing, even the only one of a new replica',
     breaks: UNREACHABLE,
-    caughtBy: { operation: 'startAnew()', tabs: 1, fault: 'a nearly full disk' },
+    caughtBy: { operation: 'startAnew()', tabs: 1, fault: 'a nearly full disk', skipsReloads: true },
     patchTabs: patch(SiteStorage.prototype, 'platformOf', (platformOf) => (thread) => {
       const real = platformOf(thread);
       const openMember: typeof real.openMember = async (...given) => {
@@ -63,14 +67,14 @@ export const STEP_MUTANTS: readonly StepMutant[] = [
     name: 'wipes-before-download',
     bug: 'a removed member is wiped before its replacement has the data',
     breaks: UNREACHABLE,
-    caughtBy: { operation: 'rejoining', tabs: 1, fault: 'a crash' },
+    caughtBy: { operation: 'rejoining', tabs: 1, fault: 'a crash', skipsReloads: true },
     patchTabs: patch(Supervisor.prototype, 'rejoin', (_, supervisor) => () => supervisor.restart(true)),
   },
   {
     name: 'examines-before-stopping',
     bug: 'startAnew() hides a replica that it has examined only while its node was running',
     breaks: UNREACHABLE,
-    caughtBy: { operation: 'startAnew()', tabs: 1, fault: 'the return of the majority' },
+    caughtBy: { operation: 'startAnew()', tabs: 1, fault: 'the return of the majority', skipsReloads: true },
     patchTabs: both(
       trustRedirects,
       patch(
@@ -84,15 +88,54 @@ export const STEP_MUTANTS: readonly StepMutant[] = [
     name: 'trusts-redirect',
     bug: 'a redirect hides the writes of another tab that has regained its majority during the move',
     breaks: UNREACHABLE,
-    caughtBy: { operation: 'joinOtherSide()', tabs: 2, fault: 'the return of the majority' },
+    caughtBy: {
+      operation: 'joinOtherSide()',
+      tabs: 2,
+      fault: 'the return of the majority',
+      skipsReloads: true,
+    },
     patchTabs: trustRedirects,
   },
   {
     name: 'erases-shared-rollback',
     bug: 'deleting an abandoned room erases the rollback of the surviving one',
     breaks: UNREACHABLE,
-    caughtBy: { operation: 'deleteCluster after a fork', tabs: 2, fault: 'a crash' },
+    caughtBy: { operation: 'deleteCluster after a fork', tabs: 2, fault: 'a crash', skipsReloads: true },
     patchTabs: patch(Rollbacks.prototype, 'erase', (erase) => () => erase(() => Promise.resolve([]))),
+  },
+  {
+    name: 'forgets-move',
+    bug: 'a tab records its room only when it opens, so a reload undoes a move that the browser did not redirect',
+    breaks: 'not in the room that its last resolved call promised',
+    caughtBy: { operation: 'joinOtherSide() with dropWrites', tabs: 2, fault: 'a crash' },
+    patchTabs: patch(TabRoom.prototype, 'onMoved', () => () => Promise.resolve()),
+  },
+  {
+    name: 'hides-removed-replica',
+    bug: 'a tab that rejoins reads its new, empty replica although the browser has the old one',
+    breaks: 'succeeds without data that the browser had',
+    caughtBy: { operation: 'rejoining', tabs: 1, onlyReads: true, fault: 'the loss of the other browsers' },
+    patchTabs: patch(SeenWrites.prototype, 'all', () => () => undefined),
+  },
+  {
+    name: 'stops-at-unreadable',
+    bug: 'a tab always runs its unreadable replica, and never joins as another member',
+    breaks: 'The room does not open',
+    caughtBy: { operation: 'rejoining', tabs: 1, fault: 'an unreadable value' },
+    patchTabs: patch(
+      NodeHandle.prototype,
+      'stop',
+      (stop) =>
+        ({ corruptReplica: _, ...rest }) =>
+          stop(rest),
+    ),
+  },
+  {
+    name: 'stores-before-recording',
+    bug: 'a room is recorded only after its replica, so signing out misses an interrupted restore',
+    breaks: 'Signing out leaves data',
+    caughtBy: { operation: 'restoring', tabs: 1, fault: 'a crash' },
+    patchTabs: patch(UnlistedRooms.prototype, 'add', () => () => undefined),
   },
 ];
 

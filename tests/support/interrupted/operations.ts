@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { Cluster } from '../../../src/library/index.ts';
 import { APP_DEFAULTS } from '../../../src/shared/config/node-config.ts';
-import { APP, backupWith, type Scene } from './scene.ts';
+import { APP, type Scene } from './scene.ts';
 
 /** `unfinished`: the tab has crashed, or the call is still waiting. */
 export type Outcome = 'resolved' | 'rejected' | 'unfinished';
@@ -12,14 +12,16 @@ export interface Operation {
   perform(scene: Scene): Promise<unknown>;
   /** Checks what this outcome promises, and removes from `owed` what the user has deleted. */
   judge?(scene: Scene, outcome: Outcome): Promise<void> | void;
-  /** What the user does if the reloaded room cannot write. Absent: wait. */
-  retry?(room: Cluster): Promise<void>;
+  /** The room may be left without a majority, although the host is open. */
+  readonly mayLoseMajority?: true;
   /** Checks that the reloaded tab has finished the interrupted work. */
   afterRecovery?(scene: Scene): Promise<void>;
   /** The outcome without a fault. Absent: `resolved`. */
   readonly usualOutcome?: Outcome;
   /** `missing`: the host has the only vote, and is closed. `none`: there is no other browser. Absent: the host is open. */
   readonly host?: 'missing' | 'none';
+  /** The situation also arises in a browser that has only read. */
+  readonly mayOnlyRead?: true;
   /** The user gives the room up, so it need not work afterwards. */
   readonly endsRoom?: true;
 }
@@ -34,7 +36,7 @@ async function openAndWrite(scene: Scene): Promise<void> {
 async function visitHost(scene: Scene): Promise<void> {
   await scene.create(scene.host);
   await scene.join(...scene.ownTabs);
-  await scene.write('own');
+  await (scene.onlyReads ? scene.read() : scene.write('own'));
 }
 
 /** Another browser starts anew while the host and this browser are closed. */
@@ -139,9 +141,7 @@ export const OPERATIONS = {
     async prepare(scene) {
       for (const second of scene.ownTabs.slice(1)) await scene.create(second);
     },
-    async perform({ tab, rooms }) {
-      rooms.set(tab, await tab.createCluster({ ...APP, from: backupWith('restored') }));
-    },
+    perform: (scene) => scene.restore(scene.tab, 'restored'),
     async judge(scene, outcome) {
       if (outcome === 'resolved') scene.owed.add('restored');
       if (outcome === 'rejected') expect(await scene.listedLinks()).toHaveLength(scene.ownTabs.length - 1);
@@ -159,6 +159,7 @@ export const OPERATIONS = {
     },
   },
   rejoining: {
+    mayOnlyRead: true,
     async prepare(scene) {
       const { tabs } = scene;
       tabs.options.config = { ...APP_DEFAULTS, timing: { ...APP_DEFAULTS.timing, removeLearnerMs: 5000 } };
@@ -169,18 +170,18 @@ export const OPERATIONS = {
     perform: openAndWrite,
   },
   'startAnew()': {
+    mayOnlyRead: true,
     host: 'missing',
     prepare: loseHost,
     perform: (scene) => scene.roomOf(scene.tab).startAnew(),
     judge: judgeMove,
-    retry: (room) => room.startAnew({ successor: 'force' }),
   },
   'joinOtherSide()': {
+    mayOnlyRead: true,
     host: 'missing',
     prepare: missSuccessor,
     perform: (scene) => scene.roomOf(scene.tab).joinOtherSide(),
     judge: judgeMove,
-    retry: (room) => room.joinOtherSide({ dropWrites: true }),
   },
   'opening a successor’s link': {
     async prepare(scene) {
@@ -217,7 +218,7 @@ export const OPERATIONS = {
     },
     perform: dropWrites,
     judge: (scene) => forgiveUnsaved(scene, 'forked'),
-    retry: (room) => room.startAnew({ successor: 'force' }),
+    mayLoseMajority: true,
   },
   'leave()': {
     endsRoom: true,
@@ -236,6 +237,16 @@ export const OPERATIONS = {
     prepare: loseHost,
     perform: (scene) => scene.roomOf(scene.tab).leave(),
     judge: judgeLeave,
+  },
+  'leave() after a move': {
+    endsRoom: true,
+    async prepare(scene) {
+      await missSuccessor(scene);
+      for (const room of scene.ownRooms) await room.joinOtherSide();
+      await scene.tabs.sleep(1000);
+    },
+    perform: (scene) => scene.roomOf(scene.tab).leave(),
+    judge: (scene) => scene.owed.clear(),
   },
   deleteCluster: { endsRoom: true, prepare: visitHost, perform: deleteFirstRoom, judge: judgeDeletion },
   'deleteCluster without a majority': {

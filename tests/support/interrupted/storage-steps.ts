@@ -1,7 +1,7 @@
 import type { Catalog } from '../../../src/library/platform.ts';
 import type { SimBrowser, SimProfile } from '../../../src/sim/platform/device/browser.ts';
 import type { Thread } from '../../../src/sim/platform/device/thread.ts';
-import type { Storage } from '../../../src/node/storage/common/storage.ts';
+import type { Storage, StorageError } from '../../../src/node/storage/common/storage.ts';
 
 export interface StorageStep {
   readonly name: string;
@@ -15,6 +15,8 @@ export class StorageSteps {
   onStep: (step: StorageStep) => Promise<void> | undefined = () => undefined;
   /** The catalog and `localStorage` accept no more data. The quota covers only replicas and rollbacks. */
   isFull = false;
+  /** The error with which reading each damaged replica fails, by member. */
+  readonly damaged = new Map<string, StorageError>();
   /** The page whose task is running. A simulated page finishes its task after a crash, but must store nothing more. */
   #activePage: Thread | null = null;
 
@@ -32,6 +34,12 @@ export class StorageSteps {
     this.browser.restore(profile);
   }
 
+  /** Gives this browser, which has no open tabs, the stored data of another one, including its damage. */
+  copy(other: StorageSteps): void {
+    this.restore(other.browser.backUp());
+    for (const [member, error] of other.damaged) this.damaged.set(member, error);
+  }
+
   #watchReplicas(): void {
     const { storage } = this.browser;
     const platformOf = storage.platformOf.bind(storage);
@@ -46,12 +54,15 @@ export class StorageSteps {
         openMember: async (identity, isNew, ...rest): Promise<Storage> => {
           const store = await (isNew ? create : open)(identity, isNew, ...rest);
           const { staging } = store;
+          if (isNew) this.damaged.delete(identity.memberId);
           return {
             ...store,
+            load: this.#unlessDamaged(identity.memberId, store.load.bind(store)),
             write: this.#step(thread, 'write a batch', store.write.bind(store)),
             ...(staging && {
               staging: {
                 ...staging,
+                read: this.#unlessDamaged(identity.memberId, staging.read.bind(staging)),
                 stage: this.#step(thread, 'stage a chunk', staging.stage.bind(staging)),
               },
             }),
@@ -109,6 +120,16 @@ export class StorageSteps {
     hints.set = (key, value) =>
       hints.get(key) !== value && this.#syncStep(`set ${key}`) && !this.isFull ? set(key, value) : hints;
     hints.delete = (key) => hints.has(key) && this.#syncStep(`remove ${key}`) && remove(key);
+  }
+
+  #unlessDamaged<A extends unknown[], R>(
+    member: string,
+    read: (...given: A) => Promise<R>,
+  ): (...given: A) => Promise<R> {
+    return (...given) => {
+      const error = this.damaged.get(member);
+      return error === undefined ? read(...given) : Promise.reject(error);
+    };
   }
 
   /** Returns whether the step takes effect. */

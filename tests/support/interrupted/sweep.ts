@@ -1,7 +1,12 @@
 import { expect } from 'vitest';
+import type { Cluster } from '../../../src/library/index.ts';
 import { interruptEveryStep, type Attempt, type Interruptions } from '../interrupt.ts';
-import { FAULTS, type Fault } from './faults.ts';
-import { expectReachable, expectRecovery, localKeysOf } from './invariants.ts';
+import { FAULTS, stepKindsOf, type Fault } from './faults.ts';
+import { expectAdviceToWork } from './advice.ts';
+import { expectReachable } from './reachable.ts';
+import { expectAllOrError, readKeys } from './local-data.ts';
+import { expectSoundReloads } from './reloads.ts';
+import { expectSignedOut, signOut } from './sign-out.ts';
 import { OPERATIONS, type Operation, type OperationName, type Outcome } from './operations.ts';
 import { Scene } from './scene.ts';
 
@@ -13,23 +18,39 @@ export interface Sweep {
   readonly operation: OperationName;
   readonly tabs: 1 | 2;
   readonly fault: Fault;
+  /** The browser has written nothing before the operation. */
+  readonly onlyReads?: boolean;
+  /** Stops once the stored data is checked. That saves time with a mutant that loses a write. */
+  readonly skipsReloads?: boolean;
 }
 
 /** Injects a fault at each storage step of an operation in simulated tabs. */
-export function sweep({ operation, tabs, fault }: Sweep): Promise<Interruptions> {
+export function sweep({ operation, tabs, fault, onlyReads, skipsReloads }: Sweep): Promise<Interruptions> {
   return interruptEveryStep([fault], async (attempt) => {
-    const scene = new Scene(tabs === 2);
+    const scene = new Scene(tabs === 2, onlyReads);
     const { time } = scene.tabs;
     const chosen: Operation = OPERATIONS[operation];
     await time.run(chosen.prepare(scene));
-    await time.run(interrupt(scene, chosen, fault, attempt));
+    const openBefore = scene.ownRooms;
+    const outcome = await time.run(interrupt(scene, chosen, fault, attempt));
+    if (scene.signingOut !== null) return time.run(judgeSignOut(scene, openBefore));
+    await time.run(judgeOutcome(scene, chosen, outcome));
+    const isDamaged = scene.steps.damaged.size > 0;
     // A user still has the link of a room that the catalog had no space for.
     const links = scene.steps.isFull ? scene.ownRooms.map(({ invitation }) => invitation) : [];
-    await expectReachable(scene.browser.backUp(), scene.owed, links);
+    if (!isDamaged) await expectReachable(scene.browser.backUp(), scene.owed, links);
+    if (skipsReloads === true) return;
+    await time.run(expectOpenTabsToShowAll(scene));
+    await expectSoundReloads(scene);
+    if (chosen.endsRoom) return;
     scene.steps.isFull = false;
     scene.browser.storage.quotaBytes = Infinity;
-    if (!chosen.endsRoom && attempt.fault !== 'the loss of the other browsers')
-      await time.run(expectRecovery(scene, chosen), 600_000);
+    const lacksVoter = chosen.host === 'missing' || attempt.fault === 'the loss of the other browsers';
+    await time.run(
+      expectAdviceToWork(scene, lacksVoter || isDamaged || chosen.mayLoseMajority === true),
+      600_000,
+    );
+    if (!lacksVoter && !isDamaged) await time.run(chosen.afterRecovery?.(scene) ?? Promise.resolve());
   });
 }
 
@@ -38,13 +59,12 @@ async function interrupt(
   operation: Operation,
   fault: Fault,
   attempt: Attempt<Fault>,
-): Promise<void> {
+): Promise<Outcome> {
   const { tabs, steps, tab } = scene;
-  // The majority returns while a step is slow, which may be a read. The other faults matter only before a change.
-  const skipped = fault === 'the return of the majority' ? 'sync' : 'read';
+  const kinds = stepKindsOf(fault);
   let injecting: Promise<void> | undefined;
   steps.onStep = ({ name, kind }) => {
-    if (kind === skipped || attempt.step(name) === null) return undefined;
+    if (!kinds.includes(kind) || attempt.step(name) === null) return undefined;
     injecting = FAULTS[fault](scene);
     return injecting;
   };
@@ -54,7 +74,7 @@ async function interrupt(
   const outcome = await new Promise<Outcome>((resolve) => {
     page.onEnd(() => resolve('unfinished'));
     tabs.time.after(OPERATION_MS, () => resolve('unfinished'));
-    operation.perform(scene).then(
+    scene.track(operation.perform(scene)).then(
       () => resolve('resolved'),
       () => resolve('rejected'),
     );
@@ -65,8 +85,40 @@ async function interrupt(
   await tabs.sleep(AFTERMATH_MS);
   if (!page.isAlive) scene.rooms.delete(tab);
   if (attempt.fault === null) expect(outcome).toBe(operation.usualOutcome ?? 'resolved');
+  return outcome;
+}
+
+/** Checks the call's outcome, and records what the tabs have promised their user. */
+async function judgeOutcome(scene: Scene, operation: Operation, outcome: Outcome): Promise<void> {
   for (const room of scene.ownRooms)
     if (room.status.phase === 'ready' && room.status.message === null)
-      for (const key of await localKeysOf(room)) scene.owed.add(key);
+      for (const key of (await readKeys(room)) ?? []) scene.owed.add(key);
   await operation.judge?.(scene, outcome);
+  for (const tab of scene.ownTabs) {
+    const room = scene.rooms.get(tab);
+    // A tab that has left its room, or has begun to, is promised none.
+    if (operation.endsRoom && (room === undefined || room.status.phase === 'closed'))
+      scene.visits.delete(tab);
+  }
+}
+
+async function expectOpenTabsToShowAll(scene: Scene): Promise<void> {
+  for (const tab of scene.ownTabs) {
+    const room = scene.rooms.get(tab);
+    if (room !== undefined) await expectAllOrError(scene.tabs, room, scene.keysDue(tab, room));
+  }
+}
+
+/** A call that opens a room may finish after the sign-out. Otherwise, all tabs have closed, and nothing is stored. */
+async function judgeSignOut(scene: Scene, openBefore: readonly Cluster[]): Promise<void> {
+  await scene.signingOut;
+  await scene.tabs.sleep(AFTERMATH_MS);
+  const open = scene.ownRooms.find(({ status }) => status.phase !== 'closed');
+  if (openBefore.some(({ status }) => status.phase !== 'closed'))
+    throw new Error('Signing out leaves a room open.');
+  if (open !== undefined) {
+    await signOut(scene.tab, open);
+    await scene.tabs.sleep(AFTERMATH_MS);
+  }
+  expectSignedOut(scene.browser, scene.links);
 }

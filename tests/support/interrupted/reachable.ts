@@ -1,29 +1,8 @@
 import type { Cluster } from '../../../src/library/index.ts';
 import type { SimProfile } from '../../../src/sim/platform/device/browser.ts';
 import { SimTabs } from '../sim-tabs.ts';
-import type { Operation } from './operations.ts';
-import { APP, type Scene } from './scene.ts';
-
-const RECOVERY_MS = 90_000;
-
-export async function localKeysOf(room: Cluster): Promise<string[]> {
-  const entries = await room.entries({}, { consistency: 'local', timeoutMs: 1000 }).catch(() => []);
-  return entries.map(({ key }) => key);
-}
-
-/** After the fault, the user reloads all tabs, and repeats the operation if necessary. The room must then accept writes. */
-export async function expectRecovery(scene: Scene, operation: Operation): Promise<void> {
-  const { time } = scene.tabs;
-  const link = scene.rooms.get(scene.tab)?.invitation ?? scene.link;
-  scene.close(...scene.ownTabs);
-  const room = await scene.open(scene.tab, link);
-  for (const deadline = time.now + RECOVERY_MS; time.now < deadline;) {
-    const [write] = await Promise.allSettled([room.put('after', '1')]);
-    if (write.status === 'fulfilled') return operation.afterRecovery?.(scene);
-    await Promise.allSettled([operation.retry?.(room), time.sleep(1000)]);
-  }
-  throw new Error(`The room does not recover: ${room.status.message}`);
-}
+import { readKeys, rollbackKeys } from './local-data.ts';
+import { APP } from './scene.ts';
 
 /** Opens the profile with no other browser. Each key must be in a listed room, in that of a link, or in their rollbacks. */
 export async function expectReachable(
@@ -38,11 +17,8 @@ export async function expectReachable(
   tab.browser.restore(profile);
 
   async function search(room: Cluster): Promise<void> {
-    for (const key of await localKeysOf(room)) missing.delete(key);
-    for (const { backup } of await room.rollbacks()) {
-      const text = await tabs.time.holdFor(backup.text());
-      for (const key of missing) if (text.includes(`"key":"${key}"`)) missing.delete(key);
-    }
+    for (const key of (await readKeys(room)) ?? []) missing.delete(key);
+    for (const key of await rollbackKeys(tabs, room)) missing.delete(key);
   }
 
   async function searchAll(): Promise<void> {
