@@ -161,7 +161,10 @@ class GuestRun {
   }
 
   async #recover(): Promise<void> {
-    const { invitations } = this.scenario;
+    const { referee, invitations } = this.scenario;
+    // A seed may lower `guestTabs` so far that the guests need another member.
+    while (this.hosts.length * (referee.limits.guestTabs ?? Infinity) < this.#present.length)
+      this.#addHost().reload(0);
     await this.runner.recover();
     // A revocation with an unknown outcome is repeated, so that each guest has a known access state.
     for (const pass of invitations.passes)
