@@ -67,23 +67,23 @@ export async function deleteRoom(platform: RoomPlatform, app: string, secret: st
 async function eraseHiddenRooms(platform: RoomPlatform, app: string): Promise<void> {
   const catalog = platform.openCatalog(app);
   const keysOf = (secret: string): Promise<ClusterKeys> => platform.deriveKeys(secret, app);
-  // A room goes from unlisted and open to pending and then listed. Checking in that order cannot miss it.
   const unlisted = new UnlistedRooms(platform.browserStorage, app).clusterIds;
-  const locks = await platform.heldLocks();
-  const pending = await Promise.all(new PendingRooms(platform, app).secrets.map(keysOf));
   const known = await new Redirects(catalog, platform.browserStorage).list();
   if (known.some(({ successor }) => successor === undefined)) return;
-  const isUnused = (id: string): boolean =>
-    !locks.some((name) => name.startsWith(roomPrefix(id))) &&
-    !pending.some(({ clusterId }) => clusterId === id);
-  for (const clusterId of unlisted.filter(isUnused)) await eraseRoom(platform, app, clusterId);
+  // Call this directly before erasing a room, because another tab may open it at any time.
+  const isUnused = async (id: string): Promise<boolean> => {
+    const pending = await Promise.all(new PendingRooms(platform, app).secrets.map(keysOf));
+    if (pending.some(({ clusterId }) => clusterId === id)) return false;
+    return !(await platform.heldLocks()).some((name) => name.startsWith(roomPrefix(id)));
+  };
+  for (const clusterId of unlisted) if (await isUnused(clusterId)) await eraseRoom(platform, app, clusterId);
   // A successor that the browser has left still has Web Storage keys, which contain its predecessors' secrets.
   for (const secret of new Set([
     ...known.flatMap(({ successor }) => successor ?? []),
     ...known.map((each) => each.secret),
   ])) {
     const { clusterId } = await keysOf(secret);
-    if (!isUnused(clusterId)) continue;
+    if (!(await isUnused(clusterId))) continue;
     await eraseRoom(platform, app, clusterId);
     await catalog.forget(secret);
   }
