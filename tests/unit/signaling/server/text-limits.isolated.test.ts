@@ -1,4 +1,3 @@
-import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -83,11 +82,19 @@ describe('a sender of text messages', () => {
     expect(site.health().text.pauses.server).toBe(1);
   });
 
+  test('gets one pong for each WebSocket ping', async () => {
+    const alice = await joinRoom(await start(), ALICE);
+    const pongs: string[] = [];
+    alice.socket.on('pong', (data) => pongs.push(String(data)));
+    alice.socket.ping('probe');
+    await alice.drain();
+    expect(pongs).toEqual(['probe']);
+  });
+
   test('is charged for WebSocket pings', async () => {
     const site = await start({ textConnectionBytesPerSecond: 5000 });
     const alice = await joinRoom(site, ALICE);
     for (let count = 0; count < 50; count += 1) alice.socket.ping('probe');
-    expect(String((await once(alice.socket, 'pong'))[0])).toBe('probe');
     expect(await alice.refusal()).toBe('rate-limited');
   });
 
