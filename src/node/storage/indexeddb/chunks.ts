@@ -84,7 +84,7 @@ export class DatabaseChunks {
   async #readChunk(store: ChunkStore, chunk: StoredChunk): Promise<Uint8Array> {
     const { id, checksum } = chunk;
     if (this.#newest?.id === id) return this.#newest.bytes;
-    const bytes = await store.get(id);
+    const bytes: unknown = await store.get(id);
     if (!(bytes instanceof Uint8Array)) throw missingChunk();
     // Verify the checksum rather than the digest, which would take several times as long as the read.
     if (checksum !== crc32(bytes)) throw corruptChunk();
