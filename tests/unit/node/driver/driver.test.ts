@@ -256,7 +256,7 @@ describe('pause and stop', () => {
     ['lost', true, null],
     ['io', false, 'storage-failed'],
     ['not-loaded', false, null],
-    ['corrupt', false, null],
+    ['corrupt', false, 'corrupt'],
     ['quota', true, 'no-space'],
     ['newer-version', false, 'newer-storage'],
   ] as const)('a node whose storage failed with `%s` can restart: %s', async (kind, canRestart, code) => {

@@ -12,7 +12,10 @@ function rig(newer: Partial<NewerData> = {}, shownIndex = 0) {
   const timers: (() => void)[] = [];
   const driver = {
     stoppedReason: null,
-    request: (_read: unknown, _timeoutMs: number, onResult: (typeof reads)[0]) => reads.push(onResult),
+    request: (read: unknown, timeoutMs: number, onResult: (typeof reads)[0]) => {
+      expect([read, timeoutMs]).toEqual([{ kind: 'read' }, 30_000]);
+      reads.push(onResult);
+    },
   };
   const onChange = vi.fn();
   const local = new LocalReads(
