@@ -27,7 +27,7 @@ export {
 } from '../shared/base/deadline.ts';
 export { checkNames } from '../shared/config/option-names.ts';
 export { ClusterError } from '../tab/api/cluster-error.ts';
-export { overflowAsIssue } from '../tab/api/run-schema.ts';
+export { overflowAsIssue } from '../tab/api/schemas.ts';
 
 // Keys
 export type { Instruction } from '../core/kv/instruction.ts';

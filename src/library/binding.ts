@@ -2,6 +2,6 @@
 
 export { targetOf } from './api/link-target.ts';
 export { linkUseOf } from './api/taken-link.ts';
-export { validateNow } from '../tab/api/run-schema.ts';
+export { validateNow } from '../tab/api/schemas.ts';
 export { hintStorage } from '../tab/browser/hint-storage.ts';
 export { SEAM, type CommonSeam } from './seam/seam.ts';
