@@ -1,4 +1,5 @@
 import type { BrowserContext, Page } from '@playwright/test';
+import type * as AddOn from '../../../src/library/actions/index.ts';
 import { addActions, aheadMsOf, expectChannelAmong, run } from '../support/app-rules.ts';
 import { gather, test, type AppTab, type Driven } from '../support/app-site.ts';
 import { leap, setDeviceClock } from '../support/device-clock.ts';
@@ -116,3 +117,26 @@ for (const path of ['direct', 'server']) {
     expect(await guest.paths()).toEqual({ A: path });
   });
 }
+
+test('the executor names an action whose unawaited check throws before the action returns', async ({
+  context,
+  site,
+}) => {
+  const page = await visit(context, site.url);
+  await gather([page]);
+  const warning = page.waitForEvent('console', (message) => message.text().includes('`await` is missing'));
+  await page.evaluate(async (path) => {
+    const { withActions } = (await import(path)) as typeof AddOn;
+    async function requireHost(tx: AddOn.ActionScope<string>): Promise<void> {
+      if ((await tx.get('host')) === null) throw new Error('Only the host may do this.');
+    }
+    async function clearScores(tx: AddOn.ActionScope<string>): Promise<void> {
+      void requireHost(tx);
+      for (const { key } of await tx.entries({ prefix: 'score/' })) tx.delete(key);
+    }
+    // The check's error is expected, so keep it out of the page's errors.
+    addEventListener('unhandledrejection', (event) => event.preventDefault());
+    await withActions(appCluster, { version: 1, actions: { clearScores } }).run('clearScores');
+  }, '/lib/actions.js');
+  expect((await warning).text()).toContain('while the action "clearScores" ran');
+});

@@ -13,7 +13,7 @@ export function watchStrayErrors({ seam }: MemberContext, actions: ReadonlySet<s
     for (const action of actions)
       seam.warnOnce?.(
         `A promise was rejected without a handler while the action "${action}" ran. If the action started it, ` +
-          'an `await` is missing, and the error has not stopped the commit.',
+          'an `await` is missing. Such an error cannot stop a commit.',
       );
   }
   page.addEventListener('unhandledrejection', warn);

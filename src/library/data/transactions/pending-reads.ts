@@ -3,7 +3,7 @@ import { ReadPromise, type ReadUsage } from './read-promise.ts';
 
 export interface WaitOptions {
   /**
-   * Lets the caller take over the wait for a task, by returning true. Called only if no read is pending. `hasLateCall`
+   * Lets the caller take over the wait for a task, by returning true. Called only if no code waits for a read. `hasLateCall`
    * waits for a task, and reports whether the callback has used `tx` in the meantime.
    */
   readonly deferWait?: (hasLateCall: () => Promise<boolean>) => boolean;
@@ -26,6 +26,8 @@ export class PendingReads {
   calls = 0;
   /** True while `drain` waits for the next task. */
   isYielding = false;
+  /** True while the caller has taken over that wait. */
+  #isDeferred = false;
   readonly #pending = new Set<Read>();
   /** The reads that were pending when the callback returned, or started later. Null until `drain` is called. */
   #late: Read[] | null = null;
@@ -35,8 +37,14 @@ export class PendingReads {
     private readonly options: WaitOptions = {},
   ) {}
 
-  /** Tracks a read, and returns the promise for the callback. */
-  add<T>(result: Promise<T>): Promise<T> {
+  /** Starts and tracks a read, and returns the promise for the callback. */
+  add<T>(start: () => Promise<T>): Promise<T> {
+    if (this.#isDeferred) {
+      // The caller will discard this run and repeat it. An error would reach the app, although a late read is harmless.
+      this.calls += 1;
+      return new Promise(() => undefined);
+    }
+    const result = start();
     const read = { result, isUsed: false };
     this.count += 1;
     this.#pending.add(read);
@@ -51,17 +59,29 @@ export class PendingReads {
   async drain(): Promise<boolean> {
     const late = [...this.#pending];
     this.#late = late;
-    const { calls } = this;
-    const hasLateCall = (): Promise<boolean> => this.#nextTask().then(() => this.calls > calls);
-    if (late.length === 0 && this.options.deferWait?.(hasLateCall) === true) return false;
+    const settled = (): Promise<unknown> =>
+      Promise.allSettled([...this.#pending].map(({ result }) => result));
+    if (late.length > 0) await settled();
+    if (this.#pending.size === 0 && !late.some(({ isUsed }) => isUsed) && this.#defer()) return false;
     do {
-      await Promise.allSettled([...this.#pending].map(({ result }) => result));
+      await settled();
       this.options.onYield?.();
       await this.#nextTask();
     } while (this.#pending.size > 0);
     const used = late.filter(({ isUsed }) => isUsed);
     for (const { result } of used) await result;
     return used.length > 0;
+  }
+
+  #defer(): boolean {
+    const { calls } = this;
+    const hasLateCall = async (): Promise<boolean> => {
+      await this.#nextTask();
+      this.#isDeferred = false;
+      return this.calls > calls;
+    };
+    this.#isDeferred = this.options.deferWait?.(hasLateCall) === true;
+    return this.#isDeferred;
   }
 
   async #nextTask(): Promise<void> {

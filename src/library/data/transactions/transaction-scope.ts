@@ -89,8 +89,8 @@ export function openScope<V>(
   const plain = { get, entries };
   const wrapped = (wrapReads?.(plain, layer.writes) ?? plain) as typeof plain;
   const tx = {
-    get: (key: string) => reads.add(wrapped.get(key)),
-    entries: (range?: Range) => reads.add(wrapped.entries(range)),
+    get: (key: string) => reads.add(() => wrapped.get(key)),
+    entries: (range?: Range) => reads.add(() => wrapped.entries(range)),
     put(key: string, value: unknown, options: { readonly ephemeral?: boolean } = {}): void {
       beginWrite(checkNames(options, ['ephemeral']) ?? checkKey(key, keyBytes));
       edit.put(key, value, options);
@@ -99,6 +99,7 @@ export function openScope<V>(
     delete(key: string): void {
       beginWrite(checkKey(key, keyBytes));
       edit.delete(key);
+      if (!callsFinish) edit.restore();
     },
   };
   const write = (each: Write): void => {

@@ -186,6 +186,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
     ['an unused read that fails', (tx) => void tx.get('bad')],
     ['an unused range that fails into a catch', (tx) => void tx.entries().catch(() => null)],
     ['a read whose continuation does not write', (tx, forget) => forget(tx.get('a').then(() => tx.get('b')))],
+    ['a late read', (tx, forget) => forget(afterMicrotasks(20).then(() => tx.get('a')))],
     ['a race of reads', (tx) => Promise.race([tx.get('a'), tx.get('b').then(() => tx.get('c'))])],
     [
       'a failed read that it has handled',
@@ -218,8 +219,11 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
   });
 });
 
-it('an action that awaits concurrent reads is predicted within the task of its call', async () => {
-  const { run, predicted } = await setUp('action', (tx) => Promise.all([tx.get('a'), tx.get('b')]));
+it.each<[string, Body]>([
+  ['awaits concurrent reads', (tx) => Promise.all([tx.get('a'), tx.get('b')])],
+  ['has an unused read', (tx) => void tx.get('a')],
+])('an action that %s is predicted within the task of its call', async (_, body) => {
+  const { run, predicted } = await setUp('action', body);
   const running = run();
   for (let left = 1000; left > 0 && predicted.size === 0; left -= 1) await Promise.resolve();
   expect([...predicted]).toEqual(['yes,free']);

@@ -7,7 +7,7 @@ it('a page waits for late reads without a timer, which a hidden tab would thrott
   const values: number[] = [];
   async function readSlowly(): Promise<void> {
     for (const value of [1, 2, 3])
-      values.push(await reads.add(new Promise<number>((resolve) => setTimeout(resolve, 5, value))));
+      values.push(await reads.add(() => new Promise<number>((resolve) => setTimeout(resolve, 5, value))));
   }
   void readSlowly();
   await reads.drain();
