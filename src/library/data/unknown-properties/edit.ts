@@ -7,7 +7,7 @@ import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 import { instanceWarner, instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
 import { isMissing, judgeRewrite, mayStandFor, WARNINGS } from './inheritance.ts';
 import { Marks } from './marks.ts';
-import { hasLeftSchema, movesIn } from './moves.ts';
+import { hasLeftSchema, linkReadBack, movesIn } from './moves.ts';
 import { partsOf } from './parts.ts';
 import { encodeWith, type Addition } from './restore.ts';
 import { inputsOf } from './schema-inputs.ts';
@@ -52,10 +52,16 @@ export class Edit<V> {
   /** Returns a new copy of the value for the callback. */
   read(key: string, text: string): V {
     const parsed = this.data.decode(key, text);
-    if (prefixOf(this.data.schemas, key) === undefined) return parsed;
-    const isReadBack = this.writes.get(key)?.val === text && this.#lastWrites.delete(key);
+    // A write of a key without a schema needs tracking only if it may still become a move.
+    const written = this.writes.get(key)?.val === text ? this.#lastWrites.get(key) : undefined;
+    const isTracked = this.#lastReads.has(key) || (written !== undefined && hasExports(written.objects));
+    if (prefixOf(this.data.schemas, key) === undefined && !isTracked) return parsed;
     const last = this.#lastReads.get(key);
-    const stored = last?.text === text && !isReadBack ? last : this.#addRead(key, text, parsed);
+    const stored = last?.text === text && written === undefined ? last : this.#addRead(key, text, parsed);
+    if (written !== undefined) {
+      linkReadBack(written.objects, stored);
+      this.#lastWrites.delete(key);
+    }
     return this.#marks.attach(parsed, stored) as V;
   }
 
@@ -73,7 +79,9 @@ export class Edit<V> {
     // Finds the stored objects that a written object came from. If the callback deleted this key first, objects from
     // its old value are ignored, because deleting and rewriting is how apps drop unknown properties.
     const originsOf = (input: unknown): StoredObject[] =>
-      (origins.get(input) ?? []).filter(({ owner }) => owner.key !== key || owner.fate !== 'deleted');
+      (origins.get(input) ?? [])
+        .filter(({ owner }) => owner.key !== key || owner.fate !== 'deleted')
+        .flatMap((origin) => [origin, ...origin.sources]);
     const traced = new Set<unknown>(inputs.values());
     for (const input of origins.keys())
       if (!traced.has(input) && originsOf(input).some(({ mark }) => mark !== null))
@@ -97,10 +105,14 @@ export class Edit<V> {
    * the size limit.
    */
   restore(isIncluded: (key: string) => boolean = () => true): void {
-    const moves = new Map([...this.#unrestored.values()].flatMap(({ objects }) => movesIn(objects)));
-    for (const origin of [...moves.values()].flat()) origin.isCarried = true;
-    for (const [key, { write, root, objects }] of this.#unrestored) {
-      if (!isIncluded(key)) continue;
+    const included = [...this.#unrestored].filter(([key]) => isIncluded(key));
+    // A replacement inherits nothing if the old object has moved, which another write decides.
+    const needsAll = included.some(([, { objects }]) => objects.some(({ replaced }) => replaced?.exports));
+    const considered = needsAll ? [...this.#unrestored] : included;
+    const moves = new Map(considered.flatMap(([, { objects }]) => movesIn(objects)));
+    for (const [{ key }, origins] of moves)
+      for (const { movedTo } of origins) if (!movedTo.includes(key)) movedTo.push(key);
+    for (const [key, { write, root, objects }] of included) {
       const additions = objects.flatMap((object) => this.#additionsTo(object, moves.get(object)));
       this.writes.set(key, write);
       if (additions.length > 0) {
@@ -111,7 +123,7 @@ export class Edit<V> {
         this.writes.set(key, restored);
       }
       // A later write can turn a copy into a move, or a move into a copy.
-      if (objects.every(({ exports }) => exports.length === 0)) this.#unrestored.delete(key);
+      if (!hasExports(objects)) this.#unrestored.delete(key);
     }
   }
 
@@ -123,15 +135,27 @@ export class Edit<V> {
     if (this.#marks.isEmpty && !this.#hasLossyRead) return result;
     this.restore();
     const newObjects = [...this.#newObjects];
-    const mayBeRebuilt = (stored: StoredObject): boolean =>
-      isMissing(stored) && newObjects.some((object) => mayStandFor(object, stored));
+    const mayBeRebuilt = (stored: StoredObject): boolean => {
+      const { key, fate } = stored.owner;
+      const isCandidate = (object: WrittenObject): boolean => fate !== 'deleted' || object.key !== key;
+      return (
+        isMissing(stored) && newObjects.some((object) => isCandidate(object) && mayStandFor(object, stored))
+      );
+    };
     const isDropped = (stored: StoredObject): boolean =>
       stored.exports > 0
-        ? hasLeftSchema(stored) && !stored.isCarried && stored.rewrites === 0
+        ? hasLeftSchema(stored) && stored.movedTo.length + stored.rewrites === 0
         : mayBeRebuilt(stored);
+    // The app may have meant a copy if the object has two destinations, or if its key has a new version of it.
+    const mayBePublished = (stored: StoredObject): boolean =>
+      stored.movedTo.length > 1 ||
+      (stored.movedTo.length > 0 &&
+        newObjects.some((object) => object.key === stored.owner.key && mayStandFor(object, stored)));
     for (const { key, objects, isLossy, fate } of this.#reads) {
       const all = [...objects.values()];
-      if (all.some((stored) => stored.mark !== null && isDropped(stored))) this.#warn(key, 'dropped');
+      const withUnknown = all.filter(({ unknown }) => unknown.length > 0);
+      if (withUnknown.some(isDropped)) this.#warn(key, 'dropped');
+      if (withUnknown.some(mayBePublished)) this.#warn(key, 'moved');
       const isWritten = (stored: StoredObject): boolean => stored.uses > 0 || mayBeRebuilt(stored);
       if (isLossy && (fate === 'overwritten' || all.some(isWritten))) this.#warn(key, 'lossy');
     }
@@ -198,4 +222,8 @@ export class Edit<V> {
   #warn(key: string, warning: keyof typeof WARNINGS): void {
     this.data.warnOnce(key, WARNINGS[warning], `The key is "${key}".`);
   }
+}
+
+function hasExports(objects: readonly WrittenObject[]): boolean {
+  return objects.some(({ exports }) => exports.length > 0);
 }

@@ -15,6 +15,10 @@ export const WARNINGS = {
   dropped:
     'A write dropped stored properties that its schema does not return. That is expected if it replaced their object, ' +
     'or if a transform migrates them. To keep them, change the old object or spread it: `{ ...old, name }`.',
+  moved:
+    'A write moved stored properties that the schema does not know to a key with another schema, because their object ' +
+    'has left its own key. If guests must not read them, write a `structuredClone` there. ' +
+    'To keep them in the source, spread the old object instead of rebuilding it.',
   lossy:
     'A write replaced stored data that its schema had changed or omitted while reading it. That is expected if a ' +
     'transform migrates the data. If a newer deploy wrote it, make the schema accept it without a fallback.',
@@ -41,14 +45,13 @@ export function judgeRewrite(
     other !== former &&
     (other.owner === former.owner || other.owner.key !== former.owner.key) &&
     hasPropertiesOf(object, other.part);
-  const hasMoved = former.uses > former.exports || (former.isCarried && !object.isClone);
+  const hasMoved = former.uses > former.exports || (former.movedTo.length > 0 && !object.isClone);
   // Inherit nothing if two objects appear to have been swapped: `former` was written elsewhere, and a rival has left
   // its old place. The new object may be a copy of that rival. This cannot be verified, because only objects with
   // unknown properties carry a tracking symbol (`mark`).
   if (hasMoved && sameId.some((other) => other.mark === null && isReleased(other) && isRival(other)))
     return { inherits: false, warning: null };
-  if (id === undefined && !hasMoved) return { inherits: true, warning: 'assumed' };
-  if (id === undefined) return { inherits: false, warning: parent?.isArray === true ? null : 'dropped' };
+  if (id === undefined) return { inherits: !hasMoved, warning: hasMoved ? 'dropped' : 'assumed' };
   const isChanged = !isEqual(value, former.part.value);
   const isLikely = (other: StoredObject): boolean =>
     isMissing(other) ||
@@ -83,8 +86,7 @@ export function isMissing(stored: StoredObject): boolean {
  * object matches, the app removed `missing` deliberately, and no warning is needed.
  */
 export function mayStandFor(object: WrittenObject, missing: StoredObject): boolean {
-  const { key, part, replaced, isRewrite } = object;
-  if (missing.owner.fate === 'deleted' && missing.owner.key === key) return false;
+  const { part, replaced, isRewrite } = object;
   if (replaced === missing) return true;
   if (part.isArray !== missing.part.isArray || part.id !== missing.part.id) return false;
   if (isRewrite) return hasPropertiesOf(object, missing.part) && !isBelow(missing.part, replaced?.part);

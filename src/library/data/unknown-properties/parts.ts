@@ -50,10 +50,20 @@ export function partsOf(root: unknown): Part[] {
   return [...parts.values()];
 }
 
+const contents = new WeakMap<Part, string>();
+
 /** Returns a text that is the same for parts with equal properties in the same order, at any depth. */
-export function contentOf(part: Part): string {
-  const textOf = ([name, child]: [string, unknown]): string[] => [name, typeof child, String(leafOf(child))];
-  return JSON.stringify(partsOf(part.value).map(({ value }) => Object.entries(value).map(textOf)));
+export function contentOf(root: Part): string {
+  const parts = contents.has(root) ? [] : [root];
+  for (const { children } of parts) for (const child of children.values()) parts.push(child);
+  for (const part of parts.reverse()) {
+    const texts = Object.entries(part.value).map(([name, value]) => {
+      const child = part.children.get(name);
+      return JSON.stringify([name, typeof value, String(leafOf(value))]) + (child ? contents.get(child) : '');
+    });
+    contents.set(part, `{${texts.join()}}`);
+  }
+  return contents.get(root) as string;
 }
 
 /** Whether `whole` equals `subset`, apart from additional properties at any depth. */

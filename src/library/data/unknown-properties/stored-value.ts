@@ -24,7 +24,7 @@ export interface StoredObject {
   /** The stored properties that the schema strips. */
   readonly unknown: readonly Property[];
   /** The symbol that identifies this object in spread copies. Null if it has no unknown properties. */
-  readonly mark: symbol | null;
+  mark: symbol | null;
   /** How many times the writes contain this object, or a spread copy that carries its `mark`. */
   uses: number;
   /** How many of those uses are under the prefix of another schema. */
@@ -33,8 +33,12 @@ export interface StoredObject {
   rewrites: number;
   /** How many of those versions have its `id` or its content, and so are not replacements. */
   clones: number;
-  /** Whether a move has taken its unknown properties to another schema. */
-  isCarried: boolean;
+  /** The keys of another schema to which a move has taken its unknown properties. */
+  readonly movedTo: string[];
+  /** Its uses and clones under the same schema that the callback has read back. */
+  readonly heirs: StoredObject[];
+  /** If it was read back from a copy, the originals from another schema, which a later write can still move. */
+  readonly sources: StoredObject[];
 }
 
 /** Finds the data that a schema stripped or changed, by comparing the stored `text` with its output, `parsed`. */
@@ -60,17 +64,8 @@ export function storedValueOf<V>(data: ReadableData<V>, key: string, text: strin
     const stored = part.isArray ? [] : Object.entries(inputs.get(part) ?? {});
     const unknown = stored.filter(([name]) => !Object.hasOwn(part.value, name));
     const mark = unknown.length === 0 ? null : createMark();
-    owner.objects.set(part, {
-      owner,
-      part,
-      unknown,
-      mark,
-      uses: 0,
-      exports: 0,
-      rewrites: 0,
-      clones: 0,
-      isCarried: false,
-    });
+    const counts = { uses: 0, exports: 0, rewrites: 0, clones: 0 };
+    owner.objects.set(part, { owner, part, unknown, mark, ...counts, movedTo: [], heirs: [], sources: [] });
   }
   return owner;
 }

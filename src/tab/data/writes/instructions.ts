@@ -5,7 +5,7 @@ import { invalid } from '../../api/cluster-error.ts';
 import { BYTES, JSON_CODEC, TEXT, type Codec } from '../../api/codec.ts';
 import { checkWrite, type WriteLimits } from '../../../shared/base/text-checks.ts';
 import type { Change, Condition, Transaction } from '../../api/types.ts';
-import { readValue, validate, type Schemas } from '../../api/schemas.ts';
+import { prefixOf, readValue, validate, type Schemas } from '../../api/schemas.ts';
 import { toJson, type OnGarbled } from '../../api/to-json.ts';
 import type { ReadableData } from '../reads/readable-data.ts';
 import { parseLockName, storedName } from '../locks/lock-arguments.ts';
@@ -159,7 +159,8 @@ function storedText<V>(
 
 function checked<V>(schemas: Schemas | undefined, key: string, value: V): V {
   try {
-    return schemas === undefined ? value : validate(schemas, key, withoutMarks(value));
+    const hasSchema = schemas !== undefined && prefixOf(schemas, key) !== undefined;
+    return hasSchema ? validate(schemas, key, withoutMarks(value)) : value;
   } catch (error) {
     throw invalid(`The value for the key "${key}" is invalid: ${messageOf(error)}`, { cause: error });
   }

@@ -32,7 +32,8 @@ export function isContainer(value: unknown): value is Container {
 
 /**
  * Returns `value` with copies in place of the objects that have marks, and of their ancestors. The originals keep their
- * marks, because the transaction that read them may still be running.
+ * marks, because the transaction that read them may still be running. A class instance cannot be copied, so it is
+ * changed in place.
  */
 export function withoutMarks<T>(value: T): T {
   if (!hasCreatedMark) return value;
@@ -57,7 +58,10 @@ export function withoutMarks<T>(value: T): T {
 export function referencesIn(root: Container): Map<Container, Reference[]> {
   const references = new Map<Container, Reference[]>([[root, []]]);
   for (const parent of references.keys()) {
-    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(parent))) {
+    for (const name of Object.keys(parent)) {
+      const value: unknown = Array.isArray(parent)
+        ? parent[name]
+        : Object.getOwnPropertyDescriptor(parent, name)?.value;
       if (!isContainer(value)) continue;
       const found = references.get(value) ?? [];
       found.push({ parent, name });

@@ -155,7 +155,7 @@ describe('array elements', () => {
       itemsOf('a'),
       (items) => [...items.map(edit), { text: 'a', n: 0 }],
       '0-',
-      0,
+      1,
     ],
     ['edited and moved with ids', itemsOf('aaa', true), (items) => items.map(edit).reverse(), '210', 0],
     ['replaced with another id', itemsOf('ab', true), (items) => items.with(0, { ...added, id: 9 }), '-1', 0],
@@ -245,7 +245,11 @@ describe('a seat', () => {
         for (const key of ['k', 'archive']) tx.put(key, value);
       }
     });
-    expect([(await room.get('archive'))?.value, await raw(), warnings]).toEqual([stored, known, []]);
+    expect([(await room.get('archive'))?.value, await raw(), warnings]).toEqual([
+      stored,
+      known,
+      [expect.stringContaining('A write moved')],
+    ]);
   });
 
   it.each<[string, Schema, object]>([
@@ -345,6 +349,56 @@ describe('a write under another schema', () => {
     expect(result).toEqual({ published: stored, source: undefined, warnings: [] });
   });
 
+  it.each(['public', 'plain'])('moves them if the copy in %s is read back and edited first', async (key) => {
+    const { room, raw, warnings } = await setUp<unknown>(person, stored, { public: person });
+    await room.runTransaction(async (tx) => {
+      tx.put(key, (await tx.get('k'))?.value);
+      tx.put(key, { ...((await tx.get(key))?.value as Person), name: 'A' });
+      tx.delete('k');
+    });
+    expect([await raw(key), warnings]).toEqual([{ ...stored, name: 'A' }, []]);
+  });
+
+  it.each<[string, (read: Person) => Person]>([
+    ['written', (read) => read],
+    ['cloned', (read) => structuredClone(read)],
+  ])('moves them if the source is %s and read back before it is deleted', async (_, version) => {
+    const result = await run(async (tx, read) => {
+      tx.put('k', version(read));
+      await tx.entries({ prefix: 'k' });
+      tx.put('public', read);
+      tx.delete('k');
+    });
+    expect(result.published).toEqual(stored);
+  });
+
+  it.each<[string, (tx: Tx, again: Person) => void]>([
+    ['stays', () => undefined],
+    ['is written again', (tx, again) => tx.put('k', { ...again })],
+  ])('copies none if the source is read back and %s', async (_, next) => {
+    const result = await run(async (tx, read) => {
+      tx.put('k', read);
+      next(tx, (await tx.get('k'))?.value as Person);
+      tx.put('public', read);
+    });
+    expect(result).toEqual({ published: known, source: stored, warnings: [] });
+  });
+
+  it.each<[string, (tx: Tx, read: Person) => void]>([
+    ['a changed clone replaces the source', (tx, read) => tx.put('k', person.parse({ ...read, name: 'A' }))],
+    [
+      'its rows are rebuilt',
+      (tx, read) => tx.put('k', { ...read, pets: read.pets.map(({ kind }) => ({ kind: `${kind}s` })) }),
+    ],
+    ['it has a second destination', (tx, read) => (tx.delete('k'), tx.put('archive', read))],
+  ])('warns of a move that may be meant as a copy, because %s', async (name, changeSource) => {
+    const { warnings } = await run((tx, read) => {
+      tx.put('public', name.includes('rows') ? { pets: read.pets } : read);
+      changeSource(tx, read);
+    });
+    expect(warnings).toContainEqual(expect.stringContaining('If guests must not read them'));
+  });
+
   it('takes them back if a later write keeps the source', async () => {
     const result = await run(async (tx, read) => {
       tx.put('k', { name: 'Bob', address: { city: 'd' }, pets: [] });
@@ -360,6 +414,7 @@ describe('a write under another schema', () => {
     const result = await run((tx, read) => {
       tx.put('k', bob);
       tx.put('public', read);
+      return tx.get('k');
     });
     expect([result.published, result.source]).toEqual([stored, bob]);
   });
