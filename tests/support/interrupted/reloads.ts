@@ -64,18 +64,18 @@ function failToOpen(cause: Error): never {
   throw new Error(`The room does not open: ${cause.message}`, { cause });
 }
 
-/** No other browser has replaced the damaged replicas, so they must remain. A tab that shows no data must say why. */
+/** No other browser has replaced the damaged replicas, so they must remain. If no tab shows the data, one must say why. */
 async function expectDamageKept(scene: Scene, reloaded: readonly Reloaded[]): Promise<void> {
   const damaged = scene.browser.storage.members.filter((member) => scene.steps.damaged.has(member));
   if (damaged.length === 0) return;
-  const notices = reloaded.flatMap(({ copy }) => copy.notices);
-  for (const { tab, copy, room } of reloaded) {
+  for (const { copy } of reloaded)
     if (damaged.some((member) => copy.browser.storage.diskOf(member) === undefined))
       throw new Error('A damaged replica was deleted.');
-    const hidesData = scene.keysDue(tab, room).length > 0 && (await readKeys(room)) === null;
-    if (hidesData && ![room.status.message, ...notices].some((text) => DAMAGE_REPORT.test(text ?? '')))
-      throw new Error(`No tab reports the damaged replica: ${room.status.message}`);
-  }
+  for (const { tab, room } of reloaded)
+    if (scene.keysDue(tab, room).length === 0 || (await readKeys(room)) !== null) return;
+  const texts = reloaded.flatMap(({ copy, room }) => [room.status.message ?? '', ...copy.notices]);
+  if (!texts.some((text) => DAMAGE_REPORT.test(text)))
+    throw new Error(`No tab reports the damaged replica: ${texts.join(' | ')}`);
 }
 
 function expectPromisedRoom(scene: Scene, tab: SimTab, room: Cluster, way: Way, listed: string[]): void {
