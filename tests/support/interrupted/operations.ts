@@ -265,6 +265,7 @@ export const OPERATIONS = {
     },
     perform: deleteFirstRoom,
     async judge(scene, outcome) {
+      scene.giveUp(scene.link);
       // A second tab keeps the two rooms separate. Otherwise the old link names both.
       if (scene.ownTabs.length === 1) await judgeDeletion(scene, outcome);
       else if (outcome === 'resolved') expect(await scene.listedLinks()).not.toContain(scene.link);

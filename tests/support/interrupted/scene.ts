@@ -136,6 +136,11 @@ export class Scene {
     return [...had].filter((key) => this.owed.has(key));
   }
 
+  /** The user has asked to delete this room, so opening its link again need not show any data. */
+  giveUp(link: string): void {
+    this.#hadBefore.delete(link);
+  }
+
   async join(...tabs: SimTab[]): Promise<void> {
     for (const tab of tabs) await (await this.open(tab)).ready();
     await this.tabs.sleep(1000);
