@@ -68,6 +68,8 @@ it.each(['stays in the old room', 'moves at the same time'])(
         other !== 'stays in the old room' && sibling.joinOtherSide(),
       ]);
       expect(hasSecret(tab, successor)).toBe(false);
+      // A reload may load a later release, which must find the record under this key.
+      expect(tab.sessionStorage.get(`tabraft/moved/test/${old.roomId}`)).toBe(successor.roomId);
       for (const options of [{ invitation: old.invitation }, { roomId: old.roomId }, {}])
         expect(await roomAfterReload(tab, options)).toBe(successor.roomId);
     })(),
@@ -163,6 +165,7 @@ function afterUnlistedMove(check: (scene: Scene, successor: Cluster) => Promise<
 
 it('a tab keeps the secret of its successor only until the catalog has space for it', () =>
   afterUnlistedMove(async ({ tab, tabs, steps }, successor) => {
+    await tab.deleteCluster({ ...OPTIONS, invitation: `#c=${'A'.repeat(22)}` });
     expect(await roomAfterReload(tab)).toBe(successor.roomId);
     expect(hasSecret(tab, successor)).toBe(true);
     steps.isFull = false;
