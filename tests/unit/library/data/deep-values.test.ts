@@ -8,12 +8,17 @@ import { inTabs } from '../../../support/sim-tabs.ts';
 const OPTIONS = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
 const TOO_DEEP = 'nested too deeply for its schema';
 
-/** Each level has several wrappers, so that the stack overflows well within the nesting limit. */
-const zodTree: z.ZodType = z.lazy(() =>
-  z.lazy(() => z.lazy(() => z.object({ a: zodTree.nullable().optional().readonly() }))),
+/** Each level has so many wrappers that the stack overflows even after the engine has optimized them. */
+function wrapped<T>(inner: T, wrap: (schema: T) => T): T {
+  return Array.from({ length: 100 }).reduce<T>(wrap, inner);
+}
+
+const zodTree: z.ZodType = wrapped<z.ZodType>(z.object({ a: z.lazy(() => zodTree).optional() }), (schema) =>
+  schema.readonly(),
 );
-const valibotTree: v.GenericSchema = v.lazy(() =>
-  v.lazy(() => v.lazy(() => v.object({ a: v.optional(v.nullable(v.pipe(valibotTree, v.readonly()))) }))),
+const valibotTree: v.GenericSchema = wrapped<v.GenericSchema>(
+  v.object({ a: v.optional(v.lazy(() => valibotTree)) }),
+  (schema) => v.pipe(schema, v.readonly()),
 );
 const deep = JSON.parse(`${'{"a":'.repeat(3000)}{}${'}'.repeat(3000)}`) as Json;
 
