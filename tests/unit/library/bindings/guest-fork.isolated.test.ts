@@ -2,6 +2,7 @@
 import { createElement as h } from 'react';
 import { expect, test } from 'vitest';
 import { createHooks } from '../../../../src/library/bindings/guest-react.ts';
+import type { GuestStatus } from '../../../../src/library/guest.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a', signaling: '/signaling', codec: 'json' } as const;
@@ -26,7 +27,7 @@ test('a guest’s hooks never render an abandoned room’s data without the warn
 
   const hooks = createHooks({ options });
   const { Probe, results } = probe(
-    () => `${JSON.stringify(hooks.useKey('seat').value)} ${hooks.useStatus().code}`,
+    () => `${JSON.stringify(hooks.useKey('seat').value)} ${(hooks.useStatus() as GuestStatus).code}`,
   );
   network.openTab().makeCurrent();
   createScreen()(h(hooks.ClusterProvider, { options: { invitation } }, h(Probe)));
