@@ -4,7 +4,7 @@ import { MAX_LEAVES } from '../keeper/kept-room.ts';
 import { parseLink, roomIdOf, roomsIn, type RoomLink } from '../keeper/links.ts';
 import { pollPage } from '../keeper/poll-page.ts';
 import { BULK_FACTOR, type RoomPage } from '../keeper/room-page.ts';
-import { causeOf, stateOf, withoutSecrets } from '../keeper/room-state.ts';
+import { causeOf, hasNoReplica, stateOf, withoutSecrets } from '../keeper/room-state.ts';
 
 // The steps of the commands that change a room. `TaskJournal` records the next step, so that an interrupted command can
 // resume.
@@ -110,14 +110,6 @@ async function leaveOnce(keeper: Keeper, link: RoomLink, page: RoomPage): Promis
     if (hasBegun) return refuseRelease(keeper, id, causeOf(error));
     throw error;
   });
-}
-
-/**
- * Whether the profile has no replica of the room. A missing member name would not prove that, because a node that
- * cannot load its replica has no name either.
- */
-function hasNoReplica({ phase, node, links }: Diagnosis): boolean {
-  return phase === 'joining' && node?.lastIndex === 0 && !links.some(({ channel }) => channel === 'local');
 }
 
 async function refuseRelease(keeper: Keeper, id: string, obstacle: string): Promise<never> {

@@ -293,11 +293,12 @@ export class KeptRoom {
   async #runTrial(old: RoomPage, plan: DeployPlan): Promise<void> {
     const source = this.#source;
     const { link } = source;
+    const isMove = !isSameOrigin(source, this.#served);
     let page: RoomPage | null = null;
     try {
       page = await this.#newPage(source);
       await page.load(link, 'trial');
-      const diagnosis = await verifyTrialPage(page, () => this.diagnosis, this.deps);
+      const diagnosis = await verifyTrialPage(page, () => this.diagnosis, this.deps, isMove);
       // Allow the new page's actions to commit.
       await page.endTrial();
       if (this.#page !== old) throw new Error('The old page has closed.');
@@ -307,7 +308,7 @@ export class KeptRoom {
       // A backup may still be reading from the old page.
       await this.#lastBackup;
       // Another origin has its own storage, so the room sees two keepers. The old one would keep its vote if it only closed.
-      if (!isSameOrigin(source, this.#served) && !(await this.#leaveWith(old)))
+      if (isMove && !(await this.#leaveWith(old)))
         // This closes the new page, so `run` starts again at the old origin.
         throw new Error('The old page could not hand over its vote.');
       this.#served = source;

@@ -92,6 +92,14 @@ export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none')
   return outdated === null ? { state: 'ready', message } : { state: 'outdated', message: outdated };
 }
 
+/**
+ * Whether the profile has no replica of the room. A missing member name would not prove that, because a node that
+ * cannot load its replica has no name either.
+ */
+export function hasNoReplica({ phase, node, links }: Diagnosis): boolean {
+  return phase === 'joining' && node?.lastIndex === 0 && !links.some(({ channel }) => channel === 'local');
+}
+
 /** Translates the library's advice about a fork for a keeper's owner. Other advice keeps the library's message. */
 function forkStepOf(diagnosis: Diagnosis): string | null {
   const { advice, phase, fork, message } = diagnosis;

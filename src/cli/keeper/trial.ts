@@ -2,7 +2,7 @@ import type { Diagnosis } from '../../library/index.ts';
 import type { OpenRoom } from './page/page-agent.ts';
 import { lastErrorOf, pollPage, type PageTiming } from './poll-page.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
-import { NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';
+import { hasNoReplica, NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';
 
 // After a deploy of the app, `tabraft keep` opens a second page alongside the one that serves a room. That is a
 // *trial*. The new page replaces the old one only once it has shown that it works, so a broken deploy does not take the
@@ -35,12 +35,14 @@ export class TrialSlots {
 
 /**
  * Resolves with the new page's diagnosis once it has worked for `MUST_WORK_MS` without a break. Throws the reason if it
- * does not work in time. `serving` returns the last diagnosis of the old page.
+ * does not work in time. `serving` returns the last diagnosis of the old page. `isMove`: the new page has another
+ * origin.
  */
 export async function verifyTrialPage(
   page: RoomPage,
   serving: () => Diagnosis | null,
   timing: PageTiming,
+  isMove: boolean,
 ): Promise<Diagnosis> {
   const { clock, timeoutMs } = timing;
   const loadedAt = clock.now();
@@ -55,7 +57,8 @@ export async function verifyTrialPage(
     const isJoining =
       state.kind === 'open' ? /starting|joining/.test(state.diagnosis.phase) : state.kind === 'opening';
     if (isJoining && now - loadedAt < BULK_FACTOR * timeoutMs) joinedAt = now;
-    const obstacle = state.kind === 'open' ? obstacleOf(state, serving()) : 'The page has no room open.';
+    const obstacle =
+      state.kind === 'open' ? obstacleOf(state, serving(), isMove) : 'The page has no room open.';
     if (state.kind === 'open' && obstacle === null) {
       worksSince ??= now;
       if (now - worksSince >= MUST_WORK_MS) return state.diagnosis;
@@ -68,17 +71,23 @@ export async function verifyTrialPage(
 }
 
 /**
- * Returns why the new page cannot replace the serving page yet, or null if it can. The new page needs a quorum and the
- * signaling server only if the serving page has them. Throws if waiting cannot help.
+ * Returns why the new page cannot replace the serving page yet, or null if it can. At the same origin, it needs a quorum and
+ * the signaling server only if the serving page has them. Throws if waiting cannot help.
  */
-function obstacleOf({ diagnosis, roomActions }: OpenRoom, serving: Diagnosis | null): string | null {
+function obstacleOf(
+  { diagnosis, roomActions }: OpenRoom,
+  serving: Diagnosis | null,
+  isMove: boolean,
+): string | null {
   const { phase, signaling, actions } = diagnosis;
   const { state, message } = stateOf(diagnosis, roomActions);
   if (state === 'failed') throw new Error(message ?? 'The room has stopped.');
   // A page whose actions have a lower version than the room's can never run them.
   const outdated = outdatedMessage(diagnosis);
   if (outdated !== null) throw new Error(outdated);
-  const lacksQuorum = serving?.phase === 'ready' && phase !== 'ready';
+  // Another origin has its own storage, so only a quorum can move the old page's replica and vote there.
+  const movesReplica = isMove && (serving === null || !hasNoReplica(serving));
+  const lacksQuorum = (movesReplica || serving?.phase === 'ready') && phase !== 'ready';
   const lacksSignaling = serving?.signaling === 'connected' && signaling !== 'connected';
   if (lacksQuorum || lacksSignaling || phase === 'starting')
     return message ?? 'The room did not become ready.';

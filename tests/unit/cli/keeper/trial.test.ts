@@ -272,6 +272,28 @@ test('the room stays at its old origin if the old page cannot hand over its vote
   expect(next.close).toHaveBeenCalledOnce();
 });
 
+const EMPTY = openRoom({ phase: 'joining', name: null, node: { lastIndex: 0 }, links: [] });
+
+test('a room without a quorum stays open at its old origin, and moves once it has one', async () => {
+  const { room, page, pass } = await start(openRoom({ phase: 'no-quorum' }));
+  const next = relink(room, LINK.url.replace('app.test', 'moved.test'), EMPTY);
+  await pass(300_000);
+  expect(page.leave).not.toHaveBeenCalled();
+  expect(page.close).not.toHaveBeenCalled();
+  for (const { poll } of [page, next]) poll.mockResolvedValue(openRoom());
+  await pass(900_000);
+  expect(page.leave).toHaveBeenCalledOnce();
+  expect(page.close).toHaveBeenCalledOnce();
+});
+
+test('a keeper without a replica moves to another origin without a quorum', async () => {
+  const { room, page, pass } = await start(EMPTY);
+  const next = relink(room, LINK.url.replace('app.test', 'moved.test'), EMPTY);
+  await pass(10_000);
+  expect(page.close).toHaveBeenCalledOnce();
+  expect(next.close).not.toHaveBeenCalled();
+});
+
 test('a page that fails is replaced by one with the new link, if that has the same origin', async () => {
   const { room, page, pass } = await start();
   const url = LINK.url.replace('#', 'moved#');
