@@ -285,6 +285,7 @@ export type ItemsResult =
   | {
       readonly outcome: 'ok';
       readonly commitIndex: number;
+      /** Below `commitIndex` only if the items come from the node's fallback, which has no log. */
       readonly lastIndex: number;
       readonly items: readonly ItemView[];
     }

@@ -168,8 +168,7 @@ export class NodeOperations implements OperationHandlers {
         items.push(item.owner === 0 ? view : { ...view, owner: item.owner, isOwn: item.owner === lease.id });
       }
     }
-    if (fallback !== null)
-      return { outcome: 'ok', commitIndex: fallback.index, lastIndex: fallback.index, items };
+    if (fallback !== null) return { outcome: 'ok', commitIndex: fallback.index, lastIndex: 0, items };
     return { outcome: 'ok', commitIndex: raft.commitIndex, lastIndex: raft.log.lastIndex, items };
   }
 

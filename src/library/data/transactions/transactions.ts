@@ -161,7 +161,7 @@ class Attempt<V> {
       return reading;
     }
     if (this.isRetry) await this.#firstRead;
-    return data.items(of, { ...limit.options(), consistency: 'local' });
+    return data.items(of, { ...limit.options(), consistency: 'local', comparesRevisions: true });
   }
 
   async #holdTogether(conditions: readonly Instruction[]): Promise<boolean> {
@@ -179,10 +179,10 @@ class Attempt<V> {
         });
       return (await checked).applied;
     }
-    const options = { ...limit.options(), consistency: isFresh ? 'local' : 'linearizable' } as const;
+    const consistency = isFresh ? 'local' : 'linearizable';
     const items = await data.items(
       keys.map(({ key }) => key),
-      options,
+      { ...limit.options(), consistency, comparesRevisions: true },
       this.#place,
     );
     const revisions = new Map(items.map(({ key, revision }) => [key, revision]));

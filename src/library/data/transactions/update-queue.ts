@@ -118,7 +118,7 @@ export class UpdateQueue<V> {
   async #read({ limit }: UpdateCall<V>, consistency: Consistency): Promise<ItemView | undefined> {
     // A retry goes to the front of the queue, because earlier calls may be blocked by its claim.
     const place = limit.conflicts > 0 ? 'first' : undefined;
-    const options = { ...limit.options(), consistency, withOwners: true };
+    const options = { ...limit.options(), consistency, withOwners: true, comparesRevisions: true };
     const [item] = await limit.race(this.data.items([this.key], options, place));
     return item;
   }

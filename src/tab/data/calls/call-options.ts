@@ -24,6 +24,11 @@ export interface OwnReadOptions extends ReadOptions {
   readonly timeout?: Timeout;
   /** If true, the results include the `owner` of each ephemeral key. That field is hidden from apps and guests. */
   readonly withOwners?: boolean;
+  /**
+   * If true, a local read goes through the leader instead of using the node's fallback. That replica may be on the other
+   * side of a fork, where the same revisions stand for other values.
+   */
+  readonly comparesRevisions?: boolean;
 }
 
 export function consistencyOf(options: ReadOptions | undefined, reject: Reject = invalid): Consistency {

@@ -125,6 +125,8 @@ export class SharedData<V> extends ReadableData<V> implements Shared<V> {
     const result = await this.calls.call(call, options?.timeout ?? this.startTimeout(options), place);
     // A read changes nothing, so its outcome is never `unknown`.
     if (result.outcome !== 'ok') throw this.deps.errorOf({ ...result, outcome: 'failed' });
+    if (options?.comparesRevisions === true && result.lastIndex < result.commitIndex)
+      return this.items(of, { ...options, consistency: 'linearizable' }, place);
     return options?.withOwners === true ? result.items : result.items.map(withoutOwner);
   }
 

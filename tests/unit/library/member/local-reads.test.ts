@@ -120,3 +120,37 @@ it(
     expect(await localData(tabs, cluster)).toEqual(COMPLETE);
   }),
 );
+
+it.each<[string, (cluster: Cluster) => Promise<unknown>]>([
+  ['update', (cluster) => cluster.update('seat', (value) => `${value}!`)],
+  [
+    'runTransaction',
+    (cluster) => cluster.runTransaction(async (tx) => tx.put('seat', `${(await tx.get('seat'))?.value}!`)),
+  ],
+])('%s does not build on a replica from the other side of a fork', (_, append) =>
+  inTabs(async (tabs) => {
+    const [ada, older, newer] = await tabs.gather('abb');
+    const close = async ({ tab }: OpenTab): Promise<void> => {
+      await tabs.sleep(1000);
+      tab.closeWithGoodbye();
+    };
+    for (const each of [older, newer, ada]) await close(each);
+    const backup = ada.tab.browser.backUp();
+    const write = async (value: string): Promise<number> => {
+      const { cluster } = await tabs.open(ada.tab);
+      let revision = 0;
+      while (revision < 50) ({ revision } = await cluster.put('seat', value));
+      return revision;
+    };
+
+    const revision = await write('lost');
+    await (await tabs.open(newer.tab)).cluster.get('seat');
+    for (const each of [newer, ada]) await close(each);
+    ada.tab.browser.restore(backup);
+    expect(await write('current')).toBe(revision);
+
+    const { cluster } = await tabs.open(older.tab);
+    await append(cluster);
+    expect((await cluster.get('seat'))?.value).toBe('current!');
+  })(),
+);
