@@ -70,11 +70,16 @@ async function eraseHiddenRooms(platform: RoomPlatform, app: string): Promise<vo
   const unlisted = new UnlistedRooms(platform.browserStorage, app).clusterIds;
   const known = await new Redirects(catalog, platform.browserStorage).list();
   if (known.some(({ successor }) => successor === undefined)) return;
-  // Call this directly before erasing a room, because another tab may open it at any time.
+  const isOpen = async (id: string): Promise<boolean> =>
+    (await platform.heldLocks()).some((name) => name.startsWith(roomPrefix(id)));
+  // Call this directly before erasing a room, because another tab may open it at any time. A room goes from open to
+  // pending and then listed, so checking in that order cannot miss it.
   const isUnused = async (id: string): Promise<boolean> => {
-    const pending = await Promise.all(new PendingRooms(platform, app).secrets.map(keysOf));
-    if (pending.some(({ clusterId }) => clusterId === id)) return false;
-    return !(await platform.heldLocks()).some((name) => name.startsWith(roomPrefix(id)));
+    if (await isOpen(id)) return false;
+    const pending = new PendingRooms(platform, app).secrets;
+    const listed = (await currentRooms(platform, app)).map(({ secret }) => secret);
+    const joined = await Promise.all([...pending, ...listed].map(keysOf));
+    return !joined.some(({ clusterId }) => clusterId === id) && !(await isOpen(id));
   };
   for (const clusterId of unlisted) if (await isUnused(clusterId)) await eraseRoom(platform, app, clusterId);
   // A successor that the browser has left still has Web Storage keys, which contain its predecessors' secrets.

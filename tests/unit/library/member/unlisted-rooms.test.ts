@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { Rollbacks } from '../../../../src/library/rollbacks/rollbacks.ts';
 import { APP, backupWith, Scene } from '../../../support/interrupted/scene.ts';
 
 function inScene(body: (scene: Scene) => Promise<void>): () => Promise<void> {
@@ -80,5 +81,28 @@ it(
     expect([await scene.listedLinks(), scene.browser.storage.members.length]).toEqual([[], 1]);
     await deleteRoom(scene, (await scene.tab.createCluster(APP)).invitation);
     expect([scene.browser.catalogOf(APP.app), scene.browser.storage.members]).toEqual([[], []]);
+  }),
+);
+
+it(
+  'a room that gets listed during the deletion of hidden rooms is kept',
+  inScene(async (scene) => {
+    await scene.create(scene.host);
+    scene.close(scene.host);
+    await interruptRestore(scene);
+    const other = scene.tabs.openTab(scene.browser);
+    const joining = await scene.open(other);
+    const own = await scene.tab.createCluster(APP);
+    await own.close();
+
+    // The other tab joins, writes and closes while the second room, the interrupted restore, is being erased.
+    const erase = vi.spyOn(Rollbacks.prototype, 'erase');
+    erase.mockResolvedValueOnce().mockImplementationOnce(async () => {
+      await scene.open(scene.host);
+      await joining.put('seat', 'taken');
+      await joining.close();
+    });
+    await deleteRoom(scene, own.invitation).finally(() => erase.mockRestore());
+    expect([await scene.listedLinks(), scene.browser.storage.members.length]).toEqual([[scene.link], 1]);
   }),
 );
