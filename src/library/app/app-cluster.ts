@@ -18,6 +18,7 @@ import { CatalogRepair } from './catalog-repair.ts';
 import { LOST_COPY, setCopyFlags } from './copy-flags.ts';
 import { OpenRooms } from './open-rooms.ts';
 import { PageLife } from './page-life.ts';
+import { RecoveringRooms } from './recovering-rooms.ts';
 import { CopyRenewal } from '../recovery/copy-renewal.ts';
 import { dismissFork } from '../recovery/dismiss-fork.ts';
 import { dropsWritesOf, joinOtherSide } from '../recovery/join-other-side.ts';
@@ -80,8 +81,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   #standIns: StandIns;
   /** A second node that a recovery call runs to download the data of the cluster that the tab is joining. */
   #fetchingRun: AppHandle | null = null;
-  /** The room in which the running recovery call began. */
-  #recoveringKeys: ClusterKeys | null = null;
+  /** Null unless a recovery call is running. */
+  #recovering: RecoveringRooms | null = null;
   readonly #successorAnnouncer: SuccessorAnnouncer;
   readonly #renewal: CopyRenewal<V>;
   readonly #recovery: RecoveryCalls;
@@ -135,8 +136,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#published = this.#model.current;
     this.#subscribe();
     this.#stopListening = setup.platform.onDeletion((clusterId) => {
+      this.#recovering?.onDeletion(clusterId);
       if (!this.#currentRooms().some((keys) => keys.clusterId === clusterId)) return;
-      this.#onDeleted().catch(this.#reportError);
+      this.#onDeleted(clusterId).catch(this.#reportError);
     });
     // `await using` looks for this method. Older browsers do not have the symbol.
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
@@ -312,12 +314,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       onNotice: this.#setup.onNotice,
       createRun,
     };
-    this.#recoveringKeys = supervisor.keys;
+    const recovering = new RecoveringRooms(supervisor.keys, this.#tab.catalog);
+    this.#recovering = recovering;
     try {
       await operation(deps);
       // Throw if the tab has closed or its node has stopped meanwhile. A tab that has moved, and is only replacing its
       // new member, must not report failure.
-      const isReplacing = supervisor.keys !== this.#recoveringKeys && supervisor.isChanging;
+      const isReplacing = supervisor.keys !== recovering.origin && supervisor.isChanging;
       if (supervisor.isClosed || !isReplacing) this.#requireRun();
     } catch (error) {
       if (supervisor.isClosed) throw closed();
@@ -325,7 +328,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
     } finally {
       this.#fetchingRun = null;
-      this.#recoveringKeys = null;
+      this.#recovering = null;
       // Recreate the stand-in manager if the operation closed it to move the tab to another cluster or replica.
       if (this.#standIns.isClosed && !supervisor.isClosed) this.#standIns = this.#createStandIns();
     }
@@ -361,26 +364,32 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    * browser, it leaves the cluster first, so that its vote is handed over. Every notified tab erases the data again,
    * because a tab that was still starting may have written more after the first erasure.
    */
-  async #onDeleted(): Promise<void> {
+  async #onDeleted(deletedId: string): Promise<void> {
     const { supervisor, catalog } = this.#tab;
     const status = supervisor.run?.status ?? null;
     const hasOthers = status?.hasQuorum === true && othersOf(status).length > 0;
     this.#isDeleted = true;
-    this.#forgetInTab();
+    if (supervisor.keys.clusterId === deletedId) this.#forgetInTab();
     const before = this.#currentRooms();
-    await this.#close((run) => (hasOthers ? run.leave() : run.end(false)));
+    const recovering = this.#recovering;
+    const isDeleted = (keys: ClusterKeys): Promise<boolean> =>
+      recovering?.isDeleted(keys) ?? Promise.resolve(keys.clusterId === deletedId);
+    await this.#close(async (run) =>
+      hasOthers && (await isDeleted(supervisor.keys)) ? run.leave() : run.end(false),
+    );
     // Closing waits for a recovery call, which may have moved the tab and listed both rooms.
-    this.#forgetInTab();
-    for (const { clusterId, secret } of new Set([...before, supervisor.keys])) {
-      await eraseRoom(this.#setup.platform, this.#setup.app, clusterId);
-      await catalog.forget(secret);
+    if (await isDeleted(supervisor.keys)) this.#forgetInTab();
+    for (const keys of new Set([...before, supervisor.keys])) {
+      if (!(await isDeleted(keys))) continue;
+      await eraseRoom(this.#setup.platform, this.#setup.app, keys.clusterId);
+      await catalog.forget(keys.secret);
     }
   }
 
   /** The tab's room, preceded by the one that a running recovery call has left. */
   #currentRooms(): ClusterKeys[] {
     const { keys } = this.#tab.supervisor;
-    return [this.#recoveringKeys ?? keys, keys];
+    return [this.#recovering?.origin ?? keys, keys];
   }
 
   /**
