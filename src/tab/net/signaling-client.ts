@@ -74,6 +74,7 @@ const HAND_OVER_MS = 10_000;
 const ROUTINE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
   'no-such-peer',
   'peer-busy',
+  'rate-limited',
   'relay-room-rate',
   'relay-address-rate',
   'relay-server-rate',

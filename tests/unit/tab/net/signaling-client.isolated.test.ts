@@ -63,7 +63,7 @@ afterEach(async () => {
 
 async function start(port: number): Promise<void> {
   http = createServer().on('connection', (socket) => (lastSocket = socket));
-  signaling = createSignalingServer({ server: http });
+  signaling = createSignalingServer({ server: http, limits: { textConnectionBytesPerSecond: 20_000 } });
   await once(http.listen(port, '127.0.0.1'), 'listening');
 }
 
@@ -78,9 +78,12 @@ test('a page reports no loss while the next server takes over', async () => {
   expect(rejected).toEqual([]);
 });
 
-test('an undelivered message is not taken for the cause of a later cut', async () => {
-  client.relay('q'.repeat(16), 'c2VhbGVk');
-  await expect.poll(() => rejected).toEqual(['no-such-peer']);
+test.each([
+  ['an undelivered message', 'q', 'c2VhbGVk', 'no-such-peer'],
+  ['a throttled message', 'p', 'A'.repeat(30_000), 'rate-limited'],
+])('%s is not taken for the cause of a later cut', async (_name, peer, payload, code) => {
+  client.relay(peer.repeat(16), payload);
+  await expect.poll(() => rejected).toEqual([code]);
   const laterMs = performance.now() + 60_000;
   vi.useFakeTimers({ toFake: ['performance'] });
   vi.advanceTimersByTime(laterMs);
