@@ -94,7 +94,9 @@ async function leaveOnce(keeper: Keeper, link: RoomLink, page: RoomPage): Promis
     // Alongside the serving page, this page may have to copy all of the room's data first.
     const isCopying = serving !== null && state.diagnosis.phase === 'joining';
     if (deps.clock.now() - loadedAt < (isCopying ? BULK_FACTOR : 1) * deps.timeoutMs) continue;
-    return (hasBegun && hasNoReplica(state.diagnosis)) || refuseRelease(keeper, id, obstacle);
+    // A page that has skipped a corrupt replica is empty too, but the room may still need that replica's vote.
+    const isEmpty = hasNoReplica(state.diagnosis) && state.diagnosis.storage.unreadableReplicas === undefined;
+    return (hasBegun && isEmpty) || refuseRelease(keeper, id, obstacle);
   }
   const save = async (): Promise<void> => {
     const backups = keeper.deps.backupsOf(id);

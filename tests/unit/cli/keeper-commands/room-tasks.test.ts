@@ -369,11 +369,14 @@ describe('a release', () => {
     expect(keeper.roomOf(LINK.id)).toBeNull();
   });
 
-  test('that resumes does not mistake a replica that cannot be loaded for a deleted one', async () => {
+  test.each([
+    ['cannot be loaded', { phase: 'starting', node: null }],
+    ['is corrupt', { phase: 'joining', node: { lastIndex: 0 }, storage: { unreadableReplicas: 1 } }],
+  ])('that resumes does not mistake a replica that %s for a deleted one', async (_, diagnosis) => {
     const machine = machineWithRooms();
     const keeper = machine.start();
     await keeper.deps.journal.write(LINK.id, { step: 'leave', url: LINK.url });
-    machine.diagnosis = { phase: 'starting', name: null, node: null };
+    machine.diagnosis = { ...diagnosis, name: null };
     await expect(runTask(keeper, RELEASE)).rejects.toThrow('was not released');
     expect(machine.stored.has(SECRET)).toBe(true);
   });
