@@ -25,6 +25,9 @@ export interface NewerData {
   readonly fallback: Fallback | null;
 }
 
+/** Replaces a fallback from the other side of a fork. A node that has yet to join may have only a part of the data. */
+const UNTIL_JOINED: NewerData = { index: 0, isUnbounded: true, fallback: null };
+
 interface LocalReadsDeps extends Pick<Replica, 'raft' | 'driver'> {
   readonly clock: Pick<Clock, 'after'>;
   /** The log index up to which the tab has shown data. */
@@ -60,17 +63,19 @@ export class LocalReads {
 
   /** Returns to the node's own state once that has caught up. Call it after each turn. */
   onTurn(): void {
+    if (this.#hasDiverged()) this.newer = UNTIL_JOINED;
     const { newer, deps } = this;
     if (newer === null) return;
     const isJoining = deps.isJoining();
     const hasCaughtUp = deps.raft.appliedIndex >= newer.index && !(newer.isUnbounded && isJoining);
-    if (hasCaughtUp || this.#hasDiverged(newer.fallback)) this.newer = null;
+    if (hasCaughtUp) this.newer = null;
     else if (!isJoining && deps.raft.leader !== null) this.#confirm();
   }
 
   /** Whether the fallback is on the other side of a fork, where a higher index does not mean newer data. */
-  #hasDiverged(fallback: Fallback | null): boolean {
-    if (fallback === null || this.deps.isJoining()) return false;
+  #hasDiverged(): boolean {
+    const fallback = this.newer?.fallback ?? null;
+    if (fallback === null) return false;
     const { appliedIndex } = this.deps.raft;
     const own = this.deps.markAt(appliedIndex);
     const other = fallback.markAt(appliedIndex);

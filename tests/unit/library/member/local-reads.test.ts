@@ -121,6 +121,40 @@ it(
   }),
 );
 
+/**
+ * Ada's disk goes back in time, and she repeats the same revisions with another value. Of Bob's two closed members, only
+ * the newer one has the lost value, unless `areBothForked` is set.
+ */
+async function revertVoter(tabs: SimTabs, areBothForked: boolean) {
+  const [ada, older, newer] = await tabs.gather('abb');
+  const close = async (...all: OpenTab[]): Promise<void> => {
+    for (const { tab } of all) {
+      await tabs.sleep(1000);
+      tab.closeWithGoodbye();
+    }
+  };
+  await close(older, newer, ada);
+  const backup = ada.tab.browser.backUp();
+  const write = async (value: string): Promise<number> => {
+    const { cluster } = await tabs.open(ada.tab);
+    let revision = 0;
+    while (revision < 50) ({ revision } = await cluster.put('seat', value));
+    return revision;
+  };
+
+  const revision = await write('lost');
+  const readers = areBothForked ? [older, newer] : [newer];
+  for (const { tab } of readers) {
+    const { cluster } = await tabs.open(tab);
+    // Make the lost history the longer one.
+    for (let left = 10; left > 0; left -= 1) await cluster.put('other', 'lost');
+  }
+  await close(...readers, ada);
+  ada.tab.browser.restore(backup);
+  expect(await write('current')).toBe(revision);
+  return { ada, older, newer };
+}
+
 it.each<[string, (cluster: Cluster) => Promise<unknown>]>([
   ['update', (cluster) => cluster.update('seat', (value) => `${value}!`)],
   [
@@ -129,28 +163,30 @@ it.each<[string, (cluster: Cluster) => Promise<unknown>]>([
   ],
 ])('%s does not build on a replica from the other side of a fork', (_, append) =>
   inTabs(async (tabs) => {
-    const [ada, older, newer] = await tabs.gather('abb');
-    const close = async ({ tab }: OpenTab): Promise<void> => {
-      await tabs.sleep(1000);
-      tab.closeWithGoodbye();
-    };
-    for (const each of [older, newer, ada]) await close(each);
-    const backup = ada.tab.browser.backUp();
-    const write = async (value: string): Promise<number> => {
-      const { cluster } = await tabs.open(ada.tab);
-      let revision = 0;
-      while (revision < 50) ({ revision } = await cluster.put('seat', value));
-      return revision;
-    };
-
-    const revision = await write('lost');
-    await (await tabs.open(newer.tab)).cluster.get('seat');
-    for (const each of [newer, ada]) await close(each);
-    ada.tab.browser.restore(backup);
-    expect(await write('current')).toBe(revision);
-
+    const { older } = await revertVoter(tabs, false);
     const { cluster } = await tabs.open(older.tab);
     await append(cluster);
     expect((await cluster.get('seat'))?.value).toBe('current!');
   })(),
+);
+
+it(
+  'a tab that has dropped its writes does not read them from another tab’s replica after a reload',
+  inTabs(async (tabs) => {
+    const { ada, older, newer } = await revertVoter(tabs, true);
+    const moving = await tabs.open(older.tab);
+    await tabs.open(newer.tab);
+    await tabs.until(() => moving.cluster.status.isForked);
+    await tabs.sleep(3000);
+    await moving.cluster.joinOtherSide({ dropWrites: true });
+    ada.tab.crash();
+    await tabs.sleep(15_000);
+    newer.tab.closeWithGoodbye();
+    const { cluster } = await reload(tabs, moving);
+    expect(cluster.status.phase).toBe('joining');
+    await expect(cluster.get('seat', LOCAL)).rejects.toMatchObject({ outcome: 'failed' });
+    await tabs.open(ada.tab);
+    await tabs.until(() => cluster.status.hasQuorum);
+    expect((await cluster.get('seat', LOCAL))?.value).toBe('current');
+  }),
 );

@@ -68,7 +68,7 @@ it('a member does not show the other side of a fork', () => {
   expect(sourceAfterTurn()).toBe('fallback');
   node.mark = 8;
   node.isJoining = true;
-  expect(sourceAfterTurn()).toBe('fallback');
+  expect(sourceAfterTurn()).toBe('leader');
   node.isJoining = false;
   expect(sourceAfterTurn()).toBe('own');
 });
