@@ -399,6 +399,15 @@ describe('a write under another schema', () => {
     expect(warnings).toContainEqual(expect.stringContaining('If guests must not read them'));
   });
 
+  it('moves them without a warning, although another key gets a similar new object', async () => {
+    const result = await run((tx, read) => {
+      tx.put('public', read);
+      tx.delete('k');
+      tx.put('k2', { name: 'Bob', address: { city: 'd' }, pets: [] });
+    });
+    expect([result.published, result.warnings]).toEqual([stored, []]);
+  });
+
   it('takes them back if a later write keeps the source', async () => {
     const result = await run(async (tx, read) => {
       tx.put('k', { name: 'Bob', address: { city: 'd' }, pets: [] });
@@ -523,6 +532,23 @@ it.each<[string, Schema<object>, Json]>([
   expect(warnings).toEqual([]);
   await update((value) => ({ ...value }));
   expect(warnings).toEqual([expect.stringContaining('without a fallback')]);
+});
+
+it('a write warns if it copies part of a lossy value to another key', async () => {
+  const schema = z.object({ inner: z.object({ n: z.number().catch(0) }) });
+  const { room, warnings } = await setUp<unknown>(schema, { inner: { n: 'new' } });
+  await room.runTransaction(async (tx) =>
+    tx.put('copy', ((await tx.get('k'))?.value as { inner: object }).inner),
+  );
+  expect(warnings).toEqual([expect.stringContaining('without a fallback')]);
+});
+
+it('cloned rows that differ only in a nested object keep their own properties', async () => {
+  const schema = z.array(z.object({ at: z.object({ x: z.number() }) }));
+  const rows = [1, 2].map((x) => ({ at: { x }, tag: x }));
+  const { update, raw } = await setUp(schema, rows);
+  await update((old) => structuredClone(old).reverse());
+  expect(await raw()).toEqual(rows.toReversed());
 });
 
 it('a transform still migrates a property, and the unknown ones stay', async () => {
