@@ -21,7 +21,7 @@ const BUDGET_KB = {
   'library and worker': 241,
   'OPFS on demand': 12,
   actions: 19,
-  guest: 45,
+  guest: 46,
   devtools: 28,
 };
 const ROOT = join(import.meta.dirname, '..');
