@@ -66,7 +66,8 @@ export class Supervisor<R extends Supervised> {
   #remembering: Promise<void> | null = null;
   #obsolete: R | null = null;
   #removedMembers: readonly string[] = [];
-  #unreadableMembers: readonly string[] = [];
+  /** The members whose replicas have proved corrupt, by cluster id. The tab may move to another cluster, and back. */
+  readonly #unreadableMembers = new Map<string, readonly string[]>();
   /** The replacement of a member that has proved corrupt, while it is in progress. */
   #skipping: Promise<void> | null = null;
   readonly #recovery: Recovery;
@@ -125,7 +126,7 @@ export class Supervisor<R extends Supervised> {
       initialState,
       isSameMember,
       removedMembers: this.#removedMembers,
-      unreadableMembers: this.#unreadableMembers,
+      unreadableMembers: this.#unreadableMembers.get(keys.clusterId) ?? [],
       memoryKey: deps.memoryKey,
       preferredMember: deps.platform.tabStorage.getItem(deps.memoryKey),
       onJoined: () => {
@@ -351,10 +352,12 @@ export class Supervisor<R extends Supervised> {
    * so it cannot forget a vote. The next page tries it again, in case the error was temporary.
    */
   #skip({ memberId }: R, { reason, corruptReplica }: NodeStop): StopView {
+    const { clusterId } = this.keys;
+    const skipped = this.#unreadableMembers.get(clusterId) ?? [];
     // Give up if the replacement is corrupt too, because each further attempt would store another replica.
-    if (memberId === null || (corruptReplica === 'new' && this.#unreadableMembers.length > 0))
+    if (memberId === null || (corruptReplica === 'new' && skipped.length > 0))
       return { reason: `${reason} ${ALSO_CORRUPT}`, isRestarting: false };
-    this.#unreadableMembers = [...this.#unreadableMembers, memberId];
+    this.#unreadableMembers.set(clusterId, [...skipped, memberId]);
     const text = `${reason} ${SKIPPED}`;
     this.deps.onNotice({ level: 'warning', text });
     const skipping = this.#replace(memberId)

@@ -139,6 +139,7 @@ describe('a browser whose replica is corrupt', () => {
       expect(cluster.status.message).toContain(UNREADABLE);
       await cluster.startAnew();
       expect((await cluster.get('seat'))?.value).toBe('taken');
+      expect((await cluster.diagnose()).storage.unreadableReplicas).toBeUndefined();
       await tabs.until(() => bob.cluster.status.advice === 'join-other-side');
       await bob.cluster.joinOtherSide();
       await bob.cluster.put('seat', 'free');
