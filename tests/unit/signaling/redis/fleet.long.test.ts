@@ -219,7 +219,13 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
   });
 
   test('reject messages for a receiver that does not read', async () => {
-    const [north, south] = await startTwo({ sendBufferBytes: 100_000, messagesBurst: 10_000 });
+    const [north, south] = await startTwo({
+      sendBufferBytes: 100_000,
+      messagesBurst: 10_000,
+      textConnectionBytesPerSecond: 2 ** 30,
+      textAddressBytesPerSecond: 2 ** 30,
+      textServerBytesPerSecond: 2 ** 30,
+    });
     const bob = await join(south, BOB);
     const alice = await join(north, ALICE, [BOB]);
     bob.socket.pause();
