@@ -94,7 +94,10 @@ export function runEdit({ steps, transfer }: Edit, read: Doc, tx: Writer, isComp
   if (transfer !== null) {
     const part = PARTS[transfer.part](doc);
     if (part !== undefined) tx.put(transfer.target, part);
-    if (transfer.isMove && transfer.part !== 'row') return tx.delete(SOURCE);
+    if (transfer.isMove && transfer.part !== 'row') {
+      tx.delete(SOURCE);
+      return;
+    }
     doc = apply(transfer.isMove ? STEPS.filter(doc, 0) : doc, steps.slice(transfer.after));
   }
   tx.put(SOURCE, doc);

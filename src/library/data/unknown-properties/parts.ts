@@ -59,11 +59,13 @@ export function contentOf(root: Part): string {
   for (const part of parts.reverse()) {
     const texts = Object.entries(part.value).map(([name, value]) => {
       const child = part.children.get(name);
-      return JSON.stringify([name, typeof value, String(leafOf(value))]) + (child ? contents.get(child) : '');
+      return (
+        JSON.stringify([name, typeof value, String(leafOf(value))]) + ((child && contents.get(child)) ?? '')
+      );
     });
     contents.set(part, `{${texts.join()}}`);
   }
-  return contents.get(root) as string;
+  return contents.get(root) ?? '';
 }
 
 /** Whether `whole` equals `subset`, apart from additional properties at any depth. */

@@ -44,7 +44,7 @@ export function writtenObjectsOf(
     const isNew = (child: Part): boolean => originsOf(inputs.get(child)).length === 0;
     if (parent !== undefined && [...part.children.values()].some(isNew))
       for (const [child, place] of placesIn(parent.part, part))
-        places.set(child, parent.owner.objects.get(place));
+        places.set(child, place && parent.owner.objects.get(place));
     const isRewrite =
       isSameKind && (part.id !== undefined || hasPropertiesOf({ part, removed }, replaced.part));
     const isClone = isRewrite && (part.id !== undefined || isEqual(part.value, replaced.part.value));
@@ -61,8 +61,8 @@ export function hasPropertiesOf(
 }
 
 /** Maps the children of a written object to those of its stored version, by id, content or property name. */
-function placesIn(stored: Part, written: Part): Map<Part, Part> {
-  const places = written.isArray ? equalRowsIn(stored, written) : new Map<Part, Part>();
+function placesIn(stored: Part, written: Part): Map<Part, Part | undefined> {
+  const places = written.isArray ? equalRowsIn(stored, written) : new Map<Part, Part | undefined>();
   const storedById = groupBy(stored.children.values(), ({ id }) => id);
   for (const [id, children] of groupBy(written.children.values(), (child) => child.id)) {
     const sameId = id !== undefined && children.length === 1 ? onlyOne(storedById.get(id)) : undefined;
@@ -79,14 +79,14 @@ function placesIn(stored: Part, written: Part): Map<Part, Part> {
 }
 
 /** Matches the elements whose content is unique in both arrays. Duplicates match only if none has changed its index. */
-function equalRowsIn(stored: Part, written: Part): Map<Part, Part> {
-  const places = new Map<Part, Part>();
+function equalRowsIn(stored: Part, written: Part): Map<Part, Part | undefined> {
+  const places = new Map<Part, Part | undefined>();
   const storedRows = groupBy(stored.children.values(), contentOf);
   for (const [content, rows] of groupBy(written.children.values(), contentOf)) {
     const formers = storedRows.get(content) ?? [];
-    if (formers.length !== rows.length) continue;
-    if (rows.length === 1 || rows.every(({ name }, at) => name === formers[at]?.name))
-      rows.forEach((row, at) => places.set(row, formers[at] as Part));
+    const isMatch = rows.length === 1 || rows.every(({ name }, at) => name === formers[at]?.name);
+    if (!isMatch || formers.length !== rows.length) continue;
+    for (const [at, row] of rows.entries()) places.set(row, formers[at]);
   }
   return places;
 }

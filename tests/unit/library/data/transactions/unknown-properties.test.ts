@@ -304,7 +304,14 @@ describe('a write under another schema', () => {
       (tx, read) => tx.put('k', { ...read, pets: read.pets.slice(1) }),
       { ...stored, pets: pets.slice(1) },
     ],
-    ['moves within its schema', (tx, read) => (tx.delete('k'), tx.put('k2', read)), undefined],
+    [
+      'moves within its schema',
+      (tx, read) => {
+        tx.delete('k');
+        tx.put('k2', read);
+      },
+      undefined,
+    ],
   ])('copies no unknown property if the source %s', async (_, changeSource, source) => {
     const result = await run((tx, read) => {
       tx.put('public', { ...read });
@@ -390,7 +397,13 @@ describe('a write under another schema', () => {
       'its rows are rebuilt',
       (tx, read) => tx.put('k', { ...read, pets: read.pets.map(({ kind }) => ({ kind: `${kind}s` })) }),
     ],
-    ['it has a second destination', (tx, read) => (tx.delete('k'), tx.put('archive', read))],
+    [
+      'it has a second destination',
+      (tx, read) => {
+        tx.delete('k');
+        tx.put('archive', read);
+      },
+    ],
   ])('warns of a move that may be meant as a copy, because %s', async (name, changeSource) => {
     const { warnings } = await run((tx, read) => {
       tx.put('public', name.includes('rows') ? { pets: read.pets } : read);

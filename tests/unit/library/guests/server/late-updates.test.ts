@@ -8,7 +8,6 @@ async function setUp() {
   const network = createTestNetwork({ seed: 1 });
   onTestFinished(() => network.close());
   const [leader, host] = await network.openTabs(3, { app: 'test' });
-  if (leader === undefined || host === undefined) throw new Error('expected three tabs');
   const link = await host.cluster.invite(NARROW);
   const rights = async () => (await leader.cluster.invitations()).map(({ read }) => read);
   return { network, leader, host, link, rights };
