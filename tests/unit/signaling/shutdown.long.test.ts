@@ -8,7 +8,17 @@ import { join } from 'node:path';
 import { connect as connectSecurely } from 'node:tls';
 import { promisify } from 'node:util';
 import { createServer as createViteServer, type InlineConfig, preview } from 'vite';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import {
+  afterAll,
+  afterEach,
+  beforeAll,
+  beforeEach,
+  describe,
+  expect,
+  onTestFinished,
+  test,
+  vi,
+} from 'vitest';
 import { startServer } from '../../../signaling/http.ts';
 import { createSignalingServer } from '../../../signaling/index.ts';
 import { type Certificate, certificateFor } from '../../../signaling/site/certificate.ts';
