@@ -133,13 +133,15 @@ describe('a successor that lacks writes of this browser', () => {
     inTabs(async (tabs) => {
       const [ada, bob, cleo, second] = await tabs.gather('abca');
       const old = tabs.invitation;
+      const oldName = second.cluster.status.name ?? expect.unreachable();
       for (const { tab } of [cleo, second]) tab.closeWithGoodbye();
       await ada.cluster.put('ledger', 'friday');
       for (const { tab } of [ada, bob]) tab.closeWithGoodbye();
       await (await back(tabs, cleo, old)).cluster.startAnew();
       const joiner = await tabs.open(second.tab);
       await tabs.until(() => joiner.cluster.status.hasSuccessor);
-      expect(await valueAt(joiner, 'ledger')).toBeUndefined();
+      expect(joiner.cluster.status.name).toBe(oldName);
+      expect(await valueAt(joiner, 'ledger')).toBe('friday');
       await expect(joiner.cluster.startAnew()).rejects.toMatchObject({ code: 'newer-copy' });
     }),
   );
