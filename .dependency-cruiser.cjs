@@ -44,12 +44,13 @@ const LAYERS = {
     'model playback consistency lessons', // the model of a cluster
     'site real simulated', // its two sources
     'common diagram', // shared parts, and the stage
-    'use learn inspect start play stories invite classroom', // the features
+    'use learn inspect start play stories counterexample invite classroom', // the features
     'shell',
   ].join(' '),
   'src/lab/classroom': 'texts',
   'src/lab/common': 'texts look',
   'src/lab/consistency': 'common library scenarios tests',
+  'src/lab/counterexample': 'texts',
   'src/lab/diagram': 'layout findings texts stage',
   'src/lab/diagram/stage': 'common top rows menus traffic client below',
   'src/lab/inspect': 'common texts logs faults curves timeline tests',

@@ -1,9 +1,9 @@
 import type { Mutant } from '../src/sim/common/mutant.ts';
 import { plural } from '../src/shared/text/plural.ts';
-import { explore, scenariosOf, topologyOf, transitionsOf, type Bounds } from './explore.ts';
+import { explore, scenariosOf, transitionsOf, type Bounds } from './explore.ts';
 import type { Options } from './options.ts';
-import { replay, shorten, type Replay } from './search/counterexample.ts';
-import { withNames } from './search/model.ts';
+import { reportOf } from './report/report.ts';
+import { replay, shorten } from './search/counterexample.ts';
 import type { Scheduler, Step } from './search/scheduler.ts';
 
 const PASSED = 0;
@@ -24,6 +24,8 @@ const countOf = (count: number): string => Math.round(count).toLocaleString('en'
 export function run({ plan, mutant, timeLimitMs, replay: codes }: Options, terminal: Terminal): number {
   const began = performance.now();
   let total = 0;
+  // These lines wait for the verdict, so that a counterexample comes first.
+  const searched: string[] = [];
   for (const bounds of plan) {
     if (codes !== null) return printReplay(bounds, mutant, codes, terminal);
     const outcome = explore(bounds, mutant, (states) => {
@@ -32,14 +34,16 @@ export function run({ plan, mutant, timeLimitMs, replay: codes }: Options, termi
       return process.memoryUsage.rss() > MAX_MEMORY_BYTES ? 'the memory limit is reached' : null;
     });
     total += outcome.states;
-    terminal.print(`${outcome.verdict} ${countOf(outcome.states).padStart(10)} states  ${flagsOf(bounds)}`);
     if (outcome.verdict === 'violated') return printCounterexample(bounds, mutant, outcome, terminal);
+    searched.push(`${outcome.verdict} ${countOf(outcome.states).padStart(10)} states  ${flagsOf(bounds)}`);
     if (outcome.verdict === 'passed') continue;
+    terminal.print(searched.join('\n'));
     const all = scenariosOf(bounds);
     const place = `scenario ${outcome.scenarios + 1} of ${all.length} (${String(all[outcome.scenarios])})`;
     terminal.print(`\nUnfinished in ${place}: ${outcome.reason}. This is not a pass.`);
     return UNFINISHED;
   }
+  terminal.print(searched.join('\n'));
   const seconds = (performance.now() - began) / 1000;
   const cost = `${seconds.toFixed(1)} s, ${countOf(total / seconds)} states/s, ${countOf(process.resourceUsage().maxRSS / 1024)} MB`;
   const scenarios = plural(plan.flatMap(scenariosOf).length, 'scenario');
@@ -66,14 +70,15 @@ function printCounterexample(
   const bounds = { ...searched, operations: scheduler.operations };
   const { codes, isShortest } = shorten(scheduler, steps);
   printReplay(bounds, mutant, codes, terminal);
-  if (codes.length === 0) terminal.print('This happens while the cluster starts.');
-  else if (isShortest) terminal.print('This scenario has no shorter counterexample.');
-  else
-    terminal.print('A shorter counterexample may exist: there are too many interleavings to rule that out.');
+  terminal.print(
+    isShortest
+      ? '\nThis scenario has no shorter counterexample.'
+      : '\nA shorter counterexample may exist: there are too many interleavings to rule that out.',
+  );
   const command = ['npm run explore --', scenarioFlags(bounds)];
   if (mutant !== null) command.push(`--mutant ${mutant.name}`);
   if (codes.length > 0) command.push(`--replay ${codes.join('.')}`);
-  terminal.print(`\nReplay: ${command.join(' ')}`);
+  terminal.print(`Replay: ${command.join(' ')}`);
   return VIOLATED;
 }
 
@@ -83,27 +88,19 @@ function printReplay(
   codes: readonly string[],
   terminal: Terminal,
 ): number {
-  const { lines, violation } = replay(transitionsOf(bounds, mutant), scenariosOf(bounds).flat(), codes);
-  terminal.print(`\n${describeReplay(bounds, { lines, violation })}`);
-  if (violation !== null) return VIOLATED;
-  const isComplete = lines.length === codes.length;
+  const transitions = transitionsOf(bounds, mutant);
+  const replayed = replay(transitions, scenariosOf(bounds).flat(), codes);
+  const { text, invitation } = reportOf(transitions.model, bounds, replayed);
+  terminal.print(text);
+  if (invitation !== null) {
+    terminal.print(`\n${invitation}`);
+    return VIOLATED;
+  }
+  const { length } = replayed.lines;
   terminal.print(
-    isComplete
+    length === codes.length
       ? '\nThese steps violate no invariant.'
-      : `\nThis counterexample no longer applies: step ${lines.length + 1} cannot happen. Search again.`,
+      : `\nThis counterexample no longer applies: step ${length + 1} cannot happen. Search again.`,
   );
-  return isComplete ? PASSED : UNFINISHED;
-}
-
-/** The initial state, the numbered steps, and the violation if there is one. */
-export function describeReplay({ members, protocol }: Bounds, { lines, violation }: Replay): string {
-  const { voters, learners } = topologyOf(members);
-  const start =
-    protocol === 'abd' ? 'The register is empty.' : 'A leads term 2, and entries 1 to 3 are committed.';
-  const text = [
-    withNames(`Voters: ${voters.join(', ')}. Learners: ${learners.join(', ') || 'none'}. ${start}\n`),
-    ...lines.map((line, at) => `${String(at + 1).padStart(3)}. ${line}`),
-  ];
-  if (violation !== null) text.push(`\nViolation of "${violation.invariant}": ${violation.message}.`);
-  return text.join('\n');
+  return length === codes.length ? PASSED : UNFINISHED;
 }

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import { scenariosOf, transitionsOf, type Bounds } from '../../explore/explore.ts';
 import type { NodeEvent } from '../../explore/raft/driver.ts';
-import { describeReplay } from '../../explore/run.ts';
+import { reportOf } from '../../explore/report/report.ts';
 import { replay, shorten } from '../../explore/search/counterexample.ts';
 import { withNames } from '../../explore/search/model.ts';
 import { eventOf, Scheduler, type Step } from '../../explore/search/scheduler.ts';
@@ -72,11 +72,8 @@ function searchOne(rules: Partial<Rules>, plan: Search, setupRules = rules): Fin
     return { verdict: 'unfinished', report: `The search stopped because ${result.reason}.` };
   const { codes } = shorten(scheduler, result.steps, MAX_SHORTENING_STATES);
   const run = replay(transitions, scheduler.operations, codes);
-  if (codes.length > 0) return { verdict: 'violated', report: describeReplay(bounds, run) };
-  return {
-    verdict: 'violated',
-    report: `While the cluster starts: ${run.violation?.message ?? result.invariant}.`,
-  };
+  const { text, invitation } = reportOf(transitions.model, bounds, run);
+  return { verdict: 'violated', report: [text, invitation ?? []].flat().join('\n\n') };
 }
 
 /** Examples: "A crash", "B campaign", "A command", "A change CD" (of C and D), and "A>B voteRequest 3" (of term 3). */

@@ -3,14 +3,12 @@ import type { Mutant } from '../../src/sim/common/mutant.ts';
 import {
   otherSubsets,
   sentence,
-  wordsOf,
   type Model,
   type OperationKind,
   type Output,
   type Topology,
 } from '../search/model.ts';
 import {
-  inputOf,
   LOG,
   ReplicaTurn,
   runLog,
@@ -20,6 +18,7 @@ import {
   type ReplicaNode,
 } from './driver.ts';
 import { checkDurability, record, type Fact, type History } from './invariants.ts';
+import { describeEvent, describeFact } from './narrate.ts';
 
 type AbdNode = ReplicaNode | LogNode;
 
@@ -77,37 +76,4 @@ function inputsOf({ image }: ReplicaNode, kind: OperationKind, request: number):
   if (kind !== 'timeout') return [];
   const open = image?.operations.underWay ?? [];
   return [{ type: 'tick' }, ...open.map((call): AbdInput => ({ type: 'expire', request: call.request }))];
-}
-
-function describeEvent(event: AbdEvent): string {
-  const input = inputOf(event);
-  switch (input?.type) {
-    case 'request':
-      return `is asked to ${input.operation.kind === 'read' ? 'read' : `write ${String(input.operation.value)}`}`;
-    case 'message': {
-      const { from, type, epoch } = input.message;
-      return `receives ${from}'s ${wordsOf(type)} in epoch ${epoch}`;
-    }
-    case 'epoch':
-      return `learns of epoch ${input.epoch.number}`;
-    case 'voters':
-      return `changes the voters to ${input.voters.join(', ')}`;
-    case 'command':
-      return `records that another replica is ready for epoch ${input.command.number}`;
-    case 'tick':
-      return 'resends its unanswered messages';
-    case 'expire':
-      return 'reaches the deadline of a call';
-    default:
-      return event.kind === 'crash' ? 'crashes and restarts' : 'completes a write to its disk';
-  }
-}
-
-function describeFact(fact: Fact): string[] {
-  if (fact.kind === 'epoch') return [`starts epoch ${fact.epoch.number}`];
-  if (fact.kind !== 'replied') return [];
-  const { result } = fact;
-  return [
-    `tells its client "${result.outcome}"${result.outcome === 'ok' ? ` with the value ${String(result.value)}` : ''}`,
-  ];
 }

@@ -38,8 +38,9 @@ export function record(history: History, fact: Fact): void {
     case 'applied':
       for (const entry of fact.entries) {
         const first = (committed[entry.index - 1] ??= { entry, inTerm: fact.term });
-        if (!isDeepStrictEqual(first.entry, entry))
-          throw new Violation('state machine safety', `${fact.at} applies a different entry ${entry.index}`);
+        if (isDeepStrictEqual(first.entry, entry)) continue;
+        const detail = `${fact.at} applies ${nameOf(entry)}, but a different ${nameOf(first.entry)} was applied before`;
+        throw new Violation('state machine safety', detail, { index: entry.index });
       }
       break;
     case 'elected':
@@ -50,6 +51,7 @@ export function record(history: History, fact: Fact): void {
       throw new Violation(
         'state machine safety',
         `${fact.at}'s snapshot does not end with a committed entry`,
+        { index: fact.index },
       );
     case 'violation':
       throw new Violation(fact.invariant, fact.detail);
@@ -59,8 +61,13 @@ export function record(history: History, fact: Fact): void {
 }
 
 /** A write's command is its request id. */
-function requestOf(entry: LogEntry | undefined): number {
+export function requestOf(entry: LogEntry | undefined): number {
   return (entry?.payload.kind === 'command' ? entry.payload.command[0] : null) ?? 0;
+}
+
+/** Two logs can have different entries at one index, so an entry's name includes its term. */
+export function nameOf({ index, term }: Pick<LogEntry, 'index' | 'term'>): string {
+  return `entry ${index} of term ${term}`;
 }
 
 function recordReply(
@@ -71,10 +78,9 @@ function recordReply(
   if (typeof call === 'number') {
     calls[request] = 'finished read';
     if (result.outcome !== 'ok' || appliedIndex >= call) return;
-    throw new Violation(
-      'linearizable reads',
-      `${at}'s read misses entry ${call}, which was applied before it began`,
-    );
+    const missed = nameOf({ index: call, term: committed[call - 1]?.entry.term ?? 0 });
+    const detail = `${at}'s read misses ${missed}, which was applied before it began`;
+    throw new Violation('linearizable reads', detail, { index: call });
   }
   if (call !== 'write') return;
   if (result.outcome === 'failed') calls[request] = 'failed write';
@@ -84,10 +90,13 @@ function recordReply(
 
 function recordElection({ committed, leaders }: History, { at, term, log }: FactOf<'elected'>): void {
   const first = (leaders[term] ??= at);
-  if (first !== at) throw new Violation('election safety', `${first} and ${at} both lead term ${term}`);
+  if (first !== at)
+    throw new Violation('election safety', `${first} and ${at} both lead term ${term}`, { term });
   for (const { entry, inTerm } of committed.slice(log.snapshot?.metadata.index))
     if (inTerm < term && !log.entries.some((own) => own.index === entry.index && own.term === entry.term))
-      throw new Violation('leader completeness', `${at} leads without the committed entry ${entry.index}`);
+      throw new Violation('leader completeness', `${at} leads without the committed ${nameOf(entry)}`, {
+        index: entry.index,
+      });
 }
 
 /** `restarted` has each node as it would start from its disk. */
@@ -107,7 +116,11 @@ function checkLogMatching({ id, log }: Raft, { id: otherId, log: other }: Raft):
       !isDeepStrictEqual(other.at(index), entry) ||
       (!previous.includes(null) && previous[0] !== previous[1])
     )
-      throw new Violation('log matching', `${id} and ${otherId} differ up to entry ${index} of term ${term}`);
+      throw new Violation(
+        'log matching',
+        `${id} and ${otherId} differ up to entry ${index} of term ${term}`,
+        { index },
+      );
   }
 }
 
@@ -120,6 +133,6 @@ function checkDurability(candidate: Raft, restarted: readonly Raft[], { committe
   if (lost === undefined || ownKind(candidate) !== 'voter') return;
   const votes = restarted.map((voter) => ({ voter: voter.id, granted: rules.isUpToDate(log, voter.log) }));
   if (!rules.isElected(configurationInForce(candidate).configuration, votes)) return;
-  const detail = `if all nodes crashed now, ${id} could be elected without the committed entry ${lost.entry.index}`;
-  throw new Violation('durability', detail);
+  const detail = `if all nodes crashed now, ${id} could be elected without the committed ${nameOf(lost.entry)}`;
+  throw new Violation('durability', detail, { index: lost.entry.index });
 }

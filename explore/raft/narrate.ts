@@ -1,7 +1,9 @@
 import type { LogEntry } from '../../src/core/raft/log-entry.ts';
 import type { Operation, RaftMessage } from '../../src/core/raft/message.ts';
+import type { Raft } from '../../src/core/raft/state.ts';
 import { sentence, wordsOf } from '../search/model.ts';
 import type { Action, NodeEvent, RaftNode, Turn } from './driver.ts';
+import { nameOf } from './invariants.ts';
 
 const NOUNS: Partial<Record<string, string>> = { command: 'write', noop: 'no-op' };
 
@@ -12,7 +14,8 @@ export function narrate(
   run: (node: RaftNode, event: NodeEvent) => Turn,
 ): string {
   const cause = describeEvent(node, event);
-  const { role, term, votedFor, commitIndex, requests } = node.raft;
+  const { role, term, votedFor, commitIndex, requests, log } = node.raft;
+  const entries = log.range(log.firstIndex, log.lastIndex);
   const calls = new Map(requests);
   const pending = new Set(node.writes);
   const heldBefore = node.held.length;
@@ -27,12 +30,15 @@ export function narrate(
     const responses = [...events.filter((sent) => sent.kind === 'message'), ...node.held.slice(heldBefore)];
     if (responses.some(({ message }) => isRejection(message))) results.push('rejects the request');
   }
+  const removed = entries.filter((entry) => isRemoved(entry, raft));
+  if (removed.length > 0)
+    results.push(`${event.kind === 'crash' ? 'loses' : 'deletes'} ${describeEntries(removed)}`);
   const appended = writes.flatMap((write) => (pending.has(write) ? [] : write.entries));
   if (appended.length > 0)
     results.push(
       `appends ${describeEntries(appended)} (${appended.map(({ payload }) => NOUNS[payload.kind] ?? payload.kind).join(', ')})`,
     );
-  if (raft.commitIndex > commitIndex) results.push(`commits up to entry ${raft.commitIndex}`);
+  if (raft.commitIndex > commitIndex) results.push(`commits up to ${entryAt(raft, raft.commitIndex)}`);
   for (const fact of facts) {
     if (fact.kind !== 'replied') continue;
     const kind = calls.get(fact.request)?.operation.kind ?? 'call';
@@ -41,14 +47,18 @@ export function narrate(
   return sentence(event.at, cause, results);
 }
 
+function isRemoved({ index, term }: LogEntry, { log }: Raft): boolean {
+  return index >= log.firstIndex && log.termAt(index) !== term;
+}
+
 function isRejection(message: RaftMessage): boolean {
   return message.type === 'appendResponse' && message.result.kind === 'rejected';
 }
 
-function describeEvent({ writes: [write] }: RaftNode, event: NodeEvent): string {
+function describeEvent({ raft, writes: [write] }: RaftNode, event: NodeEvent): string {
   if (event.kind === 'crash') return 'crashes and restarts';
   if (event.kind === 'action') return describeAction(event.action);
-  if (event.kind === 'message') return `receives ${event.from}'s ${describeMessage(event.message)}`;
+  if (event.kind === 'message') return `receives ${event.from}'s ${describeMessage(event.message, raft)}`;
   if (write?.snapshot) return 'stores its snapshot on disk';
   return `stores ${write?.entries.length ? describeEntries(write.entries) : 'its term and vote'} on disk`;
 }
@@ -74,7 +84,11 @@ function describeOperation(operation: Operation): string {
   return operation.kind === 'read' ? 'read' : 'write';
 }
 
-function describeMessage(message: RaftMessage): string {
+/** `raft` is the message's sender or its receiver. */
+export function describeMessage(message: RaftMessage, raft: Raft): string {
+  // After a change of term, the node may have another entry at the index that the message refers to.
+  const entryOf = (index: number): string =>
+    raft.term === message.term ? entryAt(raft, index) : `index ${index}, sent in term ${message.term}`;
   switch (message.type) {
     case 'appendRequest':
       return message.entries.length > 0
@@ -82,12 +96,12 @@ function describeMessage(message: RaftMessage): string {
         : `commit index ${message.commitIndex}`;
     case 'appendResponse':
       if (message.result.kind === 'rejected') return 'rejection of an append';
-      return `acknowledgement of entry ${message.result.matchIndex}`;
+      return `acknowledgement of ${entryOf(message.result.matchIndex)}`;
     case 'preVoteResponse':
     case 'voteResponse':
       return `${wordsOf(message.type)} "${message.granted ? 'yes' : 'no'}" for term ${message.term}`;
     case 'commitOffer':
-      return `offer to commit entry ${message.storedIndex}`;
+      return `offer to commit ${entryOf(message.storedIndex)}`;
     case 'forwardRequest':
       return 'forwarded write';
     case 'forwardResponse':
@@ -99,6 +113,17 @@ function describeMessage(message: RaftMessage): string {
   }
 }
 
+function entryAt({ log }: Raft, index: number): string {
+  const term = log.termAt(index);
+  return term === null ? `index ${index}` : nameOf({ index, term });
+}
+
+/** For example, "entries 4, 5 of term 2 and entry 6 of term 3". */
 function describeEntries(entries: readonly LogEntry[]): string {
-  return `${entries.length === 1 ? 'entry' : 'entries'} ${entries.map(({ index }) => index).join(', ')}`;
+  const terms = [...new Set(entries.map(({ term }) => term))];
+  const groups = terms.map((term) => {
+    const indexes = entries.filter((entry) => entry.term === term).map(({ index }) => index);
+    return `${indexes.length === 1 ? 'entry' : 'entries'} ${indexes.join(', ')} of term ${term}`;
+  });
+  return groups.join(' and ');
 }

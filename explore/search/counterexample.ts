@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { Violation, type OperationKind } from './model.ts';
+import { Violation, type Event, type OperationKind, type StoringNode } from './model.ts';
 import { eventOf, Scheduler, UNRESTRICTED, type Step } from './scheduler.ts';
 import { search } from './search.ts';
 import type { State, Transitions } from './transitions.ts';
@@ -37,6 +37,10 @@ function codeOf({ events }: Transitions, step: Step): string {
 export interface Replay {
   /** A description of each step that ran. The replay stops at a violation, or at a step that cannot happen. */
   readonly lines: readonly string[];
+  /** The event of each step that ran. */
+  readonly events: readonly Event[];
+  /** The nodes before the first step. Null if the setup already violates an invariant. */
+  readonly start: readonly StoringNode[] | null;
   readonly violation: Violation | null;
 }
 
@@ -46,14 +50,18 @@ export function replay(
   codes: readonly string[],
 ): Replay {
   const lines: string[] = [];
+  const events: Event[] = [];
+  let start: StoringNode[] | null = null;
   try {
     let state = transitions.start();
+    start = transitions.nodesIn(state);
     for (const [at, code] of codes.entries()) {
       const before = state;
       const isNext = (step: Step): boolean => {
         if (lines.length > at || codeOf(transitions, step) !== code) return false;
         const copy = step < 0 ? ' A copy of the message stays in flight.' : '';
         lines.push(transitions.narrate(before, eventOf(step)) + copy);
+        events.push(transitions.events.row(eventOf(step)).event);
         return true;
       };
       new Scheduler(transitions, operations, UNRESTRICTED, isNext).expand(
@@ -62,9 +70,9 @@ export function replay(
       );
       if (lines.length === at) break;
     }
-    return { lines, violation: null };
+    return { lines, events, start, violation: null };
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
-    return { lines, violation: error };
+    return { lines, events, start, violation: error };
   }
 }

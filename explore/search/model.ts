@@ -42,6 +42,8 @@ export class Violation extends Error {
   constructor(
     readonly invariant: string,
     detail: string,
+    /** The entry, or the term of the votes, that the lab highlights. */
+    readonly about: { readonly index?: number; readonly term?: number } = {},
   ) {
     super(withNames(detail));
   }

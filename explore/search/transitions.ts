@@ -99,6 +99,11 @@ export class Transitions {
     return after !== before || events.length > 0 || changesHistory;
   }
 
+  /** Returns copies of the state's nodes, in the order of the model's ids. */
+  nodesIn(state: State): StoringNode[] {
+    return state.slice(NODES, this.backlogStart).map((id) => this.#nodes.row(id).frozen.thaw());
+  }
+
   narrate(state: State, id: number): string {
     const { event, node } = this.events.row(id);
     return this.model.narrate(this.#nodes.row(state[NODES + node]).frozen.thaw(), event);

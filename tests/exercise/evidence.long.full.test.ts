@@ -24,7 +24,7 @@ test.each(UNSAFE)('%s gets a short counterexample as %s', async (name, body, inv
 test('the counterexample of Figure 8 says which entry a follower rejects', async () => {
   const report = (await reportOn('mayCommit', 'index > commitIndex')).join('\n');
   expect(report.match(/\w receives .* rejects .*/g)).toEqual([
-    "B receives A's entry 5. It rejects the request.",
+    "B receives A's entry 5 of term 4. It rejects the request.",
   ]);
 });
 

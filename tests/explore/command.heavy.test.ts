@@ -14,14 +14,14 @@ describe('a failure', () => {
     const { status, output } = command(`--members 1+2 --operations change,write ${LOST_WRITE}`);
     expect(status).toBe(1);
     expect(stepsOf(output)).toEqual([
-      'A is asked to write. It appends entry 4 (write).',
-      "B receives A's entry 4. It appends entry 4 (write).",
-      'B stores entry 4 on disk.',
-      "A receives B's acknowledgement of entry 4.",
-      'A is asked to demote A and promote B. It appends entry 5 (configuration), commits up to entry 4, and answers the write with "ok".',
+      'A is asked to write. It appends entry 4 of term 2 (write).',
+      "B receives A's entry 4 of term 2. It appends entry 4 of term 2 (write).",
+      'B stores entry 4 of term 2 on disk.',
+      "A receives B's acknowledgement of entry 4 of term 2.",
+      'A is asked to demote A and promote B. It appends entry 5 of term 2 (configuration), commits up to entry 4 of term 2, and answers the write with "ok".',
     ]);
     expect(output).toContain(
-      '"durability": if all nodes crashed now, A could be elected without the committed entry 4.',
+      '"durability": if all nodes crashed now, A could be elected without the committed entry 4 of term 2.',
     );
     expect(output).toContain('no shorter counterexample');
   });

@@ -1,0 +1,122 @@
+/**
+ * A counterexample as plain data. The explorer writes it, and the lab draws it without running any of its rules. It
+ * arrives in a link, so every string, list and number has a limit.
+ */
+import * as v from 'valibot';
+import { MESSAGE_TYPES } from '../../core/message.ts';
+
+export const MAX_STEPS = 5000;
+const MAX_MEMBERS = 9;
+const MAX_MESSAGES = 50_000;
+/** Bounds terms and indexes too, because the stage loops over indexes. */
+const MAX_NUMBER = 100_000;
+
+const Count = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(MAX_NUMBER));
+const Word = v.pipe(v.string(), v.maxLength(40));
+const Sentence = v.pipe(v.string(), v.maxLength(10_000));
+const listOf = <Item extends v.GenericSchema>(item: Item, maxLength: number) =>
+  v.pipe(v.array(item), v.maxLength(maxLength));
+const Names = listOf(Word, MAX_MEMBERS);
+
+const EntrySchema = v.object({
+  term: Count,
+  /** The kind of an internal entry, or the number that a client's write stores. */
+  content: v.union([v.picklist(['noop', 'configuration', 'level']), Count]),
+});
+
+const RaftMemberSchema = v.object({
+  algorithm: v.literal('raft'),
+  name: Word,
+  /** Describes what the member would restart with. */
+  disk: Sentence,
+  role: v.picklist(['leader', 'candidate', 'preCandidate', 'follower', 'learner']),
+  term: Count,
+  votedFor: v.nullable(Word),
+  /** The votes that a candidate has collected. */
+  granted: Names,
+  voters: v.object({ current: Names, outgoing: v.nullable(Names) }),
+  /** The index of the first entry in `log`. A snapshot covers the earlier ones. */
+  first: Count,
+  log: listOf(EntrySchema, MAX_STEPS),
+  commitIndex: Count,
+  /** The disk has the same entries as `log` up to this index. */
+  durableIndex: Count,
+  /** The last write that the member has applied. */
+  value: v.nullable(Count),
+});
+
+const TaggedSchema = v.object({ value: v.nullable(Word), counter: Count, writer: Word });
+
+const AbdMemberSchema = v.object({
+  algorithm: v.literal('abd'),
+  name: Word,
+  disk: Sentence,
+  isReplica: v.boolean(),
+  /** The register on the member's disk. */
+  register: v.nullable(TaggedSchema),
+  /** The member's newest unfinished operation. */
+  operation: v.nullable(
+    v.object({
+      kind: v.picklist(['read', 'write']),
+      queried: Names,
+      storing: v.nullable(TaggedSchema),
+      stored: Names,
+    }),
+  ),
+});
+
+const MemberSchema = v.variant('algorithm', [RaftMemberSchema, AbdMemberSchema]);
+
+/** Times are step numbers. The first step is 1, and 0 is the state before it. */
+const MessageSchema = v.object({
+  from: Word,
+  to: Word,
+  /** Null if the message is between an ABD replica and the Raft log, which the stage does not draw. */
+  type: v.nullable(v.picklist(MESSAGE_TYPES)),
+  text: Sentence,
+  /** The fields from which the stage derives the message's label. */
+  facts: v.partial(v.object({ term: Count, prevIndex: Count, entries: Count, granted: v.boolean() })),
+  sentAt: Count,
+  /** Empty if the message never arrives. A duplicated message arrives several times. */
+  receivedAt: listOf(Count, MAX_STEPS),
+});
+
+const CallSchema = v.object({
+  at: Word,
+  kind: v.picklist(['write', 'read']),
+  /** The value that is written, or that the read returns. */
+  value: v.nullable(Word),
+  askedAt: Count,
+  answer: v.nullable(v.object({ outcome: v.picklist(['ok', 'failed', 'unknown']), at: Count })),
+});
+
+export const RecordingSchema = v.object({
+  /** Describes the state before the first step. */
+  start: Sentence,
+  members: v.pipe(listOf(MemberSchema, MAX_MEMBERS), v.minLength(1)),
+  /** A step happens at one node. `member` is its new state, or null if that node is not a member. */
+  steps: listOf(v.object({ text: Sentence, member: v.nullable(MemberSchema) }), MAX_STEPS),
+  messages: listOf(MessageSchema, MAX_MESSAGES),
+  calls: listOf(CallSchema, MAX_STEPS),
+  /** Holds after the last step. */
+  violation: v.object({
+    invariant: Word,
+    detail: Sentence,
+    members: Names,
+    index: v.nullable(Count),
+    term: v.nullable(Count),
+  }),
+});
+
+export type Recording = v.InferOutput<typeof RecordingSchema>;
+export type RecordedMember = v.InferOutput<typeof MemberSchema>;
+export type RaftMember = v.InferOutput<typeof RaftMemberSchema>;
+export type AbdMember = v.InferOutput<typeof AbdMemberSchema>;
+export type RecordedMessage = v.InferOutput<typeof MessageSchema>;
+export type RecordedCall = v.InferOutput<typeof CallSchema>;
+
+/** The members' states after `step` steps. */
+export function membersAfter({ members, steps }: Recording, step: number): RecordedMember[] {
+  const past = steps.slice(0, step);
+  return members.map((first) => past.findLast(({ member }) => member?.name === first.name)?.member ?? first);
+}
