@@ -1,7 +1,7 @@
 import type { Mutant } from '../src/sim/common/mutant.ts';
 import { ABD_OPERATIONS, abdModel } from './abd/model.ts';
-import { raftModel } from './raft/model.ts';
-import { idOf, OPERATIONS, type OperationKind, type Topology } from './search/model.ts';
+import { RAFT_OPERATIONS, raftModel } from './raft/model.ts';
+import { idOf, OPERATIONS, USUAL_OPERATIONS, type OperationKind, type Topology } from './search/model.ts';
 import { Scheduler, type Channels, type Step } from './search/scheduler.ts';
 import { search, type Limit } from './search/search.ts';
 import { Transitions } from './search/transitions.ts';
@@ -51,7 +51,10 @@ export function explore(bounds: Bounds, mutant: Mutant | null = null, limit: Lim
   return { verdict: 'passed', states, scenarios };
 }
 
-export function transitionsOf({ protocol, members }: Bounds, mutant: Mutant | null): Transitions {
+export function transitionsOf(
+  { protocol, members }: Pick<Bounds, 'protocol' | 'members'>,
+  mutant: Mutant | null,
+): Transitions {
   const topology = topologyOf(members);
   return new Transitions(
     protocol === 'abd' ? abdModel(topology, mutant) : raftModel(protocol, topology, mutant),
@@ -65,13 +68,17 @@ export function topologyOf(members: string): Topology {
 }
 
 export function operationsIn(protocol: Protocol): readonly OperationKind[] {
-  return protocol === 'abd' ? ABD_OPERATIONS : OPERATIONS;
+  return protocol === 'abd' ? ABD_OPERATIONS : RAFT_OPERATIONS;
 }
 
 /** A scenario is a sorted multiset of operations. The search chooses their order, times, nodes and arguments. */
-export function scenariosOf({ protocol, operations, among = OPERATIONS }: Bounds): OperationKind[][] {
-  const kinds = operationsIn(protocol).filter((kind) => among.includes(kind));
-  if (typeof operations === 'number') return multisets(kinds, operations);
+export function scenariosOf({ protocol, operations, among = USUAL_OPERATIONS }: Bounds): OperationKind[][] {
+  const kinds = operationsIn(protocol);
+  if (typeof operations === 'number')
+    return multisets(
+      kinds.filter((kind) => among.includes(kind)),
+      operations,
+    );
   if (!operations.every((kind) => kinds.includes(kind))) return [];
   return [operations.toSorted((a, b) => OPERATIONS.indexOf(a) - OPERATIONS.indexOf(b))];
 }

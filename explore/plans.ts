@@ -1,5 +1,6 @@
 import { PROTOCOLS, type Bounds } from './explore.ts';
 import type { OperationKind } from './search/model.ts';
+import { kindsOf, type Walks } from './walk/walks.ts';
 
 const ALL = Infinity;
 const BASIC: readonly OperationKind[] = ['campaign', 'write', 'read', 'crash'];
@@ -23,9 +24,9 @@ function planOf(rows: readonly Row[]): Bounds[] {
 
 /** The default bounds, which the gate runs. Cheap ones come first, so that most bugs are reported within seconds. */
 export const GATE = planOf([
+  ['3', 2, ALL, 'ordered', BASIC],
   ['1 1+1 2', 2, ALL, 'unordered'],
   ['3+1 5', 2, 1, 'unordered', BASIC],
-  ['3', 2, ALL, 'ordered', BASIC],
   ['1+2', 2, ALL, 'ordered'],
   ['3', 2, 1, 'unordered'],
   ['1 1+1', 3, 1, 'unordered'],
@@ -46,3 +47,37 @@ export const DEEP = planOf([
   ['1+2', 3, 1, 'ordered'],
   ['1+1 2', 4, 1, 'ordered', BASIC],
 ]);
+
+export const WALK_STEPS = 300;
+
+type WalkRow = readonly [members: string, count: number, steps?: number, among?: readonly OperationKind[]];
+
+function walksOf(rows: readonly WalkRow[]): Walks[] {
+  return rows
+    .flatMap(([members, count, steps = WALK_STEPS, among]) =>
+      PROTOCOLS.map((protocol) => ({ protocol, members, count, steps, seed: 1, ...(among && { among }) })),
+    )
+    .filter((walks) => kindsOf(walks).length > 0);
+}
+
+/** The default walks. They are counted instead of timed, so that every computer makes the same ones. */
+export const WALKS = walksOf([
+  ['3', 250],
+  ['1+2', 100],
+  ['2+1', 100],
+  ['3+2', 120],
+  ['5', 100],
+  // Changes of single voters conflict only if they start from an even number, which a long walk soon leaves.
+  ['4', 400, 100, ['campaign', 'toggle']],
+]);
+
+/** `--all` makes this many times as many walks. */
+export const DEEP_WALKS_FACTOR = 10;
+
+/** The mutants that the explorer cannot find, each with the part of the core that it does not run. */
+export const OUT_OF_REACH: Partial<Record<string, string>> = {
+  'observer-gets-uncommitted': 'observers',
+  'observer-reads-alone': 'observers',
+  'level-too-early': 'mixed releases',
+  'version-snapshot-commits': 'mixed releases',
+};

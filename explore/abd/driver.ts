@@ -30,10 +30,14 @@ export interface ReplicaNode {
   held: Extract<RegisterEffect, { type: 'send' }>[];
   /** The last epoch for which the node has reported that it is ready. */
   announced: number;
+  /** How many more inputs the node queues in `inbox`, before it takes them all in one turn with the next. */
+  busy: number;
+  inbox: RegisterInput[];
 }
 
 export type AbdInput =
   | RegisterInput
+  | { readonly type: 'busy' }
   | { readonly type: 'voters'; readonly voters: readonly MemberId[] }
   | { readonly type: 'command'; readonly command: EpochCommand };
 
@@ -82,7 +86,8 @@ export class ReplicaTurn implements Output<AbdEvent, Fact> {
     const registers = this.#load(event.kind === 'crash');
     const input = inputOf(event);
     if (event.kind === 'disk') this.#completeWrite();
-    if (input !== null && input.type !== 'voters' && input.type !== 'command') this.#inputs.push(input);
+    if (input?.type === 'busy') node.busy += 1;
+    else if (input !== null && input.type !== 'voters' && input.type !== 'command') this.#receive(input);
     if (input?.type === 'request')
       this.facts.push({ kind: 'called', request: input.request, operation: input.operation });
     try {
@@ -101,9 +106,19 @@ export class ReplicaTurn implements Output<AbdEvent, Fact> {
     const options = { id: node.id, maxOperations: Infinity, resendTicks: 1, maxTransferBytes: Infinity };
     const rules = { ...REGISTER_RULES, ...mutant?.registerRules };
     if (node.image !== null && !isRestart) return Registers.restore(options, node.image, rules);
-    Object.assign(node, { writes: [], held: [], announced: 0 });
+    // The Raft log still has the epochs that the node knew, or was about to learn.
     if (node.image !== null) this.#inputs.push({ type: 'epoch', epoch: node.image.epoch });
+    this.#inputs.push(...node.inbox.filter(({ type }) => type === 'epoch'));
+    Object.assign(node, { writes: [], held: [], announced: 0, busy: 0, inbox: [] });
     return new Registers(options, mutant?.storedRegisters?.(node.disk) ?? node.disk, rules);
+  }
+
+  #receive(input: RegisterInput): void {
+    const { node } = this;
+    node.inbox.push(input);
+    if (input.type === 'tick') node.busy = 0;
+    if (node.busy > 0) node.busy -= 1;
+    else this.#inputs.push(...node.inbox.splice(0));
   }
 
   #completeWrite(): void {
@@ -114,7 +129,7 @@ export class ReplicaTurn implements Output<AbdEvent, Fact> {
     const { registers } = write.registers.length > 0 ? write : node.disk;
     node.disk = { state: write.state ?? node.disk.state, registers };
     for (const effect of node.held.splice(0)) this.#carryOut(effect);
-    this.#inputs.push({ type: 'persisted', sequence: write.sequence });
+    this.#receive({ type: 'persisted', sequence: write.sequence });
   }
 
   #carryOut(effect: RegisterEffect): void {

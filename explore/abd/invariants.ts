@@ -48,7 +48,17 @@ function recordReply(history: History, process: string, result: RegisterResult):
   for (const call of calls.filter((each) => each.process === process))
     calls.push({ ...call, type: EVENT_TYPES[result.outcome], value });
   if (tag !== null && (latest === null || compareTags(tag, latest) > 0)) history.latest = tag;
-  const parsed = operationsOf(calls.map((call, index) => ({ ...call, index, time: index })));
+  const parsed = operationsOf(
+    calls.map(({ process, type, f, key, value }, index) => ({
+      process,
+      type,
+      f,
+      key,
+      value,
+      index,
+      time: index,
+    })),
+  );
   if (!parsed.ok) throw new Violation('truthful results', parsed.reason);
   if (checkOperations(parsed.operations, { timeLimitMs: Infinity, now: () => 0 }).verdict !== 'linearizable')
     throw new Violation('linearizability', 'no order of the reads and writes explains their results');

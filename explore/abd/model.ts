@@ -1,6 +1,7 @@
 import { NO_REGISTERS } from '../../src/core/abd/register.ts';
 import type { Mutant } from '../../src/sim/common/mutant.ts';
 import {
+  describeInbox,
   otherSubsets,
   sentence,
   type Model,
@@ -9,6 +10,7 @@ import {
   type Topology,
 } from '../search/model.ts';
 import {
+  inputOf,
   LOG,
   ReplicaTurn,
   runLog,
@@ -17,6 +19,7 @@ import {
   type LogNode,
   type ReplicaNode,
 } from './driver.ts';
+import { heal } from './heal.ts';
 import { checkDurability, record, type Fact, type History } from './invariants.ts';
 import { describeEvent, describeFact } from './narrate.ts';
 
@@ -29,6 +32,8 @@ export const ABD_OPERATIONS: readonly OperationKind[] = [
   'crash',
   'change',
   'duplicate',
+  'delete',
+  'busy',
 ];
 
 const KEY = 'x';
@@ -55,7 +60,7 @@ export function abdModel(
     createNode: (id) =>
       id === LOG
         ? { disk, voters, epochs: null }
-        : { id, disk, image: null, writes: [], held: [], announced: 0 },
+        : { id, disk, image: null, writes: [], held: [], announced: 0, busy: 0, inbox: [] },
     choices: (node, kind, request) => {
       if ('epochs' in node) return kind === 'change' ? otherSubsets(members, node.voters).map(change) : [];
       if (kind === 'crash') return [{ kind, at: node.id }];
@@ -64,8 +69,15 @@ export function abdModel(
     run,
     record,
     checkDisks: (disks, history) => checkDurability((id) => disks[members.indexOf(id)] ?? disk, history),
-    narrate: (node, event) =>
-      sentence(event.at, describeEvent(event), run(node, event).facts.flatMap(describeFact)),
+    narrate: (node, event) => {
+      const queued = (): number => ('inbox' in node && event.kind !== 'crash' ? node.inbox.length : 0);
+      const before = queued();
+      const results = run(node, event).facts.flatMap(describeFact);
+      return sentence(event.at, describeEvent(event), [...describeInbox(before, queued()), ...results]);
+    },
+    labelOf,
+    isReliable: (event) => event.kind !== 'message' || event.from === LOG || event.at === LOG,
+    heal,
   };
 }
 
@@ -73,7 +85,16 @@ function inputsOf({ image }: ReplicaNode, kind: OperationKind, request: number):
   if (kind === 'read') return [{ type: 'request', request, operation: { kind, key: KEY } }];
   if (kind === 'write')
     return [{ type: 'request', request, operation: { kind, key: KEY, value: String(request) } }];
+  if (kind === 'delete')
+    return [{ type: 'request', request, operation: { kind: 'write', key: KEY, value: null } }];
+  if (kind === 'busy') return [{ type: kind }];
   if (kind !== 'timeout') return [];
   const open = image?.operations.underWay ?? [];
   return [{ type: 'tick' }, ...open.map((call): AbdInput => ({ type: 'expire', request: call.request }))];
+}
+
+function labelOf(event: AbdEvent): string {
+  const input = inputOf(event);
+  if (input?.type === 'voters') return input.voters.join();
+  return input?.type === 'message' ? input.message.type : (input?.type ?? event.kind);
 }

@@ -8,7 +8,10 @@ export function describeEvent(event: AbdEvent): string {
   const input = inputOf(event);
   switch (input?.type) {
     case 'request':
-      return `is asked to ${input.operation.kind === 'read' ? 'read' : `write ${String(input.operation.value)}`}`;
+      if (input.operation.kind === 'read') return 'is asked to read';
+      return `is asked to ${input.operation.value === null ? 'delete the value' : `write ${input.operation.value}`}`;
+    case 'busy':
+      return 'becomes busy';
     case 'message':
       return `receives ${input.message.from}'s ${describeMessage(input.message)}`;
     case 'epoch':

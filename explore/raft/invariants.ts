@@ -11,6 +11,7 @@ export type Fact =
   | { kind: 'replied'; at: MemberId; request: number; result: OperationResult; appliedIndex: number }
   | { kind: 'applied'; at: MemberId; term: number; entries: readonly LogEntry[] }
   | { kind: 'elected'; at: MemberId; term: number; log: Pick<InitialState, 'snapshot' | 'entries'> }
+  | { kind: 'waits'; at: MemberId; readIndex: number }
   | { kind: 'snapshot'; at: MemberId; index: number; term: number }
   | { kind: 'violation'; invariant: string; detail: string };
 
@@ -52,6 +53,12 @@ export function record(history: History, fact: Fact): void {
         'state machine safety',
         `${fact.at}'s snapshot does not end with a committed entry`,
         { index: fact.index },
+      );
+    case 'waits':
+      if (fact.readIndex <= committed.length) break;
+      throw new Violation(
+        'reads wait for no lost entry',
+        `${fact.at}'s read waits for entry ${fact.readIndex}, which its term did not commit`,
       );
     case 'violation':
       throw new Violation(fact.invariant, fact.detail);

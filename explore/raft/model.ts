@@ -10,10 +10,13 @@ import { RULES } from '../../src/core/raft/rules.ts';
 import { configurationInForce, createRaft, type Raft } from '../../src/core/raft/state.ts';
 import { raftOptions } from '../../src/node/replica/options.ts';
 import type { Mutant } from '../../src/sim/common/mutant.ts';
-import { otherSubsets, type Model, type OperationKind, type Topology } from '../search/model.ts';
-import { Turn, type Action, type NodeEvent, type RaftNode } from './driver.ts';
+import { OPERATIONS, otherSubsets, type Model, type OperationKind, type Topology } from '../search/model.ts';
+import { startNode, Turn, type Action, type NodeEvent, type RaftNode } from './driver.ts';
+import { heal } from './heal.ts';
 import { checkRestart, record, type Fact, type History } from './invariants.ts';
 import { narrate } from './narrate.ts';
+
+export const RAFT_OPERATIONS = OPERATIONS.filter((kind) => kind !== 'delete');
 
 /** Starts with a cluster in which the first voter leads, and every member has applied the whole log. */
 export function raftModel(
@@ -29,9 +32,13 @@ export function raftModel(
     new Turn(node, optionsOf(event.at), ids, mutant).run(event);
   const restarters = ids.map((id) =>
     memoize((disk: InitialState) => {
-      const raft: Raft = createRaft(optionsOf(id), disk, { ...RULES, ...mutant?.rules?.(() => raft) });
+      const raft: Raft = createRaft(
+        optionsOf(id),
+        disk,
+        mutant?.rules ? { ...RULES, ...mutant.rules(() => raft) } : RULES,
+      );
       return raft;
-    }),
+    }, new WeakMap()),
   );
   const disk = firstDisk(topology);
   return {
@@ -42,7 +49,7 @@ export function raftModel(
     ],
     emptyHistory: { committed: [], leaders: {}, calls: {} },
     hasStarted: ({ committed }) => committed.length > disk.entries.length,
-    createNode: (id) => ({ raft: createRaft(optionsOf(id), disk), disk, writes: [], held: [] }),
+    createNode: (id) => startNode(optionsOf(id), disk),
     choices: ({ raft }, kind, request) =>
       kind === 'crash' ? [{ kind, at: raft.id }] : eventsOf(raft.id, actionsOf(raft, kind, request)),
     run,
@@ -53,11 +60,16 @@ export function raftModel(
         history,
       ),
     narrate: (node, event) => narrate(node, event, run),
+    labelOf,
+    isReliable: ({ kind }) => kind !== 'message',
+    heal,
   };
 }
 
-function memoize<Key, Value>(compute: (key: Key) => Value): (key: Key) => Value {
-  const values = new Map<Key, Value>();
+function memoize<Key, Value>(
+  compute: (key: Key) => Value,
+  values: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown } = new Map<Key, Value>(),
+): (key: Key) => Value {
   return (key) => {
     const value = values.get(key) ?? compute(key);
     values.set(key, value);
@@ -101,11 +113,18 @@ function actionsOf(raft: Raft, kind: OperationKind, request: number): Action[] {
   const isLeader = raft.role === 'leader';
   switch (kind) {
     case 'write':
-      return [call({ kind: 'command', command: Uint8Array.of(request), repeatable: false })];
+    case 'repeatable':
+      // The command is one byte, which must identify the request.
+      if (request > 0xff) return [];
+      return [call({ kind: 'command', command: Uint8Array.of(request), repeatable: kind === 'repeatable' })];
     case 'read':
       return [call({ kind })];
     case 'campaign':
+    case 'busy':
+    case 'tick':
       return [{ type: kind }];
+    case 'hurry':
+      return isLeader ? [] : [{ type: kind, member: raft.leader }];
     case 'snapshot':
       return [{ type: 'compact' }];
     case 'timeout': {
@@ -114,6 +133,12 @@ function actionsOf(raft: Raft, kind: OperationKind, request: number): Action[] {
     }
     case 'change':
       return isLeader ? changesOf(configuration).map((changes) => call({ kind, changes })) : [];
+    case 'toggle':
+      return isLeader
+        ? configuration.members.map(({ id, kind: was }) =>
+            call({ kind: 'change', changes: [{ kind: was === 'voter' ? 'demote' : 'promote', id }] }),
+          )
+        : [];
     case 'remove':
       return isLeader
         ? configuration.members.map(({ id }) => call({ kind: 'change', changes: [{ kind, id }] }))
@@ -125,6 +150,14 @@ function actionsOf(raft: Raft, kind: OperationKind, request: number): Action[] {
     default:
       return [];
   }
+}
+
+function labelOf(event: NodeEvent): string {
+  if (event.kind === 'message') return event.message.type;
+  if (event.kind !== 'action') return event.kind;
+  if (event.action.type !== 'request') return event.action.type;
+  const { operation } = event.action;
+  return operation.kind === 'command' ? operation.kind : JSON.stringify(operation);
 }
 
 /** The changes to every other set of voters. */

@@ -1,7 +1,7 @@
 import type { LogEntry } from '../../src/core/raft/log-entry.ts';
 import type { Operation, RaftMessage } from '../../src/core/raft/message.ts';
 import type { Raft } from '../../src/core/raft/state.ts';
-import { sentence, wordsOf } from '../search/model.ts';
+import { describeInbox, sentence, wordsOf } from '../search/model.ts';
 import type { Action, NodeEvent, RaftNode, Turn } from './driver.ts';
 import { nameOf } from './invariants.ts';
 
@@ -19,9 +19,10 @@ export function narrate(
   const calls = new Map(requests);
   const pending = new Set(node.writes);
   const heldBefore = node.held.length;
+  const queued = node.inbox.length;
   const { facts, events } = run(node, event);
   const { raft, writes } = node;
-  const results: string[] = [];
+  const results = event.kind === 'crash' ? [] : describeInbox(queued, node.inbox.length);
   if (raft.role !== role || raft.term !== term)
     results.push(`is now a ${wordsOf(raft.role)} in term ${raft.term}`);
   if (event.kind !== 'crash' && raft.votedFor !== null && (raft.votedFor !== votedFor || raft.term !== term))
@@ -64,10 +65,13 @@ function describeEvent({ raft, writes: [write] }: RaftNode, event: NodeEvent): s
 }
 
 const ACTIONS = {
+  busy: 'becomes busy',
   campaign: 'is told to start an election',
   compact: 'takes a snapshot',
   expire: 'reaches the deadline of a call',
   heartbeat: 'sends heartbeats',
+  hurry: 'is told that the leader has left',
+  tick: 'lets one tick pass',
   timeout: 'hears nothing for an election timeout',
 };
 
@@ -81,7 +85,8 @@ function describeOperation(operation: Operation): string {
   if (operation.kind === 'change')
     return operation.changes.map(({ kind, id }) => `${kind} ${id}`).join(' and ');
   if (operation.kind === 'transfer') return `make ${operation.to} the leader`;
-  return operation.kind === 'read' ? 'read' : 'write';
+  if (operation.kind === 'read') return 'read';
+  return operation.repeatable ? 'write, with retries' : 'write';
 }
 
 /** `raft` is the message's sender or its receiver. */

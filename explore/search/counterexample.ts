@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { Cluster } from '../walk/cluster.ts';
 import { Violation, type Event, type OperationKind, type StoringNode } from './model.ts';
 import { eventOf, Scheduler, UNRESTRICTED, type Step } from './scheduler.ts';
 import { search } from './search.ts';
@@ -44,6 +45,7 @@ export interface Replay {
   readonly violation: Violation | null;
 }
 
+/** Runs the steps. If all of them happen without a violation, the cluster must then recover. */
 export function replay(
   transitions: Transitions,
   operations: readonly OperationKind[],
@@ -70,6 +72,7 @@ export function replay(
       );
       if (lines.length === at) break;
     }
+    if (lines.length === codes.length) new Cluster(transitions.model).restore(operations, events).heal();
     return { lines, events, start, violation: null };
   } catch (error) {
     if (!(error instanceof Violation)) throw error;

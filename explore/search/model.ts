@@ -1,6 +1,7 @@
 import type { MemberId } from '../../src/core/common/ids.ts';
 
-export const OPERATIONS = [
+/** A search combines these operations, unless it is given others. */
+export const USUAL_OPERATIONS = [
   'campaign',
   'write',
   'read',
@@ -13,7 +14,24 @@ export const OPERATIONS = [
   'duplicate',
 ] as const;
 
+/** An operation's position determines its request ids, which printed counterexamples depend on. Add new ones at the end. */
+export const OPERATIONS = [
+  ...USUAL_OPERATIONS,
+  'repeatable',
+  'delete',
+  'toggle',
+  'hurry',
+  'busy',
+  'tick',
+] as const;
+
 export type OperationKind = (typeof OPERATIONS)[number];
+
+/** The request id of a run's operation, given how many of its kind came before. Each kind has blocks of ten ids. */
+export function requestIdOf(kind: OperationKind, earlier: number): number {
+  const block = OPERATIONS.indexOf(kind) + 20 * Math.floor(earlier / 10);
+  return 10 * block + (earlier % 10) + 1;
+}
 
 export interface Topology {
   readonly voters: readonly MemberId[];
@@ -72,6 +90,28 @@ export interface Model<Node extends StoringNode = StoringNode, E = Event, Histor
   checkDisks(disks: readonly Node['disk'][], history: History): void;
   /** Runs the event, and describes it in plain words. */
   narrate(node: Node, event: E): string;
+  /** Names what kind of event this is. Shrinking a walk replaces an event with another of the same name. */
+  labelOf(event: E): string;
+  /** Whether the event can be delayed, but not lost. */
+  isReliable(event: E): boolean;
+  /** Lets time pass without faults until the cluster has recovered. Throws a `Violation` if it does not. */
+  heal(cluster: HealingCluster<Node, E>): void;
+}
+
+export interface HealingCluster<Node, E> {
+  /** In the order of `ids`. */
+  readonly nodes: readonly Node[];
+  /** Starts the first choice of this operation at the node. */
+  perform(node: Node, kind: OperationKind): void;
+  /** Delivers events in order until none is left, except for those that `isLost` selects. */
+  settle(isLost?: (event: E) => boolean): void;
+}
+
+/** Numbers each disk, and each direction of a link. */
+export function channelOf({ ids }: Model, event: Event): number {
+  const node = ids.indexOf(event.at);
+  const source = event.kind === 'message' ? ids.indexOf(event.from) : node;
+  return source * ids.length + node;
 }
 
 /** Every non-empty subset of the members, except `current`. */
@@ -86,6 +126,12 @@ export function otherSubsets(members: readonly MemberId[], current: readonly Mem
 /** Turns "preVoteRequest" into "pre-vote request". */
 export function wordsOf(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`).replace(/^pre /, 'pre-');
+}
+
+/** Describes what a busy node did, given how many inputs it had queued before and after a step. */
+export function describeInbox(before: number, after: number): string[] {
+  if (after === before) return [];
+  return [after > before ? 'queues this input' : 'handles its queued inputs in the same turn'];
 }
 
 export function sentence(subject: string, cause: string, results: readonly string[]): string {

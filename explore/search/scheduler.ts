@@ -1,18 +1,17 @@
-import { OPERATIONS, type OperationKind } from './model.ts';
+import { requestIdOf, type OperationKind } from './model.ts';
 import { USED, type State, type Transitions } from './transitions.ts';
 
-/** An event's id, or its bitwise complement for the delivery of a copy, which leaves the message in flight. */
+/** An event's id, or its unitwise complement for the delivery of a copy, which leaves the message in flight. */
 export type Step = number;
 
 export const eventOf = (step: Step): number => (step < 0 ? ~step : step);
 
-/** One of a scenario's operations. */
+/** A scenario's operations of one kind. They are interchangeable, so a state only counts how many it has used. */
 interface Slot {
   readonly kind: OperationKind;
-  readonly request: number;
-  readonly bit: number;
-  /** Operations of one kind are interchangeable, so each waits for the previous one, which has this bit. */
-  readonly afterBit: number;
+  readonly requests: readonly number[];
+  /** The count is one digit of the state's `USED` number, and this is the digit's place value. */
+  readonly unit: number;
 }
 
 type Visit = (state: State) => void;
@@ -32,7 +31,7 @@ export const UNRESTRICTED: Channels = { slow: Infinity, isOrdered: false };
 export class Scheduler {
   /** The steps from the expanded state to the one being visited, or to a violation. */
   readonly trail: Step[] = [];
-  readonly #slots: readonly Slot[];
+  readonly #slots: Slot[] = [];
 
   /** `operations` is sorted. `allows` restricts the steps that the scheduler chooses. */
   constructor(
@@ -41,11 +40,12 @@ export class Scheduler {
     private readonly channels: Channels,
     readonly allows?: (step: Step) => boolean,
   ) {
-    this.#slots = operations.map((kind, at) => {
-      const ordinal = at - operations.indexOf(kind);
-      const request = 10 * OPERATIONS.indexOf(kind) + ordinal + 1;
-      return { kind, request, bit: 1 << at, afterBit: ordinal === 0 ? 0 : 1 << (at - 1) };
-    });
+    let unit = 1;
+    for (const kind of new Set(operations)) {
+      const requests = operations.filter((each) => each === kind).map((_, at) => requestIdOf(kind, at));
+      this.#slots.push({ kind, requests, unit });
+      unit *= requests.length + 1;
+    }
   }
 
   /** Visits each state that follows from one choice: an event from the backlog, or an operation. */
@@ -54,21 +54,22 @@ export class Scheduler {
     for (let at = transitions.backlogStart; at < state.length; at += 1)
       if (this.#isNext(state, at)) this.#choose(state.toSpliced(at, 1), state[at] ?? 0, 0, visit);
     const used = state[USED] ?? 0;
-    for (const { kind, request, bit, afterBit } of this.#slots) {
-      if ((used & (bit | afterBit)) !== afterBit) continue;
-      if (kind === 'duplicate') this.#duplicate(state, bit, visit);
+    for (const { kind, requests, unit } of this.#slots) {
+      const request = requests[Math.floor(used / unit) % (requests.length + 1)];
+      if (request === undefined) continue;
+      if (kind === 'duplicate') this.#duplicate(state, unit, visit);
       else
         for (let node = 0; node < transitions.model.ids.length; node += 1)
           for (const event of transitions.choices(state, node, kind, request))
-            this.#choose(state.slice(), event, bit, visit);
+            this.#choose(state.slice(), event, unit, visit);
     }
   }
 
-  #duplicate(state: State, bit: number, visit: Visit): void {
+  #duplicate(state: State, unit: number, visit: Visit): void {
     const { events, backlogStart } = this.transitions;
     for (let at = backlogStart; at < state.length; at += 1)
       if (this.#isNext(state, at) && events.row(state[at]).event.kind === 'message')
-        this.#choose(state.slice(), ~(state[at] ?? 0), bit, visit);
+        this.#choose(state.slice(), ~(state[at] ?? 0), unit, visit);
   }
 
   /** The backlog is sorted by this key, and events with equal keys happen in order. */
@@ -80,13 +81,13 @@ export class Scheduler {
     return at === this.transitions.backlogStart || this.#keyOf(state[at]) !== this.#keyOf(state[at - 1]);
   }
 
-  #choose(state: State, step: Step, bit: number, visit: Visit): void {
+  #choose(state: State, step: Step, unit: number, visit: Visit): void {
     if (this.allows?.(step) === false) return;
     const queue: number[] = [];
-    state[USED] = (state[USED] ?? 0) | bit;
+    state[USED] = (state[USED] ?? 0) + unit;
     this.#rewind(0);
     // A step without effect only uses something up. That matters only if it frees a channel.
-    const freesChannel = bit === 0 && (this.channels.isOrdered || this.channels.slow !== Infinity);
+    const freesChannel = unit === 0 && (this.channels.isOrdered || this.channels.slow !== Infinity);
     if (this.#apply(state, step, queue) || freesChannel) this.#settle(state, queue, visit);
   }
 

@@ -1,15 +1,15 @@
 import { Fingerprints } from './compact.ts';
 import { Freezer, Table, type Frozen } from './frozen.ts';
-import type { Event, Model, OperationKind, StoringNode } from './model.ts';
+import { channelOf, type Event, type Model, type OperationKind, type StoringNode } from './model.ts';
 
-/** A cluster's state as ids: the history, a bit for each used operation, each node, and the sorted backlog of events. */
+/** A cluster's state as ids: the history, the counts of used operations, each node, and the sorted backlog of events. */
 export type State = number[];
 const HISTORY = 0;
 export const USED = 1;
 const NODES = 2;
 
 /** One event leads to far fewer others, unless a bug causes a loop. */
-const MAX_CHAIN = 2000;
+export const MAX_CHAIN = 2000;
 
 /** The core has a liveness bug that prevents a verdict. */
 export class Unsearchable extends Error {}
@@ -110,10 +110,7 @@ export class Transitions {
   }
 
   #eventRow(event: Event): EventRow {
-    const { ids } = this.model;
-    const node = ids.indexOf(event.at);
-    const source = event.kind === 'message' ? ids.indexOf(event.from) : node;
-    return { event, node, channel: source * ids.length + node };
+    return { event, node: this.model.ids.indexOf(event.at), channel: channelOf(this.model, event) };
   }
 
   #compute({ frozen, disk, transitions }: NodeRow, id: number): Transition {

@@ -1,4 +1,6 @@
-import { GATE } from '../../explore/plans.ts';
+import { GATE, WALKS } from '../../explore/plans.ts';
+import { flagsOf, walkFlags } from '../../explore/run.ts';
 import { testPlan } from './support.ts';
 
-testPlan(GATE);
+// The full tier makes the rest of the walks.
+testPlan([...GATE.map(flagsOf), ...WALKS.map((walks) => walkFlags({ ...walks, count: walks.count / 10 }))]);

@@ -1,6 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { explore, scenariosOf } from '../../explore/explore.ts';
-import { DEEP, GATE } from '../../explore/plans.ts';
+import { CORE_MUTANTS } from '../../explore/options.ts';
+import { DEEP, DEEP_WALKS_FACTOR, GATE, OUT_OF_REACH, WALKS } from '../../explore/plans.ts';
+import { runWalks } from '../../explore/walk/walks.ts';
 import { findWorldMutant } from '../../src/sim/mutants/world-mutants.ts';
 
 // Each row names one of the scenarios that the plan generates, only to save the time of searching the others.
@@ -67,4 +70,50 @@ describe.each([
     }
     expect.fail('The search found no violation.');
   });
+});
+
+// A change of the core changes the walks. If a row's seed no longer fails, the test makes all of that cluster's walks.
+// `npm run explore -- --walks N --protocol P --mutant NAME` prints the new seed.
+const IN_WALKS = [
+  ['commit-older-term', 'room', '3', 7],
+  ['counts-vote-twice', 'room', '5', 178],
+  ['keeps-tail', 'room', '3', 6],
+  ['next-below-match', 'room', '3', 147],
+  ['read-ignores-voters', 'room', '3', 337],
+  ['read-outlives-offer', 'room', '3', 212],
+  ['change-before-own-commit', 'room', '4', 241],
+  ['pre-vote-deadlock', 'room', '3', 33],
+  ['raises-terms', 'room', '3', 2],
+  ['own-log-time', 'room', '3', 3],
+  ['read-joins-round', 'room', '3+2', 194],
+  ['abd-no-query-phase', 'abd', '3', 35],
+  ['abd-majority-hands-over', 'abd', '2+1', 16],
+  ['abd-new-tag', 'abd', '3', 67],
+  ['abd-reused-tags', 'abd', '3', 122],
+] as const;
+
+it.each(IN_WALKS)(
+  'the built-in walks reveal %s, on a seed that passes without it',
+  (name, protocol, members, seed) => {
+    const mutant = findWorldMutant(name) ?? expect.fail('There is no such mutant.');
+    const row =
+      WALKS.find((each) => each.protocol === protocol && each.members === members) ??
+      expect.fail('There are no such walks.');
+    const all = { ...row, count: DEEP_WALKS_FACTOR * row.count };
+    expect(seed).toBeLessThanOrEqual(all.count);
+    const pinned = { ...row, seed, count: 1 };
+    const plan = runWalks(pinned, mutant).verdict === 'violated' ? pinned : all;
+    const { verdict, walks } = runWalks(plan, mutant);
+    expect(verdict).toBe('violated');
+    expect(runWalks({ ...pinned, seed: plan.seed + walks - 1 }).verdict).toBe('passed');
+  },
+);
+
+it('every mutant of the cores is found, unless the docs name it as out of reach', () => {
+  const found = [...IN_GATE, ...IN_DEEP, ...IN_WALKS].map(([name]) => name);
+  const others = Object.keys(OUT_OF_REACH);
+  expect([...found, ...others].sort()).toEqual(CORE_MUTANTS.map(({ name }) => name).sort());
+  const docs = readFileSync(new URL('../../docs/testing/explorer.md', import.meta.url), 'utf8');
+  for (const name of others) expect(docs).toContain(`\`${name}\``);
+  expect(docs).toContain(`${found.length} of the ${CORE_MUTANTS.length} mutants`);
 });

@@ -37,6 +37,9 @@ describe('the scheduler', () => {
     record: () => undefined,
     checkDisks: () => undefined,
     narrate: () => '',
+    labelOf: () => '',
+    isReliable: () => false,
+    heal: () => undefined,
   };
 
   it('delivers a message behind one that its receiver ignores', () => {
@@ -161,7 +164,7 @@ describe('the invariants reject', () => {
   const result = { outcome: 'ok', index: 2, term: 1, value: new Uint8Array() } as const;
 
   it.each<[string, Fact]>([
-    ['applies a different entry 2', { kind: 'applied', at, term: 2, entries: log(2) }],
+    ['applies entry 2 of term 2, but a different', { kind: 'applied', at, term: 2, entries: log(2) }],
     [
       'leads without the committed entry 2',
       { kind: 'elected', at, term: 3, log: { snapshot: null, entries: log(2) } },

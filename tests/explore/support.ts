@@ -1,8 +1,7 @@
 import { exec } from 'node:child_process';
 import { expect, it } from 'vitest';
-import type { Bounds } from '../../explore/explore.ts';
 import { parseOptions } from '../../explore/options.ts';
-import { flagsOf, run } from '../../explore/run.ts';
+import { run } from '../../explore/run.ts';
 
 /** Runs `npm run explore` in this process. */
 export function command(flags: string): { status: number; output: string } {
@@ -21,11 +20,12 @@ export function spawnCommand(flags: string): Promise<ReturnType<typeof command>>
   });
 }
 
+/** `plan` has the flags of each command. */
 export function testPlan(
-  plan: readonly Bounds[],
+  plan: readonly string[],
   start: typeof command | typeof spawnCommand = command,
 ): void {
-  it.each(plan.map(flagsOf))('no run violates an invariant: %s', async (flags) => {
+  it.each(plan)('no run violates an invariant: %s', async (flags) => {
     const { status, output } = await start(flags);
     expect(status, output).toBe(0);
   });

@@ -8,6 +8,7 @@ import { FIRST_CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
 import type { Restoring } from '../../core/session/restoring.ts';
+import { RaftLog } from '../../core/raft/log.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { majorityOf } from '../../core/abd/epochs.ts';
 import { REGISTER_RULES } from '../../core/abd/rules.ts';
@@ -23,8 +24,9 @@ const isGranted = ({ granted }: Vote): boolean => granted;
 /** Restores the entries after a conflict as soon as the conflicting entry is overwritten. They take its term. */
 function keepTail(raft: Raft): void {
   const { log } = raft;
-  const truncateFrom = log.truncateFrom.bind(log);
-  const append = log.append.bind(log);
+  // The explorer prepares a node before each turn, so an earlier patch must be replaced, not wrapped.
+  const truncateFrom = RaftLog.prototype.truncateFrom.bind(log);
+  const append = RaftLog.prototype.append.bind(log);
   let tail: LogEntry[] = [];
   log.truncateFrom = (index) => {
     tail = log.range(index + 1, log.lastIndex);
@@ -236,15 +238,17 @@ function offerToAll({ options }: Raft): void {
   Object.assign(options, { offersToAll: true });
 }
 
-function readOnlyWritersOffers(): Partial<Rules> {
-  let toWriters = 0;
+/** Keeps its state in the node, because the explorer copies nodes but not their rules. */
+function readOnlyWritersOffers(raft: () => Raft & { offeredToWriters?: number }): Partial<Rules> {
+  const toWriters = (): number => raft().offeredToWriters ?? 0;
   return {
     durableBefore: (message) => {
       if (message.type === 'commitOffer' && message.placements.length > 0)
-        toWriters = Math.max(toWriters, message.storedIndex);
+        raft().offeredToWriters = Math.max(toWriters(), message.storedIndex);
       return RULES.durableBefore(message);
     },
-    readIndex: (commitIndex, offeredIndex) => RULES.readIndex(commitIndex, Math.min(offeredIndex, toWriters)),
+    readIndex: (commitIndex, offeredIndex) =>
+      RULES.readIndex(commitIndex, Math.min(offeredIndex, toWriters())),
   };
 }
 

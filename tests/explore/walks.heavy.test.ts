@@ -1,0 +1,246 @@
+import { describe, expect, it } from 'vitest';
+import { LOG } from '../../explore/abd/driver.ts';
+import { transitionsOf, type Protocol } from '../../explore/explore.ts';
+import { parseOptions } from '../../explore/options.ts';
+import { WALKS } from '../../explore/plans.ts';
+import type { RaftNode } from '../../explore/raft/driver.ts';
+import { walkFlags } from '../../explore/run.ts';
+import { idOf, withNames, type Event, type OperationKind } from '../../explore/search/model.ts';
+import { Cluster, violationOf } from '../../explore/walk/cluster.ts';
+import { shrink } from '../../explore/walk/shrink.ts';
+import { Walker } from '../../explore/walk/walker.ts';
+import { kindsOf, runWalks } from '../../explore/walk/walks.ts';
+import type { Rules } from '../../src/core/raft/rules.ts';
+import type { Mutant } from '../../src/sim/common/mutant.ts';
+import { findWorldMutant } from '../../src/sim/mutants/world-mutants.ts';
+import { command } from './support.ts';
+
+const stepsOf = (output: string) => output.match(/(?<=^ +\d+\. ).*/gm) ?? [];
+const replayOf = (output: string) =>
+  /^Replay: npm run explore -- (.*)$/m.exec(output)?.[1] ?? expect.fail(output);
+const mutantOf = (parts: Partial<Mutant>): Mutant => ({ name: 'test', breaks: '', bug: '', ...parts });
+
+/** A cluster that a test steps through by hand. */
+function start(protocol: Protocol, members: string, mutant: Mutant | null = null) {
+  const cluster = new Cluster(transitionsOf({ protocol, members }, mutant).model);
+  const node = (name: string) => cluster.nodeOf({ kind: 'crash', at: name === LOG ? LOG : idOf(name) });
+  const act = (name: string, kind: OperationKind, label?: string): void => {
+    const choices = cluster.choices(node(name), kind);
+    const choice = choices.find(
+      (each) => label === undefined || withNames(cluster.model.labelOf(each)) === label,
+    );
+    cluster.start(kind, choice ?? expect.fail(`${name} cannot ${kind}`));
+  };
+  return {
+    cluster,
+    act,
+    raft: (name: string) => (node(name) as RaftNode).raft,
+    backlog: () => cluster.backlog.map(({ event, label }) => withNames(`${event.at} ${label}`)),
+    heal: () => violationOf(() => cluster.heal())?.message ?? 'recovered',
+  };
+}
+
+const involves = (name: string) => (event: Event) =>
+  event.kind === 'message' && [event.at, event.from].includes(idOf(name));
+
+describe('a failed walk', () => {
+  it.each([
+    ['--protocol room --members 3 --mutant keeps-tail', 'log matching', 25],
+    ['--protocol room --members 3 --mutant pre-vote-deadlock', 'liveness', 12],
+    ['--protocol abd --members 3 --mutant abd-counts-copies', 'durability', 12],
+    ['--protocol abd --members 2+1 --mutant abd-majority-hands-over', 'liveness', 1],
+  ])('is shrunk, and can be repeated: %s', (flags, invariant, maxSteps) => {
+    const { status, output } = command(`--walks 500 ${flags}`);
+    expect(status).toBe(1);
+    expect(output).toContain(`Violation of "${invariant}"`);
+    expect(stepsOf(output).length).toBeLessThanOrEqual(maxSteps);
+    const again = command(replayOf(output));
+    expect([again.status, stepsOf(again.output)]).toEqual([1, stepsOf(output)]);
+    expect(again.output).toContain(`Violation of "${invariant}"`);
+  });
+
+  it('names its seed, and its steps pass once the bug is fixed', () => {
+    const mutant = ' --mutant abd-majority-hands-over';
+    const { output } = command(`--walks 500 --seed 7 --members 2+1${mutant}`);
+    const walk =
+      /^Shrunk from \d+ steps? of this walk: (.* --walks 1 .*)$/m.exec(output)?.[1] ?? expect.fail(output);
+    expect(command(walk + mutant).output).toBe(output);
+    expect(command(replayOf(output).replace(mutant, '')).status).toBe(0);
+  });
+
+  it.each(['commit-older-term', 'ack-before-durable', 'counts-stale-vote'])(
+    'shrinks to a run that fails at its last step: %s',
+    (name) => {
+      const plan = { protocol: 'room', members: '3', count: 500, steps: 300, seed: 1 } as const;
+      const mutant = findWorldMutant(name);
+      const failure = runWalks(plan, mutant);
+      if (failure.verdict !== 'violated') expect.fail('The walks found no violation.');
+      const { model } = transitionsOf(plan, mutant);
+      const events = shrink(model, failure.moves, failure.invariant).map(({ event }) => event);
+      expect(events.length).toBeLessThan(Math.min(40, failure.moves.length));
+      expect(violationOf(() => new Cluster(model).restore([], events))?.invariant).toBe(failure.invariant);
+      expect(violationOf(() => new Cluster(model).restore([], events.slice(0, -1)))).toBeNull();
+    },
+  );
+
+  it('is reported even if the cluster fails while it starts', () => {
+    const { status, output } = command('--walks 1 --members 1 --mutant own-write-not-awaited');
+    expect(status).toBe(1);
+    expect(output).toContain('while the cluster starts');
+    expect(command(replayOf(output)).status).toBe(1);
+  });
+});
+
+describe('walks', () => {
+  it.each(['room', 'abd'] as const)('use every operation of %s, and have the given length', (protocol) => {
+    const kinds = kindsOf({ protocol });
+    const { model } = transitionsOf({ protocol, members: '2+1' }, null);
+    const walks = Array.from({ length: 40 }, (_, seed) => {
+      const cluster = new Cluster(model);
+      new Walker(cluster, kinds, seed).walk(100);
+      return cluster.moves;
+    });
+    expect(new Set(walks.flat().flatMap(({ operation }) => operation ?? []))).toEqual(new Set(kinds));
+    // An operation may follow the last message at once.
+    expect(Math.max(...walks.map(({ length }) => length))).toBeLessThanOrEqual(101);
+    expect(walks.filter(({ length }) => length >= 100).length).toBeGreaterThan(20);
+  });
+
+  it('print their number when they pass', () => {
+    const { status, output } = command('--walks 2 --members 2 --steps 20 --seed 5 --among write,campaign');
+    expect(status).toBe(0);
+    expect(output).toMatch(
+      /^passed +\d+ steps +--protocol abd --members 2 --walks 2 --steps 20 --seed 5 --among write$/m,
+    );
+    expect(output).toContain('No violation in 6 random walks');
+    expect(output).not.toContain('states');
+  });
+
+  it('do not pass if they are cut short, or if the cluster never starts', () => {
+    const plan = { protocol: 'lab', members: '2', count: 5, steps: 10, seed: 1 } as const;
+    expect(runWalks(plan, null, (walks) => (walks === 3 ? 'enough' : null))).toMatchObject({
+      verdict: 'unfinished',
+      reason: 'enough',
+      walks: 3,
+    });
+    const stuck = mutantOf({ rules: () => ({ mayCommit: () => false }) });
+    expect(runWalks(plan, stuck)).toMatchObject({ verdict: 'unfinished', walks: 0 });
+    const { status, output } = command('--walks 100000 --time-limit 1ms');
+    expect([status, output]).toEqual([3, expect.stringContaining('of 100000: the time limit is reached')]);
+  });
+
+  it('follow the searches by default, and --all makes ten times as many', () => {
+    expect(parseOptions([])).toMatchObject({ walks: WALKS });
+    expect(parseOptions(['--all'])).toMatchObject({
+      walks: WALKS.map(({ count }) => ({ count: 10 * count })),
+    });
+    expect(parseOptions(['--members', '3'])).toMatchObject({ walks: [] });
+    for (const walks of WALKS)
+      expect(parseOptions(walkFlags(walks).split(' '))).toMatchObject({
+        plan: [],
+        walks: [{ ...walks, ...(walks.among && { among: kindsOf(walks) }) }],
+      });
+  });
+
+  it('say so if a mutant is in code that they do not run', () => {
+    expect(command('--walks 1 --members 1 --mutant observer-reads-alone').output).toMatch(
+      /^This bug needs observers/,
+    );
+  });
+
+  it.each([
+    ['--walks 0', '--walks: expected a number from 1'],
+    ['--walks 1 --all', '--all cannot be combined with --walks'],
+    ['--walks 1 --operations 2', '--operations cannot be combined with --walks'],
+    ['--members 3 --seed 2', '--seed needs --walks'],
+    ['--walks 1 --among duplicate', 'an operation other than duplicate'],
+    ['--walks 1 --members 6', '--members: expected 1 to 5'],
+  ])('reject %s', (flags, message) => {
+    expect(() => command(flags)).toThrow(message);
+  });
+});
+
+describe('the model', () => {
+  it('passes a busy node’s inputs to the core in one turn', () => {
+    const { act, backlog } = start('room', '2');
+    act('A', 'busy');
+    act('A', 'write');
+    expect(backlog()).toEqual([]);
+    act('A', 'write');
+    expect(backlog()).toEqual(['A disk', 'B appendRequest']);
+  });
+
+  it('narrates the inputs that a busy node queues', () => {
+    const { cluster } = start('abd', '2');
+    const node = cluster.nodes[0] ?? expect.fail();
+    const lines = (['busy', 'delete', 'read'] as const).map((kind) =>
+      cluster.model.narrate(node, cluster.choices(node, kind)[0] ?? expect.fail()),
+    );
+    expect(lines).toEqual([
+      'A becomes busy.',
+      'A is asked to delete the value. It queues this input.',
+      'A is asked to read. It handles its queued inputs in the same turn.',
+    ]);
+  });
+
+  it.each([
+    ['write', 3],
+    ['repeatable', 4],
+  ] as const)('commits a lost %s only if the core may retry it', (kind, lastIndex) => {
+    const { act, heal, raft } = start('room', '3');
+    act('B', kind);
+    expect([heal(), raft('C').appliedIndex]).toEqual(['recovered', lastIndex]);
+  });
+
+  it('elects a leader early if the voters are told that theirs has left', () => {
+    const { act, cluster, raft } = start('room', '3');
+    act('C', 'hurry');
+    act('B', 'hurry');
+    cluster.settle(involves('A'));
+    expect([raft('B').role, raft('B').ticks]).toEqual(['leader', 0]);
+  });
+
+  it('lets a restarted ABD replica find the epoch that it had queued', () => {
+    const { act, cluster, heal } = start('abd', '1+1');
+    act('B', 'busy');
+    act('Raft', 'change', 'B');
+    cluster.settle();
+    act('B', 'crash');
+    expect(heal()).toBe('recovered');
+  });
+});
+
+describe('healing', () => {
+  it.each<[string, Partial<Rules>, [string, OperationKind, string?][]]>([
+    ['no node leads', { isElected: () => false }, [['A', 'crash']]],
+    ["A has not applied A's entry 4", { mayCommit: () => false }, [['A', 'write']]],
+    ["B has not applied A's entry 4", { commitIndexAfterAppend: (own) => own }, [['A', 'write']]],
+    ['B has not answered a read', { mayServeReads: () => false }, [['B', 'read']]],
+  ])('fails if %s', (problem, broken, steps) => {
+    let rules: Partial<Rules> = {};
+    const { act, heal } = start('lab', '3', mutantOf({ rules: () => rules }));
+    rules = broken;
+    for (const step of steps) act(...step);
+    expect(heal()).toBe(`ten election timeouts after the faults end, ${problem}`);
+  });
+
+  it('does not wait for a removed member', () => {
+    const { act, cluster, heal, raft } = start('lab', '3');
+    act('A', 'remove', JSON.stringify({ kind: 'change', changes: [{ kind: 'remove', id: 'C' }] }));
+    cluster.settle(involves('C'));
+    expect([heal(), raft('C').appliedIndex]).toEqual(['recovered', 3]);
+  });
+
+  it('fails if ABD answers no call', () => {
+    const { heal } = start('abd', '2', mutantOf({ registerRules: { quorum: () => 3 } }));
+    expect(heal()).toBe('after the faults end, A does not answer a call');
+  });
+
+  it('keeps a former ABD replica if the new epoch needs it', () => {
+    const { act, cluster, heal } = start('abd', '1+3');
+    act('Raft', 'change', 'A,B,C');
+    cluster.settle(involves('C'));
+    act('Raft', 'change', 'D');
+    expect(heal()).toBe('recovered');
+  });
+});

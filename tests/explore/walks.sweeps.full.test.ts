@@ -1,0 +1,8 @@
+import { DEEP_WALKS_FACTOR, WALKS } from '../../explore/plans.ts';
+import { walkFlags } from '../../explore/run.ts';
+import { spawnCommand, testPlan } from './support.ts';
+
+testPlan(
+  WALKS.map((walks) => walkFlags({ ...walks, count: DEEP_WALKS_FACTOR * walks.count })),
+  spawnCommand,
+);
