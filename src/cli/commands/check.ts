@@ -188,10 +188,11 @@ function asText({ file, result, ms, chosen, hint, ignored }: Judged): string {
 }
 
 function asJson({ file, result, ms, chosen, hint, ignored }: Judged): string {
-  const keys = result.keys.map(({ key, title, verdict, operations, linearization, failure }) => ({
+  const keys = result.keys.map(({ key, title, verdict, limit, operations, linearization, failure }) => ({
     key,
     title,
     verdict,
+    limit,
     operations: operations.length,
     linearization: linearization?.map(({ id }) => id) ?? null,
     failure:

@@ -12,7 +12,8 @@ export function explanationOf({ keys }: CheckResult): string[] {
   return keys.filter(({ verdict }) => verdict !== 'linearizable').flatMap(explain);
 }
 
-function explain({ key, title, verdict, operations, failure }: KeyResult): string[] {
+function explain({ key, title, verdict, limit, operations, failure }: KeyResult): string[] {
+  if (limit !== undefined) return [`  ${title}: ${verdict}, because the search ran out of ${limit}`];
   if (failure === null) return [`  ${title}: ${verdict}`];
   const { error, isFirst, prefix, longest } = failure;
   const describe = (operation: HistoryOperation): string => {

@@ -1,6 +1,6 @@
 import type { HistoryOperation } from './history/history.ts';
 import { partsOf, titleOf } from './history/parts.ts';
-import { search, type SearchLimits, type SearchResult } from './search/search.ts';
+import { search, type Limit, type SearchLimits, type SearchResult } from './search/search.ts';
 import { searchStore } from './store/search.ts';
 
 export type Verdict = 'linearizable' | 'not linearizable' | 'unknown';
@@ -25,6 +25,8 @@ export interface KeyResult {
   /** A human-readable list of the keys and locks. */
   readonly title: string;
   readonly verdict: Verdict;
+  /** The limit that the search reached. Present only if the verdict is `unknown`. */
+  readonly limit?: Limit;
   readonly operations: readonly HistoryOperation[];
   /** A valid sequential order of the operations, or null unless the history is linearizable. */
   readonly linearization: readonly HistoryOperation[] | null;
@@ -91,7 +93,7 @@ function judge<O extends HistoryOperation>(
   const result = searchIn(relevant, limits(deadline));
   const judged = { verdict: result.verdict, operations, linearization: null, failure: null };
   if (result.verdict === 'linearizable') return { ...judged, linearization: pick(relevant, result.order) };
-  if (result.verdict === 'unknown') return judged;
+  if (result.limit !== null) return { ...judged, limit: result.limit };
   const { always, eachOperation } = EXPLAIN_LIMIT_MS;
   const begun = options.now();
   const limitMs = Math.min(

@@ -1,6 +1,7 @@
-import { CAS_APPLIED, GET, INITIAL_STATE, NONE, type Effects } from './effects.ts';
+import { CAS_APPLIED, GET, NONE, type Effects } from './effects.ts';
 import { Groups } from './groups.ts';
 import type { RegisterCall } from '../history/history.ts';
+import { INITIAL_STATE } from './values.ts';
 
 /**
  * Prunes search branches in which a value that must still be observed can no longer occur. An *observation* is a read
@@ -27,16 +28,18 @@ export class Lookahead {
     except: RegisterCall | null,
     isPlaced: Uint8Array,
   ) {
-    const { kinds, expected, left, stateCount, hasAppends } = effects;
+    const { kinds, expected, left, values, hasAppends } = effects;
     const seen = returned.filter(
       (operation) =>
         (kinds[operation] === GET || kinds[operation] === CAS_APPLIED) && operations[operation] !== except,
     );
     const group = hasAppends ? new Int32Array(operations.length) : expected;
-    this.#observations = new Groups(seen, group, hasAppends ? 1 : stateCount, isPlaced);
+    this.#observations = new Groups(seen, group, hasAppends ? 1 : values.count, isPlaced);
     const sources = left.map((_, operation) => operation).filter((operation) => left[operation] !== NONE);
-    this.#sources = new Groups(sources, left, stateCount, isPlaced);
-    this.#lengths = hasAppends ? [...new Set(Array.from(left, (state) => effects.lengthOf(state)))] : [];
+    this.#sources = new Groups(sources, left, values.count, isPlaced);
+    this.#lengths = hasAppends
+      ? [...new Set(Array.from(sources, (source) => values.lengthOf(left[source] ?? NONE)))]
+      : [];
   }
 
   /**
@@ -45,7 +48,7 @@ export class Lookahead {
    */
   isPossible(): boolean {
     if (this.effects.hasAppends) return true;
-    for (let state = 0; state < this.effects.stateCount; state += 1)
+    for (let state = 0; state < this.effects.values.count; state += 1)
       if (state !== INITIAL_STATE && !this.#mayLose(state, NONE)) return false;
     return true;
   }
@@ -56,9 +59,9 @@ export class Lookahead {
     const next = this.#observations.first(0, operation);
     if (next === NONE) return true;
     const seen = this.effects.expected[next] ?? NONE;
-    if (this.effects.mayGrow(after, seen)) return true;
+    if (this.effects.values.mayGrow(after, seen)) return true;
     if (this.#starts.of !== seen)
-      this.#starts = { of: seen, states: this.effects.startsOf(seen, this.#lengths) };
+      this.#starts = { of: seen, states: this.effects.values.startsOf(seen, this.#lengths) };
     return this.#starts.states.some((state) => this.#hasSource(state, next, operation));
   }
 

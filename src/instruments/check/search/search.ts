@@ -1,10 +1,11 @@
-import { CAS_REJECTED, Effects, GET, INITIAL_STATE, NONE, PUT, UNSEEN } from './effects.ts';
+import { CAS_REJECTED, Effects, GET, NONE, PUT } from './effects.ts';
 import { FailedConfigurations, type SearchConfiguration } from './failed.ts';
 import { Lookahead } from './lookahead.ts';
 import type { RegisterCall } from '../history/history.ts';
 import { LongestOrders, orderOf, type Placed } from './orders.ts';
 import { SearchTimeline } from './timeline.ts';
 import { UnknownOutcomes } from './unknown-outcomes.ts';
+import { INITIAL_STATE, UNSEEN } from './values.ts';
 
 export interface SearchLimits {
   /** Called periodically. If it returns false, the search stops with the verdict `unknown`. */
@@ -13,11 +14,15 @@ export interface SearchLimits {
   readonly maxBytes: number;
 }
 
+export type Limit = 'time' | 'memory';
+
 export type SearchResult =
   /** `order` lists the operations' indexes in a valid sequential order. */
   | { readonly verdict: 'linearizable'; readonly order: readonly number[] }
   | {
       readonly verdict: 'not linearizable' | 'unknown';
+      /** The limit that made the verdict `unknown`, and otherwise null. */
+      readonly limit: Limit | null;
       /**
        * The longest valid partial orders (see `LongestOrders`). Empty unless the search was given an `unexplained`
        * operation.
@@ -105,12 +110,12 @@ class Search {
   }
 
   run(): SearchResult {
-    if (!this.#lookahead.isPossible()) return this.#end('not linearizable');
+    if (!this.#lookahead.isPossible()) return this.#end(null);
     let from = NONE;
     while (this.#left > 0) {
       this.#steps += 1;
-      if (this.#steps % CHECK_EVERY === 0 && !this.limits.mayGoOn()) return this.#end('unknown');
-      if (this.#effects.bytes > this.limits.maxBytes) return this.#end('unknown');
+      if (this.#steps % CHECK_EVERY === 0 && !this.limits.mayGoOn()) return this.#end('time');
+      if (this.#effects.values.bytes > this.limits.maxBytes) return this.#end('memory');
       if (from === NONE) {
         const forced = this.#forced();
         if (forced !== NONE) {
@@ -126,15 +131,17 @@ class Search {
         continue;
       }
       if (from === NONE) this.#noteDeadEnd();
-      if (!hasFailed && !this.#failed.add(this.#here())) return this.#end('unknown');
+      if (!hasFailed && !this.#failed.add(this.#here())) return this.#end('memory');
       from = this.#backtrack();
-      if (from === NONE) return this.#end('not linearizable');
+      if (from === NONE) return this.#end(null);
     }
     return { verdict: 'linearizable', order: orderOf(this.#frame) };
   }
 
-  #end(verdict: 'not linearizable' | 'unknown'): SearchResult {
-    return { verdict, longest: this.#longest.list(), stuckAt: this.#stuckAt };
+  /** Ends the search without an order. If it has reached no limit, there is none. */
+  #end(limit: Limit | null): SearchResult {
+    const verdict = limit === null ? 'not linearizable' : 'unknown';
+    return { verdict, limit, longest: this.#longest.list(), stuckAt: this.#stuckAt };
   }
 
   // ── Candidates: operations called before the first remaining return ───────────────────────────

@@ -1,14 +1,22 @@
 import { isOfRegister, type HistoryOperation } from '../history/history.ts';
 import { casParts } from '../history/models.ts';
 import type { RequestedChange, StoreItem } from '../history/store-request.ts';
+import { INITIAL_STATE, UNSEEN, Values } from '../search/values.ts';
+
+/** A key's value, and its number among that key's values (`Values`). */
+export interface NumberedValue {
+  readonly value: string;
+  readonly state: number;
+}
 
 /**
  * The values and revisions of one key that appear in responses or conditions, and whether any condition tests its
  * version. The model treats all other values and revisions as equal, because no operation can tell them apart.
  */
 interface Named {
-  /** The values that operations read or expect. Null if the key has appends, in which case every value matters. */
-  values: Set<string> | null;
+  /** The values that operations read or expect. */
+  readonly values: Set<string>;
+  hasAppends: boolean;
   /**
    * Maps each observed revision of the key to the value read at that revision, or to null if only a condition mentions
    * it.
@@ -20,6 +28,7 @@ interface Named {
 /** Records which keys, values and revisions a history observes, so that the search can ignore all others. */
 export class StoreNames {
   readonly #named = new Map<string, Named>();
+  readonly #values = new Map<string, Values>();
   readonly #prefixes = new Set<string>();
   /** The revisions that successful writes returned. */
   readonly #known = new Set<number>();
@@ -32,7 +41,9 @@ export class StoreNames {
     private readonly keepsAll = false,
   ) {
     for (const operation of operations) this.#add(operation);
-    const all = new Set([...this.#named.values()].flatMap(({ values }) => [...(values ?? [])]));
+    for (const [key, { values, hasAppends }] of this.#named)
+      this.#values.set(key, new Values(values, hasAppends));
+    const all = new Set([...this.#named.values()].flatMap(({ values }) => [...values]));
     let other = 'something else';
     while (all.has(other)) other += '!';
     this.#other = other;
@@ -46,10 +57,16 @@ export class StoreNames {
   }
 
   /** Returns `value` if any operation can observe it, and otherwise the placeholder shared by all unobserved values. */
-  valueOf(key: string, value: string): string {
-    const named = this.#named.get(key);
-    if (this.keepsAll) return value;
-    return named?.values === null || named?.values.has(value) === true ? value : this.#other;
+  valueOf(key: string, value: string): NumberedValue {
+    const state = this.#values.get(key)?.stateOf(value) ?? UNSEEN;
+    return { value: this.keepsAll || state !== UNSEEN ? value : this.#other, state };
+  }
+
+  /** Like `valueOf`, for the result of an append. `before` is undefined if the key is missing. */
+  appended(key: string, before: NumberedValue | undefined, suffix: string): NumberedValue {
+    const state = this.#values.get(key)?.append(before?.state ?? INITIAL_STATE, suffix) ?? UNSEEN;
+    if (this.keepsAll) return { value: (before?.value ?? '') + suffix, state };
+    return { value: state === UNSEEN ? this.#other : (this.#values.get(key)?.textOf(state) ?? ''), state };
   }
 
   hasRevision(key: string, revision: number): boolean {
@@ -78,17 +95,17 @@ export class StoreNames {
     const { f, key, input, output, outcome, revision, applied } = operation;
     switch (f) {
       case 'get':
-        if (output !== null) this.#of(key).values?.add(output);
+        if (output !== null) this.#of(key).values.add(output);
         else this.#of(key);
         return;
       case 'cas': {
         const [expected] = casParts(operation);
-        if (expected !== null) this.#of(key).values?.add(expected);
+        if (expected !== null) this.#of(key).values.add(expected);
         else this.#of(key);
         return;
       }
       case 'append':
-        this.#of(key).values = null;
+        this.#of(key).hasAppends = true;
         return;
       case 'entries':
         this.#prefixes.add(key);
@@ -98,7 +115,7 @@ export class StoreNames {
         for (const condition of input.if) {
           if ('lock' in condition) continue;
           const named = this.#of(condition.key);
-          if ('value' in condition && condition.value !== null) named.values?.add(condition.value);
+          if ('value' in condition && condition.value !== null) named.values.add(condition.value);
           if ('revision' in condition && !named.revisions.has(condition.revision))
             named.revisions.set(condition.revision, null);
           if ('version' in condition) named.hasVersions = true;
@@ -116,14 +133,14 @@ export class StoreNames {
 
   #addItem({ key, value, revision }: StoreItem): void {
     const named = this.#of(key);
-    named.values?.add(value);
+    named.values.add(value);
     if (revision !== undefined) named.revisions.set(revision, value);
   }
 
   #of(key: string): Named {
     let named = this.#named.get(key);
     if (named === undefined) {
-      named = { values: new Set(), revisions: new Map(), hasVersions: false };
+      named = { values: new Set(), hasAppends: false, revisions: new Map(), hasVersions: false };
       this.#named.set(key, named);
     }
     return named;

@@ -2,7 +2,7 @@ import { NONE } from '../search/effects.ts';
 import { FailedConfigurations, type SearchConfiguration } from '../search/failed.ts';
 import type { HistoryOperation } from '../history/history.ts';
 import { LongestOrders, orderOf, type Placed } from '../search/orders.ts';
-import type { SearchLimits, SearchResult } from '../search/search.ts';
+import type { Limit, SearchLimits, SearchResult } from '../search/search.ts';
 import { SearchTimeline } from '../search/timeline.ts';
 import { NextSteps, type SearchStep } from './next-steps.ts';
 import { StoreNames } from './names.ts';
@@ -51,7 +51,7 @@ class StoreSearch {
   #left: number;
   #stuckAt = 0;
   #checkedAt = 0;
-  #isOver = false;
+  #reached: Limit | null = null;
 
   constructor(
     operations: readonly HistoryOperation[],
@@ -86,7 +86,7 @@ class StoreSearch {
     let choice = this.#choose(null, this.#states.first, null);
     while (this.#left > 0) {
       const next = choice.followers.next();
-      if (this.#checkLimits()) return this.#end('unknown');
+      if (this.#checkLimits()) return this.#end(this.#reached);
       if (next.done !== true) {
         choice.isDeadEnd = false;
         choices.push(choice);
@@ -95,17 +95,19 @@ class StoreSearch {
       }
       if (choice.isDeadEnd) this.#noteDeadEnd(choice.last);
       const here = this.#here(choice.state);
-      if (!this.#failed.has(here) && !this.#failed.add(here)) return this.#end('unknown');
+      if (!this.#failed.has(here) && !this.#failed.add(here)) return this.#end('memory');
       const before = choices.pop();
-      if (choice.follower === null || before === undefined) return this.#end('not linearizable');
+      if (choice.follower === null || before === undefined) return this.#end(null);
       this.#takeBack(choice.follower);
       choice = before;
     }
     return { verdict: 'linearizable', order: orderOf(choice.last) };
   }
 
-  #end(verdict: 'not linearizable' | 'unknown'): SearchResult {
-    return { verdict, longest: this.#longest.list(), stuckAt: this.#stuckAt };
+  /** Ends the search without an order. If it has reached no limit, there is none. */
+  #end(limit: Limit | null): SearchResult {
+    const verdict = limit === null ? 'not linearizable' : 'unknown';
+    return { verdict, limit, longest: this.#longest.list(), stuckAt: this.#stuckAt };
   }
 
   #choose(follower: SearchStep | null, state: Known, last: Placed | null): Choice {
@@ -152,10 +154,12 @@ class StoreSearch {
 
   #checkLimits(): boolean {
     const { steps, bytes } = this.#states;
-    if (this.#isOver || steps - this.#checkedAt < CHECK_EVERY) return this.#isOver;
-    this.#checkedAt = steps;
-    this.#isOver = bytes > this.limits.maxBytes || !this.limits.mayGoOn();
-    return this.#isOver;
+    if (this.#reached === null && steps - this.#checkedAt >= CHECK_EVERY) {
+      this.#checkedAt = steps;
+      if (bytes > this.limits.maxBytes) this.#reached = 'memory';
+      else if (!this.limits.mayGoOn()) this.#reached = 'time';
+    }
+    return this.#reached !== null;
   }
 
   #noteDeadEnd(last: Placed | null): void {

@@ -6,11 +6,10 @@ import {
 } from '../history/history.ts';
 import { transition } from '../history/models.ts';
 import { acquire, FREE, isHeld, release, type ModelLock } from './lock.ts';
-import type { StoreNames } from './names.ts';
+import type { NumberedValue, StoreNames } from './names.ts';
 import type { RequestedChange, StoreCondition } from '../history/store-request.ts';
 
-interface StoredItem {
-  readonly value: string;
+interface StoredItem extends NumberedValue {
   /** The revision of the key's last change, or null if it is unknown or no operation observes it. */
   readonly revision: number | null;
   /** How often the key was set since its creation. Always 1 if no condition tests it. */
@@ -66,7 +65,9 @@ function stepOfRegister(
   names: StoreNames,
   guess: number | null,
 ): ModelState | null {
-  const { key, f } = operation;
+  const { key, f, input } = operation;
+  if (f === 'append')
+    return change(state, [{ put: key, suffix: typeof input === 'string' ? input : '' }], names, guess);
   const value = state.items.get(key)?.value ?? null;
   const { allowed, next } = transition(value, operation);
   if (!allowed) return null;
@@ -98,7 +99,7 @@ function isMet({ items, locks }: ModelState, condition: StoreCondition): boolean
 /** Applies the changes at `revision`. Returns null if that revision is too low to follow the earlier ones. */
 function change(
   state: ModelState,
-  changes: readonly RequestedChange[],
+  changes: readonly (RequestedChange | { readonly put: string; readonly suffix: string })[],
   names: StoreNames,
   revision: number | null,
 ): ModelState | null {
@@ -109,12 +110,14 @@ function change(
       isChanged = items.delete(one.delete) || isChanged;
       continue;
     }
-    const { put: key, value } = one;
+    const { put: key } = one;
     isChanged = true;
     if (!names.isRead(key)) continue;
     const version = names.hasVersions(key) ? (state.items.get(key)?.version ?? 0) + 1 : 1;
     const isNamed = revision !== null && names.hasRevision(key, revision);
-    items.set(key, { value: names.valueOf(key, value), revision: isNamed ? revision : null, version });
+    const { value, state: number } =
+      'value' in one ? names.valueOf(key, one.value) : names.appended(key, items.get(key), one.suffix);
+    items.set(key, { value, state: number, revision: isNamed ? revision : null, version });
   }
   if (revision === null)
     return isChanged ? { ...state, items, newest: Math.floor(state.newest) + 0.5 } : state;
@@ -159,5 +162,11 @@ function withLock(state: ModelState, name: string, lock: ModelLock): ModelState 
 export function contentOf({ items, locks }: ModelState): string {
   const sorted = <T>(map: ReadonlyMap<string, T>): [string, T][] =>
     [...map].sort(([one], [other]) => (one < other ? -1 : 1));
-  return JSON.stringify([sorted(items), sorted(locks)]);
+  const numbered = sorted(items).map(([key, { state, revision, version }]) => [
+    key,
+    state,
+    revision,
+    version,
+  ]);
+  return JSON.stringify([numbered, sorted(locks)]);
 }

@@ -67,6 +67,7 @@ describe('npm run check', () => {
   it('a history that takes too long is unknown, with status 3', LIMIT, async () => {
     const { status, out } = await check('--time-limit', '200ms', hopeless());
     expect(out).toContain('hopeless.jsonl: unknown (31 operations');
+    expect(out).toContain('the search ran out of time');
     expect(status).toBe(3);
   });
 

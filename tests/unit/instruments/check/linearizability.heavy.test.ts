@@ -227,7 +227,8 @@ describe('limits', () => {
   it('what takes too long is unknown', () => {
     let calls = 0;
     const now = (): number => (calls += 1);
-    expect(checkOperations(hard, { timeLimitMs: 5, now }).verdict).toBe('unknown');
+    const result = checkOperations(hard, { timeLimitMs: 5, now });
+    expect(result).toMatchObject({ verdict: 'unknown', keys: [{ limit: 'time' }] });
   });
 
   it('wherever they end it, what is said is true', PATIENCE, () => {
@@ -269,6 +270,9 @@ describe('limits', () => {
 
   it('what needs too much memory is unknown, never wrong', () => {
     const result = checkOperations(hard, { ...LIMITS, maxBytes: 3000 });
-    expect(result).toMatchObject({ verdict: 'unknown', keys: [{ linearization: null, failure: null }] });
+    expect(result).toMatchObject({
+      verdict: 'unknown',
+      keys: [{ limit: 'memory', linearization: null, failure: null }],
+    });
   });
 });
