@@ -69,6 +69,18 @@ describe('a browser whose replica is corrupt', () => {
   );
 
   it(
+    'keeps it when the new member leaves',
+    inTabs(async (tabs) => {
+      const [, , voter] = await tabs.openThree();
+      const { members } = damage(voter);
+      const { cluster, tab } = await tabs.open(voter.tab);
+      await cluster.ready();
+      await cluster.leave();
+      expect(tab.browser.storage.members).toEqual(members);
+    }),
+  );
+
+  it(
     'skips each of several corrupt replicas',
     inTabs(async (tabs) => {
       const [ada, , first, second] = await tabs.gather('abcc');
