@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'react';
-import { deleteCluster, listClusters, type KnownCluster } from 'tabraft';
+import { deleteAllClusters, listClusters, type KnownCluster } from 'tabraft';
 import { app, list } from './data.ts';
 
 /** The lists of this browser, the link of the open one, and the sign-out. */
@@ -20,10 +20,9 @@ export function Lists() {
   async function signOut() {
     if (!confirm('Delete all lists from this browser? Lists that are not on another device will be lost.'))
       return;
-    for (const { invitation, roomId } of [room, ...(await listClusters({ app }))]) {
-      await deleteCluster({ app, invitation });
-      localStorage.removeItem(titleKey(roomId));
-    }
+    const lists = [room, ...(await listClusters({ app }))];
+    await deleteAllClusters({ app });
+    for (const { roomId } of lists) localStorage.removeItem(titleKey(roomId));
   }
 
   return (

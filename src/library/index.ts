@@ -4,7 +4,7 @@ import type { Codec, Json } from '../tab/api/codec.ts';
 import type { NoSchemas, Schemas } from '../tab/api/schemas.ts';
 import { open, prepare } from './open/open-cluster.ts';
 import type { ClusterOptions, CreateOptions } from './api/options.ts';
-import { deleteRoom, listRooms } from './app/rooms.ts';
+import { deleteAllRooms, deleteRoom, listRooms } from './app/rooms.ts';
 import type { Cluster, KnownCluster } from './api/types.ts';
 
 /**
@@ -54,6 +54,15 @@ export async function deleteCluster(options: {
   if (roomId !== undefined && roomId !== (await platform.roomIdOf(secret)))
     throw new TypeError('deleteCluster: invitation and roomId name different clusters');
   await deleteRoom(platform, app, secret);
+}
+
+/**
+ * Signs this browser out: does what `deleteCluster` does for all of the app's clusters, including those that a tab is
+ * still creating, restoring or joining.
+ */
+export async function deleteAllClusters(options: { readonly app: string }): Promise<void> {
+  const [{ app }, platform] = await prepare(options, 'deleteAllClusters');
+  await deleteAllRooms(platform, app);
 }
 
 export type { Rollback } from './rollbacks/rollbacks.ts';

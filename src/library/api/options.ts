@@ -123,15 +123,15 @@ const COMMON = [
   'cache',
 ];
 /**
- * The option names that each call accepts. `listClusters` and `deleteCluster` use the list of `openCluster`, so that an
- * app can pass the same object to all three.
+ * The option names that each call accepts. The calls that list or delete clusters use the list of `openCluster`, so that
+ * an app can pass the same object to all of them.
  */
 const NAMES = {
   openCluster: ['app', 'signaling', 'invitation', 'roomId', 'create', ...COMMON],
   createCluster: ['app', 'signaling', 'from', ...COMMON],
 };
 export type OpeningCall = keyof typeof NAMES;
-type MemberCall = OpeningCall | 'listClusters' | 'deleteCluster';
+type MemberCall = OpeningCall | 'listClusters' | 'deleteCluster' | 'deleteAllClusters';
 const MAX_APP_LENGTH = 100;
 
 /**

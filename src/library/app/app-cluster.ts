@@ -11,7 +11,7 @@ import type { PageNetworkOptions } from '../../tab/supervisor/connections.ts';
 import type { RunOptions } from '../../tab/supervisor/node-handle.ts';
 import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
-import { eraseRoom, forgetLeftRoom } from './rooms.ts';
+import { allRoomsOf, eraseRoom, forgetLeftRoom } from './rooms.ts';
 import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
@@ -58,6 +58,8 @@ export interface AppSetup<V> extends RoomSetup<V> {
   readonly guestNetwork?: GuestNetwork | undefined;
   /** Receives warnings and other notices. If `log` is set, they go to the log instead. */
   readonly onNotice: (notice: NodeNotice) => void;
+  /** Whether the browser has called `deleteAllClusters` while the app was waiting for this room to open. */
+  readonly isSignedOut: () => boolean;
   /** Called before the tab starts. The test kits attach here. */
   onCreated?(cluster: Cluster<V>, tab: RoomTab<V>): void;
 }
@@ -101,6 +103,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
         new AppCluster(tab, setup, await findSelfId(tab)).#start(),
       );
     } catch (error) {
+      if (setup.isSignedOut()) throw closed();
       if (error instanceof ClusterError) throw error;
       const message = `The cluster cannot be opened: ${messageOf(error)}`;
       throw new ClusterError('not-running', 'failed', message, { cause: error });
@@ -135,10 +138,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     });
     this.#published = this.#model.current;
     this.#subscribe();
-    this.#stopListening = setup.platform.onDeletion((clusterId) => {
-      this.#recovering?.onDeletion(clusterId);
-      if (!this.#currentRooms().some((keys) => keys.clusterId === clusterId)) return;
-      this.#onDeleted(clusterId).catch(this.#reportError);
+    this.#stopListening = setup.platform.onDeletion((id) => {
+      this.#recovering?.onDeletion(id);
+      const ownIds = [allRoomsOf(setup.app), ...this.#currentRooms().map(({ clusterId }) => clusterId)];
+      if (ownIds.includes(id)) this.#onDeleted(id).catch(this.#reportError);
     });
     // `await using` looks for this method. Older browsers do not have the symbol.
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
@@ -149,7 +152,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    * throws.
    */
   async #start(): Promise<this> {
-    const { platform, app, secret, network, keeper, onNotice } = this.#setup;
+    const { platform, app, secret, network, keeper, onNotice, isSignedOut } = this.#setup;
     const { supervisor } = this.#tab;
     // Read the `localStorage` flag that shows whether this browser stored a replica before, to detect data loss. If the
     // browser has also lost its list of rooms, the tab is creating a new room and does not know the old room's id. In
@@ -161,6 +164,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const flag = platform.browserStorage.getItem(flagKey);
     this.#setup.onCreated?.(this, this.#tab);
     try {
+      if (isSignedOut()) throw closed();
       await this.#tab.start({
         createHandle: (options) => this.#runs.add(new AppHandle({ ...options, app, network }, keeper)),
         onPageEvent: (event) => this.#pageLife.onEvent(event),
@@ -187,10 +191,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (supervisor.run?.status === null) await supervisor.run.refresh();
       new OpenRooms(platform.clock, app).add(supervisor);
       await this.#rememberRoom();
+      if (isSignedOut()) throw closed();
       return this;
     } catch (error) {
+      // The notice of the sign-out may be older than this object, or the start may have stored more since.
+      if (isSignedOut()) await this.#onDeleted(allRoomsOf(app)).catch(this.#reportError);
       // If the app asked for a new cluster, also delete its data, because the app never received its secret.
-      await this.#close((run) => run.end(this.#setup.bootstrap === true));
+      else await this.#close((run) => run.end(this.#setup.bootstrap === true));
       throw error;
     }
   }
@@ -360,20 +367,21 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Called when any tab of this browser deletes the room. If this tab has a quorum and can reach a member in another
-   * browser, it leaves the cluster first, so that its vote is handed over. Every notified tab erases the data again,
-   * because a tab that was still starting may have written more after the first erasure.
+   * Called when any tab of this browser deletes the room, or all rooms. If this tab has a quorum and can reach a member
+   * in another browser, it leaves the cluster first, so that its vote is handed over. Every notified tab erases the data
+   * again, because a tab that was still starting may have written more after the first erasure.
    */
   async #onDeleted(deletedId: string): Promise<void> {
     const { supervisor, catalog } = this.#tab;
     const status = supervisor.run?.status ?? null;
     const hasOthers = status?.hasQuorum === true && othersOf(status).length > 0;
     this.#isDeleted = true;
-    if (supervisor.keys.clusterId === deletedId) this.#forgetInTab();
+    const isAll = deletedId === allRoomsOf(this.#setup.app);
+    if (isAll || supervisor.keys.clusterId === deletedId) this.#forgetInTab();
     const before = this.#currentRooms();
     const recovering = this.#recovering;
-    const isDeleted = (keys: ClusterKeys): Promise<boolean> =>
-      recovering?.isDeleted(keys) ?? Promise.resolve(keys.clusterId === deletedId);
+    const isDeleted = async (keys: ClusterKeys): Promise<boolean> =>
+      isAll || (recovering?.isDeleted(keys) ?? keys.clusterId === deletedId);
     await this.#close(async (run) =>
       hasOthers && (await isDeleted(supervisor.keys)) ? run.leave() : run.end(false),
     );

@@ -59,8 +59,45 @@ export async function deleteRoom(platform: RoomPlatform, app: string, secret: st
   await eraseHiddenRooms(platform, app);
 }
 
+/** The deletion notice that stands for all of an app's rooms. It is no room's id, so earlier releases ignore it. */
+export function allRoomsOf(app: string): string {
+  return `app/${app}`;
+}
+
 /**
- * Once no room is listed, deletes the rooms that `listRooms` does not show, so that signing out leaves no data. These
+ * Deletes all of the app's rooms, including those that a tab is still creating, restoring or joining. `deleteRoom` must
+ * spare those even with the last listed room, because an app may delete its old room while it joins a new one.
+ */
+export async function deleteAllRooms(platform: RoomPlatform, app: string): Promise<void> {
+  await announceAndWait(platform, allRoomsOf(app));
+  // A room goes from unlisted to pending and then listed, so deleting in that order cannot miss it.
+  for (const clusterId of new UnlistedRooms(platform.browserStorage, app).clusterIds)
+    await eraseRoom(platform, app, clusterId);
+  for (const secret of new PendingRooms(platform, app).secrets) await deleteRoom(platform, app, secret);
+  // Include the successors, because one that the browser has left has no entry of its own.
+  const known = await platform.openCatalog(app).list();
+  for (const secret of new Set(known.flatMap((entry) => [entry.secret, entry.successor ?? entry.secret])))
+    await deleteRoom(platform, app, secret);
+  // A room that was never listed can have set this flag. The next new room would be reported as lost data.
+  platform.browserStorage.removeItem(STORAGE_KEYS.appCopyFlag.key(app));
+  // Also close the rooms that tabs have begun to open meanwhile.
+  await announceAndWait(platform, allRoomsOf(app));
+}
+
+/** Resolves once this page has received its own notice, which then cannot close a room that the page opens next. */
+function announceAndWait(platform: RoomPlatform, id: string): Promise<void> {
+  return new Promise((resolve) => {
+    const stopListening = platform.onDeletion((received) => {
+      if (received !== id) return;
+      stopListening();
+      resolve();
+    });
+    platform.announceDeletion(id);
+  });
+}
+
+/**
+ * Once no room is listed, deletes the rooms that `listRooms` does not show, because no app could name them. These
  * are predecessors whose successor is gone, and rooms whose creation or first join never finished. A room stays if a tab
  * has it open, or if it was joined and only waits for its catalog entry.
  */

@@ -6,7 +6,7 @@ import { hintStorage } from '../../tab/browser/hint-storage.ts';
 import { findMissingNeed } from '../../tab/net/needs.ts';
 import { badInvitation, ClusterError } from '../../tab/api/cluster-error.ts';
 import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
-import { deleteRoom, listRooms } from '../app/rooms.ts';
+import { allRoomsOf, deleteRoom, listRooms } from '../app/rooms.ts';
 import { TabRoom } from '../app/tab-room.ts';
 import { linkUseOf, onRoomCreated } from '../api/taken-link.ts';
 import { workerStarter } from '../browser/find-worker.ts';
@@ -26,6 +26,14 @@ const GUEST_BROWSER =
   'This browser is a guest of another room, but this page has no link, so it is creating a new, empty room. ' +
   'To return to the other room, open the guest link again.';
 
+/** A call of `openCluster` or `createCluster` whose options have been parsed. */
+interface PreparedCall<V> extends Pick<AppSetup<V>, 'platform' | 'isSignedOut'> {
+  readonly call: OpeningCall;
+  readonly options: unknown;
+  readonly parsed: ParsedOptions<V>;
+  readonly hook: ReturnType<typeof testHook>;
+}
+
 /**
  * Implements `openCluster` and `createCluster`. Each call returns a new instance, so a page can have several clusters
  * open, even for different apps.
@@ -33,6 +41,22 @@ const GUEST_BROWSER =
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
   const [parsed, platform] = await prepareOpening<V>(options, call);
+  // Listen from the start, because fetching the ICE servers can delay the cluster's own listener for seconds.
+  let isSignedOut = false;
+  const stopListening = platform.onDeletion((id) => (isSignedOut ||= id === allRoomsOf(parsed.app)));
+  return openPrepared({ call, parsed, platform, hook, options, isSignedOut: () => isSignedOut }).finally(
+    stopListening,
+  );
+}
+
+async function openPrepared<V>({
+  call,
+  parsed,
+  platform,
+  hook,
+  options,
+  isSignedOut,
+}: PreparedCall<V>): Promise<Cluster<V>> {
   const isNew = call === 'createCluster';
   const tabRoom = new TabRoom(platform, parsed.app);
   const secret = isNew ? null : await tabRoom.choose(parsed);
@@ -46,6 +70,7 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
     ...parsed,
     secret: secret && (await tabRoom.followMoves(secret, parsed)),
     askedSecret: secret,
+    isSignedOut,
     ...(isNew && { secret: platform.createSecret(), bootstrap: true }),
     platform,
     config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },

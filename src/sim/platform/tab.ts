@@ -20,6 +20,7 @@ import {
 import { openGuest, type Guest, type GuestOptions } from '../../library/guest.ts';
 import {
   createCluster,
+  deleteAllClusters,
   deleteCluster,
   listClusters,
   openCluster,
@@ -152,6 +153,10 @@ export class SimTab {
 
   deleteCluster(options: { readonly app: string; readonly invitation: string }): Promise<void> {
     return this.inPage(() => deleteCluster(options));
+  }
+
+  deleteAllClusters(options: { readonly app: string }): Promise<void> {
+    return this.inPage(() => deleteAllClusters(options));
   }
 
   /** The library's entry functions use this tab until `call` returns. */

@@ -21,6 +21,7 @@ export class SimulatedTab implements TestTab {
   readonly createCluster = this.#inPage(library.createCluster);
   readonly listClusters = this.#inPage(library.listClusters);
   readonly deleteCluster = this.#inPage(library.deleteCluster);
+  readonly deleteAllClusters = this.#inPage(library.deleteAllClusters);
   /** Runs in each new page after a reload. */
   onReload = (): Promise<unknown> => Promise.resolve();
   #isOpen = true;

@@ -4,6 +4,7 @@ import type {
   ClusterOptions,
   Codec,
   createCluster,
+  deleteAllClusters,
   deleteCluster,
   Json,
   listClusters,
@@ -103,6 +104,7 @@ export interface TestTab {
   readonly createCluster: typeof createCluster;
   readonly listClusters: typeof listClusters;
   readonly deleteCluster: typeof deleteCluster;
+  readonly deleteAllClusters: typeof deleteAllClusters;
   /** From now on, the functions that the app imports from `tabraft` and `tabraft/guest` use this tab. */
   makeCurrent(): void;
   /**

@@ -34,7 +34,7 @@ export const FAULTS = {
   'a corrupt value': (scene: Scene): undefined => damage(scene, corrupt('a checksum is wrong')),
   /** The operation continues meanwhile. */
   'a sign-out'(scene: Scene): undefined {
-    scene.signingOut = signOut(scene.tab, scene.rooms.get(scene.tab));
+    scene.signingOut = signOut(scene.tab);
   },
   'the loss of the other browsers'(scene: Scene): undefined {
     scene.crash(scene.host, scene.other);

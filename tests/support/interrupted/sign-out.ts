@@ -6,8 +6,13 @@ import { APP } from './scene.ts';
 
 const SECRET = /(?<![\w-])[\w-]{22}(?![\w-])/g;
 
-/** The `signOut` function of docs/library.md. A page whose room has not opened can delete only the listed rooms. */
-export async function signOut(tab: SimTab, room: Cluster | undefined): Promise<void> {
+/** The `signOut` function of docs/library.md. */
+export function signOut(tab: SimTab): Promise<void> {
+  return tab.deleteAllClusters({ app: APP.app });
+}
+
+/** The guide's sign-out up to release 0.8.0, which apps have copied. It spares a room that another tab is opening. */
+export async function deleteEachRoom(tab: SimTab, room: Cluster | undefined): Promise<void> {
   const { app } = APP;
   const rooms = [...(room ? [room] : []), ...(await tab.listClusters({ app }))];
   for (const { invitation } of rooms) await tab.deleteCluster({ app, invitation });

@@ -117,7 +117,7 @@ async function judgeSignOut(scene: Scene, openBefore: readonly Cluster[]): Promi
   if (openBefore.some(({ status }) => status.phase !== 'closed'))
     throw new Error('Signing out leaves a room open.');
   if (open !== undefined) {
-    await signOut(scene.tab, open);
+    await signOut(scene.tab);
     await scene.tabs.sleep(AFTERMATH_MS);
   }
   expectSignedOut(scene.browser, scene.links);

@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import {
   ClusterError,
   createCluster,
+  deleteAllClusters,
   deleteCluster,
   listClusters,
   openCluster,
@@ -32,6 +33,7 @@ describe.each([
       createCluster({ app }),
       listClusters({ app }),
       deleteCluster({ app, invitation: '' }),
+      deleteAllClusters({ app }),
     ];
     for (const error of await Promise.all(calls.map((call) => call.catch((reason: unknown) => reason)))) {
       expect(error).toBeInstanceOf(ClusterError);

@@ -1,0 +1,112 @@
+import { expect, it } from 'vitest';
+import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { APP, backupWith, Scene } from '../../../support/interrupted/scene.ts';
+import { expectSignedOut, signOut } from '../../../support/interrupted/sign-out.ts';
+
+const CLOSED = { code: 'closed', outcome: 'failed' };
+
+/** `second` is another tab of the browser that signs out. */
+function inScene(body: (scene: Scene, second: SimTab) => Promise<void>): () => Promise<void> {
+  return () => {
+    const scene = new Scene(false);
+    return scene.tabs.time.run(body(scene, scene.tabs.openTab(scene.browser)), 600_000);
+  };
+}
+
+/** Delays the first step of this name by a second, and signs out meanwhile. Returns the names of all steps. */
+function signOutAt(scene: Scene, step: string): string[] {
+  const names: string[] = [];
+  scene.steps.onStep = ({ name }) => {
+    const isFirst = name === step && !names.includes(step);
+    names.push(name);
+    if (!isFirst) return undefined;
+    scene.signingOut = signOut(scene.tab);
+    return scene.tabs.sleep(1000);
+  };
+  return names;
+}
+
+async function expectNothingStored({ tabs, browser, links, signingOut }: Scene): Promise<void> {
+  await signingOut;
+  await tabs.sleep(10_000);
+  expectSignedOut(browser, links);
+  expect([browser.storage.members, [...browser.localStorage.keys()]]).toEqual([[], []]);
+}
+
+it(
+  'signing out closes a room that another tab is still joining',
+  inScene(async (scene, second) => {
+    await scene.create(scene.host);
+    scene.close(scene.host);
+    await scene.restore(scene.tab, 'own');
+    const joining = await scene.open(second);
+    await signOut(scene.tab);
+    expect(joining.status.phase).toBe('closed');
+    await scene.open(scene.host);
+    await expectNothingStored(scene);
+  }),
+);
+
+it.each(['create a replica', 'write a batch', 'remember a room'])(
+  'signing out ends another tab’s restore that is slow to %s',
+  (step) =>
+    inScene(async (scene, second) => {
+      signOutAt(scene, step);
+      const restoring = second.createCluster({ ...APP, from: backupWith('private') }).then(() => 'opened');
+      await expect(restoring).rejects.toMatchObject(CLOSED);
+      await expectNothingStored(scene);
+    })(),
+);
+
+it(
+  'signing out ends a call that has yet to start its node',
+  inScene(async (scene, second) => {
+    await scene.create(scene.host);
+    const steps = signOutAt(scene, 'reorder the rooms');
+    const opening = scene.open(second).then(() => 'opened');
+    await expect(opening).rejects.toMatchObject(CLOSED);
+    await expectNothingStored(scene);
+    expect(steps).not.toContain('create a replica');
+    expect(second.listeners).toBe(0);
+  }),
+);
+
+it(
+  'signing out deletes a closed room that the catalog had no space for',
+  inScene(async (scene, second) => {
+    await scene.create(scene.host);
+    scene.steps.onStep = ({ name }) =>
+      name === 'remember a room' ? Promise.reject(new Error('The disk is full.')) : undefined;
+    await scene.join(second);
+    scene.close(second);
+    await signOut(scene.tab);
+    await expectNothingStored(scene);
+  }),
+);
+
+it(
+  'signing out hands over the vote of each open room',
+  inScene(async (scene, second) => {
+    const rooms = [await scene.restore(scene.tab, 'one'), await scene.restore(second, 'two')];
+    const others = await Promise.all(rooms.map(({ invitation }) => scene.open(scene.host, invitation)));
+    for (const room of others) await room.ready();
+    await signOut(scene.tab);
+    await expectNothingStored(scene);
+    for (const room of others) await room.put('after', '1');
+    expect(others.map(({ status }) => status.members.length)).toEqual([1, 1]);
+  }),
+);
+
+it(
+  'signing out affects neither another app nor a later call',
+  inScene(async (scene, second) => {
+    const other = { ...APP, app: 'other' };
+    const open = await second.createCluster(other);
+    signOutAt(scene, 'reorder the rooms');
+    const opening = await second.createCluster(other);
+    await signOut(scene.tab);
+    const later = await scene.tab.createCluster(APP);
+    for (const room of [open, opening, later]) await room.put('key', '1');
+    expect(await second.listClusters(other)).toHaveLength(2);
+  }),
+);
