@@ -1,12 +1,11 @@
 import { expect } from 'vitest';
-import type { Cluster } from '../../../src/library/index.ts';
 import { interruptEveryStep, type Attempt, type Interruptions } from '../interrupt.ts';
 import { FAULTS, stepKindsOf, type Fault } from './faults.ts';
 import { expectAdviceToWork } from './advice.ts';
 import { expectReachable } from './reachable.ts';
 import { expectAllOrError, readKeys } from './local-data.ts';
 import { expectSoundReloads } from './reloads.ts';
-import { expectSignedOut, signOut } from './sign-out.ts';
+import { expectSignedOut } from './sign-out.ts';
 import { OPERATIONS, type Operation, type OperationName, type Outcome } from './operations.ts';
 import { Scene } from './scene.ts';
 
@@ -31,9 +30,8 @@ export function sweep({ operation, tabs, fault, onlyReads, skipsReloads }: Sweep
     const { time } = scene.tabs;
     const chosen: Operation = OPERATIONS[operation];
     await time.run(chosen.prepare(scene));
-    const openBefore = scene.ownRooms;
     const outcome = await time.run(interrupt(scene, chosen, fault, attempt));
-    if (scene.signingOut !== null) return time.run(judgeSignOut(scene, openBefore));
+    if (scene.signingOut !== null) return time.run(judgeSignOut(scene));
     await time.run(judgeOutcome(scene, chosen, outcome));
     const isDamaged = scene.steps.damaged.size > 0;
     // A user still has the link of a room that the catalog had no space for.
@@ -109,16 +107,11 @@ async function expectOpenTabsToShowAll(scene: Scene): Promise<void> {
   }
 }
 
-/** A call that opens a room may finish after the sign-out. Otherwise, all tabs have closed, and nothing is stored. */
-async function judgeSignOut(scene: Scene, openBefore: readonly Cluster[]): Promise<void> {
+/** All tabs have closed, including those that were still opening a room, and nothing is stored. */
+async function judgeSignOut(scene: Scene): Promise<void> {
   await scene.signingOut;
   await scene.tabs.sleep(AFTERMATH_MS);
-  const open = scene.ownRooms.find(({ status }) => status.phase !== 'closed');
-  if (openBefore.some(({ status }) => status.phase !== 'closed'))
+  if (scene.ownRooms.some(({ status }) => status.phase !== 'closed'))
     throw new Error('Signing out leaves a room open.');
-  if (open !== undefined) {
-    await signOut(scene.tab);
-    await scene.tabs.sleep(AFTERMATH_MS);
-  }
   expectSignedOut(scene.browser, scene.links);
 }
