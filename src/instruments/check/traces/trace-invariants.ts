@@ -13,8 +13,19 @@ export interface EventReference {
 
 export interface TraceViolation {
   readonly text: string;
-  /** The events that demonstrate the violation, ending with the one that broke the invariant. */
+  /** The events that demonstrate the violation. */
   readonly events: readonly EventReference[];
+}
+
+/** The entry, or the term of the votes, that a violation concerns. */
+interface Subject {
+  readonly index?: number;
+  readonly term?: number;
+}
+
+export interface FirstViolation extends TraceViolation, Subject {
+  /** The name of the invariant. */
+  readonly name: string;
 }
 
 export const TRACE_INVARIANTS = {
@@ -67,6 +78,11 @@ const KEPT_ENTRIES = 100_000;
  */
 const KEPT_LIVE = 10_000;
 
+/** How many elections are remembered, to compare them with commits that come later. */
+const KEPT_ELECTIONS = 16;
+/** How many of a new leader's last entries are remembered with its election. */
+const KEPT_TAIL = 1000;
+
 /** A node's state, as reconstructed from its trace events. */
 interface NodeState {
   run: number;
@@ -97,9 +113,18 @@ interface KnownVote {
 
 interface Committed {
   readonly term: number;
-  /** The term in which the entry was first seen to be committed. */
+  /** The earliest term in which the entry was seen to be committed. */
   readonly inTerm: number;
   readonly by: EventReference;
+}
+
+/** A leader's log at the time of its election. */
+interface Election {
+  readonly term: number;
+  readonly by: EventReference;
+  readonly lastIndex: number | null;
+  /** Returns null if the entry is missing or unknown. */
+  termAt(index: number): number | null;
 }
 
 /**
@@ -116,6 +141,9 @@ export class TraceInvariants {
     commitMonotonic: 0,
   };
   readonly #violations = new Map<TraceInvariant, TraceViolation[]>();
+  #first: FirstViolation | null = null;
+  /** The latest elections that have not violated leader completeness yet. */
+  #elections: Election[] = [];
   readonly #nodes = new Map<MemberId, NodeState>();
   readonly #leaders = new Map<number, EventReference>();
   /** The known votes, keyed by voter and then by term. */
@@ -176,6 +204,11 @@ export class TraceInvariants {
     node.commitIndex = null;
   }
 
+  /** The violation that was found first. Later ones are often its consequences. */
+  get first(): FirstViolation | null {
+    return this.#first;
+  }
+
   verdicts(): TraceVerdict[] {
     return (Object.keys(TRACE_INVARIANTS) as TraceInvariant[]).map((invariant) => {
       const violations = this.#violations.get(invariant) ?? [];
@@ -234,26 +267,36 @@ export class TraceInvariants {
         'electionSafety',
         `${nameOf(event)} and ${nameOf(other)} are both leaders in term ${event.term}`,
         [other, referenceTo(event)],
+        { term: event.term },
       );
     this.#checkCompleteness(node, event);
   }
 
   /** Checks that a new leader has every entry that is known to have been committed in an earlier term. */
   #checkCompleteness({ terms, lastIndex }: NodeState, event: TraceEvent & { kind: 'role' }): void {
-    let checked = 0;
-    for (const [index, { term, inTerm, by }] of this.#committed) {
-      if (inTerm >= event.term) continue;
-      const own = terms.get(index);
-      const isMissing = lastIndex !== null && index > lastIndex;
-      if (own === null && !isMissing) continue;
-      checked += 1;
-      if (own === term) continue;
-      const has = own === null ? 'its log ends before that' : `it has one of term ${own}`;
-      const text = `${nameOf(event)}, elected in term ${event.term}, lacks entry ${index} of term ${term}, which was committed in term ${inTerm}: ${has}`;
-      this.#violate('leaderCompleteness', text, [by, referenceTo(event)]);
-      break;
-    }
-    this.#checked.leaderCompleteness += checked;
+    const election = { term: event.term, by: referenceTo(event), lastIndex };
+    const whole = { ...election, termAt: (index: number) => terms.get(index) };
+    for (const [index, committed] of this.#committed) if (this.#lacks(whole, index, committed)) return;
+    // A deposed leader may commit an entry after this election, when this log has already changed.
+    const last = lastIndex ?? 0;
+    const tail = Array.from({ length: Math.min(last, KEPT_TAIL) }, (_, back) => terms.get(last - back));
+    const kept = { ...election, termAt: (index: number) => tail[last - index] ?? null };
+    this.#elections = [...this.#elections, kept].slice(-KEPT_ELECTIONS);
+  }
+
+  /** Reports a violation, and returns true, if the leader was elected without this entry of an earlier term. */
+  #lacks(election: Election, index: number, { term, inTerm, by }: Committed): boolean {
+    if (inTerm >= election.term) return false;
+    const own = election.termAt(index);
+    const isMissing = election.lastIndex !== null && index > election.lastIndex;
+    if (own === null && !isMissing) return false;
+    this.#checked.leaderCompleteness += 1;
+    if (own === term) return false;
+    const has = own === null ? 'its log ends before that' : `it has one of term ${own}`;
+    const text = `${nameOf(election.by)}, elected in term ${election.term}, lacks entry ${index} of term ${term}, which was committed in term ${inTerm}: ${has}`;
+    this.#violate('leaderCompleteness', text, [by, election.by], { index });
+    this.#elections = this.#elections.filter((other) => other !== election);
+    return true;
   }
 
   #onVote(event: TraceEvent, candidate: MemberId, term: number): void {
@@ -263,10 +306,12 @@ export class TraceInvariants {
     this.#checked.oneVote += 1;
     if (earlier === undefined) votes.set(term, { candidate, by: referenceTo(event), isTold: false });
     else if (earlier.candidate !== candidate)
-      this.#violate('oneVote', `${nameOf(event)} votes for two candidates in term ${term}`, [
-        earlier.by,
-        referenceTo(event),
-      ]);
+      this.#violate(
+        'oneVote',
+        `${nameOf(event)} votes for two candidates in term ${term}`,
+        [earlier.by, referenceTo(event)],
+        { term },
+      );
   }
 
   #onVoteTold(node: MemberId, term: unknown): void {
@@ -314,17 +359,19 @@ export class TraceInvariants {
     if (known.digest === entry.digest && isSameBefore) return;
     const what = isSameBefore ? 'hold different commands' : 'follow entries of different terms';
     const where = `at ${nameOf(entry.by)} and at ${nameOf(known.by)}`;
-    this.#violate('logMatching', `entries ${index} of term ${entry.term} ${where} ${what}`, [
-      known.by,
-      entry.by,
-    ]);
+    this.#violate(
+      'logMatching',
+      `entries ${index} of term ${entry.term} ${where} ${what}`,
+      [known.by, entry.by],
+      { index },
+    );
   }
 
   #onTruncate(node: NodeState, event: TraceEvent & { kind: 'truncate' }): void {
     const { from } = event;
     if (node.commitIndex !== null && from <= node.commitIndex) {
       const text = `${nameOf(event)} truncates its log from entry ${from}, although it has committed up to ${node.commitIndex}`;
-      this.#violate('stateMachineSafety', text, [referenceTo(event)]);
+      this.#violate('stateMachineSafety', text, [referenceTo(event)], { index: from });
     }
     node.terms.clearFrom(from);
     node.lastIndex = from - 1;
@@ -346,17 +393,26 @@ export class TraceInvariants {
     const term = terms.get(index);
     if (term === null) return;
     const other = this.#committed.get(index);
-    if (other === undefined) {
-      this.#committed.set(index, { term, inTerm: event.term, by: referenceTo(event) });
-      return;
+    // Skip a commit that only repeats a known one, because that one was compared with every election.
+    if (other?.term !== term || event.term < other.inTerm) {
+      const committed = { term, inTerm: event.term, by: referenceTo(event) };
+      for (const election of this.#elections) this.#lacks(election, index, committed);
+      if (other === undefined || other.term === term) this.#committed.set(index, committed);
     }
+    if (other === undefined) return;
     this.#checked.stateMachineSafety += 1;
     if (other.term === term) return;
     const text = `${nameOf(event)} has committed entry ${index} of term ${term}, but ${nameOf(other.by)} committed one of term ${other.term}`;
-    this.#violate('stateMachineSafety', text, [other.by, referenceTo(event)]);
+    this.#violate('stateMachineSafety', text, [other.by, referenceTo(event)], { index });
   }
 
-  #violate(invariant: TraceInvariant, text: string, events: readonly EventReference[]): void {
+  #violate(
+    invariant: TraceInvariant,
+    text: string,
+    events: readonly EventReference[],
+    subject: Subject = {},
+  ): void {
+    this.#first ??= { name: TRACE_INVARIANTS[invariant].name, text, events, ...subject };
     const violations = this.#violations.get(invariant) ?? [];
     this.#violations.set(invariant, violations);
     if (violations.length < MAX_VIOLATIONS) violations.push({ text, events });

@@ -269,6 +269,59 @@ it('what the trace does not tell of is unknown, and what holds says how often it
   });
 });
 
+describe('a deposed leader commits an entry after the next election', () => {
+  const late: readonly Step[] = [
+    ['A', appends(3, 2, [2])],
+    ['A', commits(2, 3, 2)],
+  ];
+  const lacks = 'B, elected in term 3, lacks entry 3 of term 2, which was committed in term 2';
+
+  it('violates leader completeness once, even if the new leader has filled that index since', () => {
+    const more: readonly Step[] = [
+      ['A', appends(4, 2, [2])],
+      ['A', commits(3, 4, 2)],
+    ];
+    expect(broken([...BEGIN, ['B', leads(3)], ['B', appends(3, 2, [3])], ...late, ...more])).toEqual({
+      leaderCompleteness: [`${lacks}: its log ends before that`],
+    });
+  });
+
+  it('is compared with the log at the election, even if another entry was committed there first', () => {
+    const other: readonly Step[] = [
+      ['B', appends(3, 2, [1, 1])],
+      ['B', leads(3)],
+      ['B', commits(2, 4, 3)],
+    ];
+    expect(broken([...BEGIN, ...other, ...late]).leaderCompleteness).toEqual([
+      `${lacks}: it has one of term 1`,
+    ]);
+  });
+
+  it('is found if a later term has reported the same commit first', () => {
+    const relayed: readonly Step[] = [
+      ['C', appends(3, 2, [2])],
+      ['C', commits(2, 3, 4)],
+    ];
+    expect(broken([...BEGIN, ...relayed, ['B', leads(3)], ...late]).leaderCompleteness).toHaveLength(1);
+    expect(broken([...BEGIN, ...relayed, ...late, ['B', leads(3)]]).leaderCompleteness).toHaveLength(1);
+  });
+
+  it('violates nothing if the new leader had the entry, or if its log is unknown', () => {
+    expect(broken([...BEGIN, ['B', appends(3, 2, [2, 2])], ['B', leads(3)], ...late])).toEqual({});
+    expect(broken([...BEGIN, ['B', { skip: 5 }], ['B', leads(3)], ...late])).toEqual({});
+  });
+
+  it('stays the first violation when its consequences follow', () => {
+    const consequence: readonly Step[] = [
+      ['B', appends(3, 2, [3])],
+      ['B', commits(2, 3, 3)],
+    ];
+    const { first } = judge([...BEGIN, ['B', leads(3)], ...late, ...consequence]);
+    expect(first).toMatchObject({ name: 'leader completeness', index: 3 });
+    expect(judge(BEGIN).first).toBeNull();
+  });
+});
+
 it('a violation names the events that make it', () => {
   const [verdict] = judge([...BEGIN, ['B', leads(2)]]).verdicts();
   const events = verdict?.violations[0]?.events.map(({ name, seq }) => [name, seq - RUN_LENGTH]);
