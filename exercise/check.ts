@@ -1,5 +1,5 @@
 import { failedClaims } from './evidence/claims.ts';
-import { findCounterexample } from './evidence/counterexample.ts';
+import { findCounterexample, findWithCalls } from './evidence/counterexample.ts';
 import { grade, type Grade } from './grade.ts';
 import { rulesOf } from './solution/adapter.ts';
 import { compile, load, type Program } from './solution/file.ts';
@@ -38,8 +38,10 @@ export async function check(file: string, stages: readonly Stage[], print: Print
 
   const mistake = grades.find((each) => 'report' in each);
   if (mistake !== undefined) {
-    print(mistake.report);
-    if (mistake.kind !== 'broken') print(`\n${evidenceFor(file, program, mistake.task, mistake.kind)}`);
+    const run = mistake.kind === 'unsafe' ? unsafeRun(program, mistake.task) : null;
+    print(run?.call ?? mistake.report);
+    if (run !== null) print(`\nThe explorer found this run with your rule:\n\n${run.report}`);
+    else if (mistake.kind !== 'broken') print(`\n${describeClaims(file, mistake.task)}`);
     return false;
   }
   const next = grades.find(({ kind }) => kind === 'blank')?.task;
@@ -58,13 +60,18 @@ export async function check(file: string, stages: readonly Stage[], print: Print
   return true;
 }
 
-/** Shows what the mistake does to a cluster whose other rules are the built-in ones. The explorer checks only safety. */
-function evidenceFor(file: string, program: Program, task: Task, kind: 'unsafe' | 'stalls'): string {
-  if (kind === 'unsafe') {
-    const finding = findCounterexample(rulesOf(load(program.code), [task.name]), task.searches);
-    if (finding.verdict === 'violated')
-      return `The explorer found this run with your rule:\n\n${finding.report}`;
-  }
+/**
+ * Shows what the mistake does to a cluster whose other rules are the built-in ones. A rule can have several mistakes, so
+ * `call` reports a wrong call from this very run.
+ */
+function unsafeRun(program: Program, task: Task): { call: string | null; report: string } | null {
+  const finding = findWithCalls(load(program.code), task);
+  if (finding.verdict !== 'violated') return null;
+  const inRun = grade(program, task, finding.calls);
+  return { call: inRun.kind === 'unsafe' ? inRun.report : null, report: finding.report };
+}
+
+function describeClaims(file: string, task: Task): string {
   const claims = failedClaims(file, task).slice(0, MAX_CLAIMS);
   if (claims.length === 0)
     return 'The short test runs do not reach this mistake, so work from the call above.';

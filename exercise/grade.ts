@@ -8,14 +8,10 @@ export type Grade =
   /** A broken rule is missing, throws, never returns, or returns the wrong type. */
   | { readonly kind: 'unsafe' | 'stalls' | 'broken'; readonly report: string };
 
-/** Calls the rule with all of the task's cases, and reports the first instance of its most serious problem. */
-export function grade(program: Program, task: Task): Grade {
-  const { name, cases, returns, section } = task;
-  const results = callRule(
-    program,
-    name,
-    cases.map(({ args }) => args),
-  );
+/** Calls the rule with all the cases, and reports the first instance of its most serious problem. */
+export function grade(program: Program, task: Task, cases = task.cases): Grade {
+  const { name, returns, section } = task;
+  const results = callRule(program, name, cases);
   if (results === null)
     return {
       kind: 'broken',
@@ -23,16 +19,17 @@ export function grade(program: Program, task: Task): Grade {
     };
   if (results[0]?.kind === 'threw' && results[0].text === 'Error: TODO') return { kind: 'blank' };
   let worst: Grade = { kind: 'correct' };
-  for (const [at, { args, judge }] of cases.entries()) {
+  for (const [at, args] of cases.entries()) {
     const result = results[at] ?? ENDLESS;
     const call = (): string => describeCall(program, task, args, result);
     if (result.kind !== 'returned') return { kind: 'broken', report: call() };
     if (!returns.matches(result.value))
       return { kind: 'broken', report: `${call()}\n\nIt must return ${returns.description}.` };
-    const kind = judge(result.value as never);
+    const kind = task.judge(result.value, args);
     if (kind === 'correct' || kind === worst.kind || worst.kind === 'unsafe') continue;
     const property: string = kind === 'unsafe' ? task.safety : `liveness: ${task.liveness}`;
-    worst = { kind, report: `${call()}\n\nThis violates ${property}. See ${section}.` };
+    const explanation = task.explain(result.value, args);
+    worst = { kind, report: `${call()}\n\n${explanation}\nThis violates ${property}. See ${section}.` };
   }
   return worst;
 }

@@ -8,7 +8,8 @@ import { eventOf, Scheduler, type Step } from '../../explore/search/scheduler.ts
 import { search } from '../../explore/search/search.ts';
 import type { Rules } from '../../src/core/raft/rules.ts';
 import type { Mutant } from '../../src/sim/common/mutant.ts';
-import type { Search } from '../tasks/task.ts';
+import { rulesOf, type Solution } from '../solution/adapter.ts';
+import type { Search, Task } from '../tasks/task.ts';
 
 /** Searches are limited by states, so that a slow computer prints the same report. */
 const MAX_STATES = 60_000;
@@ -19,12 +20,19 @@ const TIME_LIMIT_MS = 60_000;
 export type Finding =
   { readonly verdict: 'passed' } | { readonly verdict: 'violated' | 'unfinished'; readonly report: string };
 
-/** Runs the explorer with the student's rules, until one of the searches finds a violation. */
-export function findCounterexample(rules: Partial<Rules>, searches: readonly Search[]): Finding {
+/**
+ * Runs the explorer with the student's rules, until one of the searches finds a violation. After `onFound`, the rules are
+ * called only by the steps of the counterexample.
+ */
+export function findCounterexample(
+  rules: Partial<Rules>,
+  searches: readonly Search[],
+  onFound?: () => void,
+): Finding {
   const run = (): Finding => {
     let result: Finding = { verdict: 'passed' };
     for (const each of searches) {
-      const finding = searchOne(rules, each);
+      const finding = searchOne(rules, each, onFound);
       if (finding.verdict === 'violated') return finding;
       if (finding.verdict === 'unfinished') result = finding;
     }
@@ -38,8 +46,24 @@ export function findCounterexample(rules: Partial<Rules>, searches: readonly Sea
   }
 }
 
+/** Searches with one of the student's rules. `calls` has its arguments in the counterexample, latest first. */
+export function findWithCalls(
+  solution: Solution,
+  { name, searches }: Task,
+): Finding & { calls: unknown[][] } {
+  const calls: unknown[][] = [];
+  let isFound = false;
+  const rule = solution[name] as (...args: unknown[]) => unknown;
+  const watched = (...args: unknown[]): unknown => {
+    if (isFound) calls.unshift(JSON.parse(withNames(JSON.stringify(args))) as unknown[]);
+    return rule(...args);
+  };
+  const rules = rulesOf({ ...solution, [name]: watched }, [name]);
+  return { ...findCounterexample(rules, searches, () => (isFound = true)), calls };
+}
+
 /** `setupRules` apply until the cluster has its first leader. */
-function searchOne(rules: Partial<Rules>, plan: Search, setupRules = rules): Finding {
+function searchOne(rules: Partial<Rules>, plan: Search, onFound?: () => void, setupRules = rules): Finding {
   const { only, sendsSingleEntries, ...scenario } = plan;
   let activeRules = setupRules;
   const bounds: Bounds = { ...scenario, protocol: 'lab', isOrdered: false };
@@ -65,12 +89,13 @@ function searchOne(rules: Partial<Rules>, plan: Search, setupRules = rules): Fin
   if (result.verdict === 'passed') return result;
   if (result.states === 0 && setupRules === rules) {
     // A failure during the setup has no steps to show, so look for one in a cluster that is already running.
-    const later = searchOne(rules, plan, {});
+    const later = searchOne(rules, plan, onFound, {});
     if (later.verdict === 'violated') return later;
   }
   if (result.verdict === 'unfinished')
     return { verdict: 'unfinished', report: `The search stopped because ${result.reason}.` };
   const { codes } = shorten(scheduler, result.steps, MAX_SHORTENING_STATES);
+  onFound?.();
   const run = replay(transitions, scheduler.operations, codes);
   const { text, invitation } = reportOf(transitions.model, bounds, run);
   return { verdict: 'violated', report: [text, invitation ?? []].flat().join('\n\n') };

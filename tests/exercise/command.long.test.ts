@@ -62,3 +62,9 @@ test.each([
   await expect(command(args.split(' '), root)).rejects.toThrow(message);
   expect(readdirSync(root)).toEqual([]);
 });
+
+test('a rule with two mistakes is explained by the one that its counterexample shows', async () => {
+  const { output } = await check(filledIn({ commitIndexAfterAppend: 'leaderCommit' }), 'commits');
+  const [, from] = /The commit index would decrease from (\d+)/.exec(output) ?? [];
+  expect(output).toContain(`lowers its commit index from ${String(from)}`);
+});

@@ -68,3 +68,24 @@ test('no result is lost when the results fill the pipe', async () => {
   ]);
   expect(results?.map(({ kind }) => kind)).toEqual(['returned', 'returned']);
 });
+
+test.each<[RuleName, string, string]>([
+  ['hasVoteToGive', 'votedFor === null', 'A already has this vote'],
+  ['hasVoteToGive', 'true', 'already voted for A in this term, so B would get a second vote'],
+  ['isUpToDate', 'candidate.lastIndex >= own.lastIndex', 'ends in an earlier term, so it is less up-to-date'],
+  ['isUpToDate', 'candidate.lastTerm >= own.lastTerm', "same term, and the candidate's is shorter"],
+  [
+    'isElected',
+    'votes.filter((v) => v.granted && voters.includes(v.voter)).length === (voters.length >> 1) + 1',
+    '3 of 3 voters granted a vote, and a majority is 2 or more.\nThis violates liveness: a candidate that has',
+  ],
+  ['isElected', 'votes.filter((v) => v.granted).length > voters.length / 2', 'or more. D is not a voter.'],
+  ['quorumIndex', 'Math.min(...matchIndexes)', '2 of 3 voters stored entry'],
+  ['mayCommit', 'entryTerm === currentTerm', 'would decrease from 10 to 4'],
+  ['commitIndexAfterAppend', 'Math.max(commitIndex, leaderCommit)', 'Entry 4 is not known to match'],
+  ['commitIndexAfterAppend', 'Math.max(commitIndex, lastMatched)', 'The leader has not committed entry 4'],
+  ['electorates', '[newVoters]', 'is not a majority of the old voters'],
+  ['mayChangeConfiguration', 'committedTerm === currentTerm', 'at index 4, is not committed yet'],
+])('%s as %s is explained by its call', async (name, body, explanation) => {
+  expect((await gradeOf(name, body)).report).toContain(explanation);
+});
