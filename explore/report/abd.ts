@@ -21,7 +21,7 @@ export class AbdObserver implements Observer<AbdNode, AbdEvent, Fact> {
     for (const { request, answers, stored } of node.image?.operations.underWay ?? []) {
       const before = this.#queried.get(request);
       if (stored === null) {
-        this.#queried.set(request, { names: [...answers.keys()].map(withNames), isComplete: false });
+        this.#queried.set(request, { names: respondersIn(answers), isComplete: false });
       } else if (before?.isComplete !== true) {
         const last = withNames(event.kind === 'message' ? event.from : event.at);
         this.#queried.set(request, {
@@ -50,7 +50,7 @@ export class AbdObserver implements Observer<AbdNode, AbdEvent, Fact> {
               kind: open.operation.kind,
               queried: this.#queried.get(open.request)?.names ?? [],
               storing: open.stored && taggedOf(open.stored),
-              stored: open.stored === null ? [] : [...open.answers.keys()].map(withNames),
+              stored: open.stored === null ? [] : respondersIn(open.answers),
             },
     };
   }
@@ -80,6 +80,11 @@ export class AbdObserver implements Observer<AbdNode, AbdEvent, Fact> {
     call.answer = { outcome: fact.result.outcome, at: step };
     if (call.kind === 'read' && fact.result.outcome === 'ok') call.value = fact.result.value;
   }
+}
+
+/** A rule chooses the keys. They start with the responder's id, even if the rule counts a response twice. */
+function respondersIn(answers: ReadonlyMap<string, unknown>): string[] {
+  return Array.from(answers.keys(), (key) => withNames(key).replace(/ .*/, ''));
 }
 
 function taggedOf({ tag, value }: Found): NonNullable<AbdMember['register']> {

@@ -47,6 +47,11 @@ export class RaftObserver implements Observer<RaftNode, NodeEvent, Fact> {
       votedFor: votedFor && withNames(votedFor),
       granted: isCampaigning ? [id, ...others.map(({ voter }) => voter)].map(withNames) : [],
       voters: { current: [...current], outgoing: outgoing && [...outgoing] },
+      progress: Array.from(raft.leadership?.progress ?? [], ([member, { matchIndex, nextIndex }]) => ({
+        name: withNames(member),
+        matchIndex,
+        nextIndex,
+      })),
       first: log.firstIndex,
       log: entries.map((entry) => ({ term: entry.term, content: this.#contentOf(entry) })),
       commitIndex,

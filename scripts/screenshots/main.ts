@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { chromium, type BrowserContext, type Locator, type Page } from 'playwright';
 import { BROWSER_ARGS, findOrInstallBrowser } from '../browser.mjs';
 import { build, ROOT } from '../setup/setup.mjs';
+import { exploreDoubleVoting } from './counterexample.ts';
 import { gifOf } from './gif.ts';
 import { filmTabs, untilSaid } from './tab-film.ts';
 import { startServer } from '../../signaling/http.ts';
@@ -15,7 +16,7 @@ const HELP = `Usage: npm run screenshots [-- --output DIR]
 
 Builds the page, and forms a cluster of three tabs. It films a write, a crash, a new leader and a reload as
 a GIF. Then it takes pictures of the first screen at widths of 390, 1280 and 1920 pixels, light and dark, and
-one each of Details, a lesson, Use, Timeline, Faults, Present and Figure 8's story.
+one each of Details, a lesson, Use, Timeline, Faults, Present, Figure 8's story and a counterexample.
 
   --output DIR  the directory for the pictures (default: docs/screenshots)
   --help        print this text
@@ -89,6 +90,8 @@ async function takeAll(context: BrowserContext, url: string, directory: string):
   await page.goto(`${url}#story=commit-older-term`);
   await toPartC(page);
   await take('story');
+  await toViolation(page, url);
+  await take('counterexample');
   // Encoding blocks this process, and with it the tabs' signaling server.
   for (const tab of context.pages()) await tab.goto('about:blank');
   const gif = gifOf(stills);
@@ -176,4 +179,12 @@ async function toPartC(page: Page): Promise<void> {
     await page.keyboard.press('ArrowRight');
   await caption.waitFor();
   await page.locator('.member').first().waitFor();
+}
+
+async function toViolation(page: Page, url: string): Promise<void> {
+  await page.goto('about:blank');
+  const [fragment = ''] = /#counterexample=\S+/.exec(exploreDoubleVoting()) ?? [];
+  await page.goto(url + fragment);
+  await button(page, 'Skip to the violation').click();
+  await page.locator('.badge.marked').first().waitFor();
 }

@@ -100,10 +100,11 @@ addEventListener('pageshow', (event) => {
   if (event.persisted) location.reload();
 });
 guardDoubleClicks(document.body);
+const isCounterexample = /^#counterexample(=|%3D)/i.test(location.hash);
 followHistory(() => {
   closeDialogs(document);
-  // Skip navigation on a student's page, which has no views to switch between.
-  if (classLinkIn(location.hash) === null) void withApp(showAddressed);
+  // Skip navigation on a student's page and in a counterexample, which have no views to switch between.
+  if (classLinkIn(location.hash) === null && !isCounterexample) void withApp(showAddressed);
 });
 document.body.addEventListener('tabraft-arrived', ({ detail }) => pushView(viewName(detail)));
 
@@ -128,6 +129,12 @@ function tell(name: string, isLinked: boolean): Promise<void> {
   return withApp(async (app) => (await import('./shell/story-page.ts')).showStory(app, name, isLinked));
 }
 
+function watch(fragment: string): Promise<void> {
+  return withApp(async (app) =>
+    (await import('./shell/counterexample-page.ts')).showCounterexample(app, fragment),
+  );
+}
+
 async function withApp(act: (app: LabApp) => Promise<void>): Promise<void> {
   const app = document.querySelector('tabraft-app');
   if (app === null) throw new Error('index.html has no <tabraft-app>');
@@ -145,7 +152,8 @@ document.body.addEventListener('tabraft-action', ({ detail }) => {
 
 const classLink = classLinkIn(location.hash);
 const story = /^#story(?:=|%3D)([\w-]*)/i.exec(location.hash)?.[1];
-// A link to a simulated moment or to a story needs no node, storage or server.
+// A link to a simulated moment, a story or a counterexample needs no node, storage or server.
 if (/^#s(=|%3D)/i.test(location.hash)) void simulate({ link: location.hash });
 else if (story !== undefined) void tell(story, true);
+else if (isCounterexample) void watch(location.hash);
 else void (classLink === null ? start() : follow(classLink));

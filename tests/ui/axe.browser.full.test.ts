@@ -315,7 +315,7 @@ const STATES: Readonly<Record<string, State>> = {
     await controller.perform({ do: 'start', setup: { ...FIRST_SETUP, mutant: 'vote-before-durable' } });
     await controller.perform({ do: 'next', until: 'commit' });
     Object.assign(app, { controller, here: 'rules' });
-    await expect.element(page.getByText(/The invariant .* is violated/)).toBeVisible();
+    await expect.element(page.getByText(/The invariant .* is violated/).first()).toBeVisible();
   },
   'simulated: a solved challenge': async (app) => {
     const controller = new SimulatedController('');

@@ -35,10 +35,16 @@ function nodeOf(name: string, role: LiveNode['role']): LiveNode {
   return { ...node, detail: { ...node.detail, votedFor: name === 'C' ? 'B' : 'A', log, copy } };
 }
 
+const VIOLATION = { invariant: 'log matching', detail: 'A and C have different entries 6 of term 2' };
+
 export type Reports = Pick<PageView, 'status' | 'nodes' | 'live'>;
 
 /** A cluster whose members report their logs. The members after the first `voters` are learners. */
-export function clusterOf(count: number, voters = count, marks?: Marks): Reports {
+export function clusterOf(
+  count: number,
+  voters = count,
+  marks?: Omit<Marks, keyof typeof VIOLATION>,
+): Reports {
   const { status, live } = readyView();
   const names = Array.from({ length: count }, (_, at) => (at < 26 ? String.fromCharCode(65 + at) : `N${at}`));
   return {
@@ -53,7 +59,7 @@ export function clusterOf(count: number, voters = count, marks?: Marks): Reports
         nodeOf(name, at === 0 ? 'leader' : at < voters ? 'follower' : 'learner'),
       ),
       entries: ENTRIES,
-      ...(marks !== undefined && { marks }),
+      ...(marks !== undefined && { marks: { ...VIOLATION, ...marks } }),
     },
   };
 }

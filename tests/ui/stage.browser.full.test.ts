@@ -403,7 +403,9 @@ describe('a violation', () => {
     await expect
       .element(card('C'))
       .toHaveAccessibleName(/Involved in the violation\. Highlighted entry 6 is not in this log\./);
-    await expect.element(page.getByText('Violation: A, C, entry 6.')).toBeVisible();
+    await expect
+      .element(page.getByText('The invariant “log matching” is violated: A and C have different entries 6'))
+      .toBeVisible();
   });
 
   test('marks only the votes of its term', async () => {

@@ -44,9 +44,7 @@ export type Action =
   | { kind: 'explain'; id: number }
   /** `take-lock` waits for the named lock, and holds it until `release-lock`. */
   | { kind: 'take-lock' | 'release-lock'; name: string }
-  /** Starts a test. The view shows its progress. */
-  | { kind: 'run-test'; name: string; options: TestRunOptions }
-  /** Runs one test after the other, until one does not pass. */
+  /** Runs one test after the other, until one does not pass. The view shows their progress. */
   | { kind: 'run-tests'; runs: readonly { name: string; options: TestRunOptions }[] }
   | { kind: 'lesson'; act: LessonAct }
   /** Starts or stops sharing this page with a class, or splits the class into separate clusters. */

@@ -35,6 +35,8 @@ const RaftMemberSchema = v.object({
   /** The votes that a candidate has collected. */
   granted: Names,
   voters: v.object({ current: Names, outgoing: v.nullable(Names) }),
+  /** What a leader knows about the other members' logs. */
+  progress: listOf(v.object({ name: Word, matchIndex: Count, nextIndex: Count }), MAX_MEMBERS),
   /** The index of the first entry in `log`. A snapshot covers the earlier ones. */
   first: Count,
   log: listOf(EntrySchema, MAX_STEPS),
@@ -75,7 +77,12 @@ const MessageSchema = v.object({
   type: v.nullable(v.picklist(MESSAGE_TYPES)),
   text: Sentence,
   /** The fields from which the stage derives the message's label. */
-  facts: v.partial(v.object({ term: Count, prevIndex: Count, entries: Count, granted: v.boolean() })),
+  facts: v.object({
+    term: v.exactOptional(Count),
+    prevIndex: v.exactOptional(Count),
+    entries: v.exactOptional(Count),
+    granted: v.exactOptional(v.boolean()),
+  }),
   sentAt: Count,
   /** Empty if the message never arrives. A duplicated message arrives several times. */
   receivedAt: listOf(Count, MAX_STEPS),

@@ -233,6 +233,10 @@ export class Lessons extends LitElement {
       })}
       ${elsewhere(views.whyRules, text.switchOff, 'rules')}
       ${elsewhere(text.challenges, text.solve, 'challenges')}
+      <div>
+        <h3>${text.exercise}</h3>
+        <p class="small soft">${text.aboutExercise}</p>
+      </div>
       <p class="small soft">${text.sections(PAPER)}</p>
     `;
   }

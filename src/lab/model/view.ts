@@ -236,6 +236,11 @@ export function stateOf(nodes: PageView['nodes'], name: string): ShownNodeState 
   return nodes.find((node) => node.name === name)?.state ?? 'gone';
 }
 
+/** Whether this tab knows of a leader whose node has not stopped. */
+export function hasLeader({ status: { leader }, nodes }: Pick<PageView, 'status' | 'nodes'>): boolean {
+  return leader !== null && !isAway(stateOf(nodes, leader));
+}
+
 /** Whether a member in this state has no running node. */
 export function isAway(state: ShownNodeState): boolean {
   return state === 'stopped' || state === 'asleep' || state === 'gone';
@@ -266,6 +271,8 @@ export interface LiveNodesView {
   readonly nodes: readonly LiveNode[];
   /** True for real tabs, where the page knows only what running nodes report. A simulation is read directly. */
   readonly isObserved?: true;
+  /** True for a counterexample, in which nothing happens except for its steps. */
+  readonly isRecorded?: true;
   /** The most recent events, sorted by time. */
   readonly events: readonly TraceEvent[];
   /** The periods in which events were missed, oldest first. A node's first report adds a gap of zero length. */
@@ -282,14 +289,27 @@ export interface LiveNodesView {
   readonly marks?: Marks;
 }
 
-/** The items that the diagram highlights when an invariant is violated. */
+/** A violated invariant, and the items that the diagram highlights for it. */
 export interface Marks {
+  readonly invariant: string;
+  /** What happened, as a clause without a full stop. */
+  readonly detail: string;
   /** The names of the members that are involved. */
   readonly members: readonly string[];
   /** The index of the entry involved, if any. */
   readonly index: number | null;
   /** The term whose votes are involved, if any. */
   readonly term: number | null;
+}
+
+/** The rules from `npm run exercise` that the nodes run. */
+export interface ExerciseView {
+  /** How many rules are the student's. The others are built in. */
+  readonly written: number;
+  /** The names of the rules that fail the exercise's check. */
+  readonly wrong: readonly string[];
+  /** The consistency tests that target the wrong rules. */
+  readonly scenarios: readonly string[];
 }
 
 /** The immutable state from which the page is rendered. Every change creates a new object. */
@@ -350,6 +370,8 @@ export interface PageView {
   observers?: { readonly count: number; readonly self: string | null };
   /** The simulation's state. Absent for real tabs. */
   simulated?: SimulatedView;
+  /** Absent unless the nodes run a student's rules. */
+  exercise?: ExerciseView;
 }
 
 /** The data for the cluster diagram. */

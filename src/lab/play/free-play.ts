@@ -6,7 +6,7 @@ import { controls } from '../common/look/controls.ts';
 import * as views from '../common/texts/views.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import '../start/client.ts';
-import { stateOf, type PageView } from '../model/view.ts';
+import { hasLeader, stateOf, type PageView } from '../model/view.ts';
 import type { SimulatedView } from '../model/simulation.ts';
 import { FIRST_SETUP } from '../simulated/player.ts';
 import './share-link.ts';
@@ -56,6 +56,7 @@ export class FreePlay extends LitElement {
       <tabraft-client
         .heading=${text.clientAt(simulated.seat)}
         .records=${this.records}
+        .hasLeader=${hasLeader(view)}
         .algorithm=${this.algorithm}
       ></tabraft-client>
       ${this.#setup(view, simulated)} ${ruleThatIsOff(simulated.setup)}

@@ -1,5 +1,6 @@
 import { hasWebRtc, missingPermission, phaseOf } from '../../tab/index.ts';
 import type { PeerStatus, Status } from '../model/api.ts';
+import { EXERCISE } from './exercise.ts';
 import type { LabHandle } from './tabs/lab-handle.ts';
 import type { LabStatus } from '../node/contract.ts';
 import { observedLeader } from './tabs/observed.ts';
@@ -53,6 +54,7 @@ export function buildPageView(
     devices: devicesOf(member),
     live,
     ...(count > 0 && { observers: { count, self } }),
+    ...(EXERCISE !== null && { exercise: EXERCISE }),
   };
 }
 

@@ -77,9 +77,6 @@ export class PageActions implements ReactiveController {
       case 'release-lock':
         this.locks.release(action.name);
         return;
-      case 'run-test':
-        void this.#runTests([action]);
-        return;
       case 'run-tests':
         void this.#runTests(action.runs);
         return;

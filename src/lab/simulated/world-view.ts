@@ -316,7 +316,8 @@ export class WorldView {
     const { violation, isAtViolation } = this.run;
     if (violation === null || !isAtViolation) return null;
     const members = [...new Set(violation.detail.match(MEMBER_ID))].map((id) => nameOf(id as MemberId));
-    return { members, index: null, term: null, ...violation.about };
+    const { invariant, about } = violation;
+    return { invariant, detail: this.violationDetail(), members, index: null, term: null, ...about };
   }
 }
 

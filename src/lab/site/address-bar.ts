@@ -1,6 +1,6 @@
 /**
  * The page's address and its entries in the browser's history. The query names the view (`?view=faults`). The fragment
- * names the cluster, the class, the story or the simulated moment.
+ * names the cluster, the class, the story, the counterexample or the simulated moment.
  */
 
 const PARAMETER = 'view';

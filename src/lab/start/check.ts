@@ -16,6 +16,11 @@ const SHORT_TEST: TestRunOptions = { durationMs: 7000, faults: ['isolate', 'cras
 
 export const VERDICT_TONES = { passed: 'good', inconclusive: 'doubt', failed: 'bad' } as const;
 
+/** A pass is inconclusive if the tabs run a rule that is known to be wrong, because the test has only missed it. */
+export function shownEnd({ end }: EvidenceVerdict, view: PageView | null): EvidenceVerdict['end'] {
+  return end === 'passed' && (view?.exercise?.wrong.length ?? 0) > 0 ? 'inconclusive' : end;
+}
+
 /** The last step of the tour: it runs a short consistency test, and shows its progress and its verdict. */
 @customElement('tabraft-check')
 export class Check extends LitElement {
@@ -68,13 +73,14 @@ export class Check extends LitElement {
     if (view === null) return nothing;
     const running = view.test?.report === null ? view.test : null;
     const obstacle = running === null ? whyCannotStart(view) : null;
-    const hint = running === null && verdict === null && this.isCurrent ? (obstacle ?? text.about) : null;
+    const hint =
+      running === null && verdict === null && this.isCurrent ? (obstacle ?? this.#about(view)) : null;
     const shown = running === null ? verdict : null;
     return html`
       ${hint === null ? nothing : html`<p class="hint">${hint}</p>`}
       ${running === null ? nothing : progressView(running)}
       <p class="hint" role="status" aria-label=${text.verdict}>
-        ${shown === null ? nothing : verdictView(shown)}
+        ${shown === null ? nothing : verdictView(shown, view)}
       </p>
       <div class="row">
         ${obstacle === null ? this.#button(view, running) : nothing}
@@ -106,13 +112,19 @@ export class Check extends LitElement {
   /** Heals any faults and starts the test, which itself waits for the cluster to recover. */
   #run(view: PageView): void {
     if (isBroken(view)) this.dispatchEvent(new ActionEvent({ kind: 'clear-all-rules' }));
-    this.dispatchEvent(
-      new ActionEvent({
-        kind: 'run-test',
-        name: 'nemesis',
-        options: { ...SHORT_TEST, algorithm: this.algorithm },
-      }),
-    );
+    const nemesis = { name: 'nemesis', options: { ...SHORT_TEST, algorithm: this.algorithm } };
+    const scenarios = this.#scenarios(view).map((name) => ({ name, options: {} }));
+    this.dispatchEvent(new ActionEvent({ kind: 'run-tests', runs: [...scenarios, nemesis] }));
+  }
+
+  /** Random faults rarely expose a student's wrong rule, so the scenarios that target it run first. */
+  #scenarios({ exercise }: PageView): readonly string[] {
+    return this.algorithm === 'raft' ? (exercise?.scenarios ?? []) : [];
+  }
+
+  #about(view: PageView): string {
+    const scenarios = this.#scenarios(view);
+    return scenarios.length === 0 ? text.about : `${text.aboutScenarios(scenarios)} ${text.about}`;
   }
 
   #cancel(): void {
@@ -138,9 +150,13 @@ function progressView({ progress }: TestView): unknown {
     <p class="hint now number">${progress.text}</p>`;
 }
 
-function verdictView({ end, operations, faults, error }: EvidenceVerdict): unknown {
+function verdictView(verdict: EvidenceVerdict, view: PageView): unknown {
+  const { operations, faults, error } = verdict;
+  const end = shownEnd(verdict, view);
+  const passed =
+    end === verdict.end ? text.passed(operations, faults) : text.missed(view.exercise?.wrong ?? []);
   return html`<strong class=${VERDICT_TONES[end]}>${text.ends[end]}</strong>
-    ${error === null ? text.passed(operations, faults) : sentence(error.charAt(0).toUpperCase() + error.slice(1))}`;
+    ${error === null ? passed : sentence(error.charAt(0).toUpperCase() + error.slice(1))}`;
 }
 
 declare global {

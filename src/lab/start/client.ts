@@ -30,6 +30,7 @@ export class ClientPanel extends LitElement {
   /** The user's operations, newest first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
+  @property({ attribute: false }) hasLeader = true;
   @property({ attribute: false }) heading = text.client;
   @query('.key') private readonly keyField?: HTMLInputElement;
   @query('.value') private readonly valueField?: HTMLInputElement;
@@ -134,7 +135,7 @@ export class ClientPanel extends LitElement {
                 ${repeat(
                   shown,
                   ({ id }) => id,
-                  (one) => callRow(one, long === null),
+                  (one) => callRow(one, long === null, this.hasLeader),
                 )}
               </ol>`
         }
@@ -156,13 +157,14 @@ export class ClientPanel extends LitElement {
   };
 }
 
-function callRow({ operation, result }: OperationRecord, showsValue: boolean): unknown {
+function callRow({ operation, result }: OperationRecord, showsValue: boolean, hasLeader: boolean): unknown {
+  const needsLeader = !hasLeader && !('algorithm' in operation && operation.algorithm === 'abd');
   const outcome = result?.outcome;
   const found =
     showsValue && outcome !== undefined && 'value' in outcome ? text.found(outcome.value) : nothing;
   return html`<li aria-atomic="true">
     <span class="call" title=${describeOperation(operation)}>${briefly(operation)} ${found}</span>
-    ${result === null ? html`<span class="soft">${text.waits}</span>` : resultView(result)}
+    ${result === null ? html`<span class="soft">${needsLeader ? text.waitsForLeader : text.waits}</span>` : resultView(result)}
   </li>`;
 }
 

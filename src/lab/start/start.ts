@@ -5,7 +5,7 @@ import { controls } from '../common/look/controls.ts';
 import { openingLink } from '../learn/opening-link.ts';
 import { welcome, whyConsensus } from '../learn/texts/lessons/lessons.ts';
 import type { OperationRecord } from '../model/operation.ts';
-import type { PageView } from '../model/view.ts';
+import { hasLeader, type PageView } from '../model/view.ts';
 import './client.ts';
 import { NO_PROGRESS, type TourProgress } from './progress.ts';
 import './tour.ts';
@@ -55,7 +55,11 @@ export class Start extends LitElement {
         <p class="soft">${whyConsensus}</p>
         ${openingLink()}
       </section>
-      <tabraft-client .algorithm=${this.algorithm} .records=${this.records}></tabraft-client>
+      <tabraft-client
+        .algorithm=${this.algorithm}
+        .records=${this.records}
+        .hasLeader=${this.view !== null && hasLeader(this.view)}
+      ></tabraft-client>
       <tabraft-tour
         .algorithm=${this.algorithm}
         .view=${this.view}

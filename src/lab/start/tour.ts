@@ -6,7 +6,7 @@ import { controls } from '../common/look/controls.ts';
 import { icon, type IconName } from '../common/look/icons.ts';
 import { GoToEvent } from '../common/go-to.ts';
 import type { PageView } from '../model/view.ts';
-import { VERDICT_TONES } from './check.ts';
+import { shownEnd, VERDICT_TONES } from './check.ts';
 import type { EvidenceVerdict } from './evidence.ts';
 import { NO_PROGRESS, STEPS, type TourProgress, type TourStep } from './progress.ts';
 import { startStyles } from './styles.ts';
@@ -131,7 +131,8 @@ export class Tour extends LitElement {
 
   /** Renders a completed step's icon. For the test step, the icon shows the verdict. */
   #tick(step: TourStep): unknown {
-    const end = (step === 'check' ? this.progress.verdict?.end : undefined) ?? 'passed';
+    const { verdict } = this.progress;
+    const end = step === 'check' && verdict !== null ? shownEnd(verdict, this.view) : 'passed';
     return html`<span class="disc" data-tone=${VERDICT_TONES[end]}>${icon(MARKS[end])}</span>`;
   }
 

@@ -100,7 +100,9 @@ test('the link of a failing seed leads to its violation, with the hash of the co
   await page.goto(server.url + fragment);
   await expect(notice(page)).toContainText('The invariant “one vote a term” is violated');
   await expect(hash(page)).toHaveText(printed);
-  await expect(page.getByText(/Violation: .* votes in term/).first()).toBeVisible();
+  await expect(page.locator('tabraft-stage:visible .say .bad')).toHaveText(
+    /^The invariant “one vote a term” is violated: \w/,
+  );
   await showDetails(page);
   for (const name of ['Run', 'Next commit']) await expect(button(page, name)).toBeDisabled();
 });

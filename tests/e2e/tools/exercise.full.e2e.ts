@@ -40,3 +40,17 @@ test('a tab runs a wrong rule as written, and the built-in versions of blank rul
   expect(await tab.get('colour', 'local')).toMatchObject({ value: 'blue' });
   expect((await tab.get('colour')).outcome).not.toBe('ok');
 });
+
+test('tabs with double voting say so, and their test shows the violation on the stage', async ({
+  context,
+}) => {
+  const { url } = await serveTabs(filledIn({ hasVoteToGive: 'true' }));
+  const tabs = await openCluster(context, url, 3);
+  const tab = await agreedLeader(tabs);
+  const { page } = tab;
+  await tab.show();
+  await expect(page.getByText('hasVoteToGive is wrong.')).toBeVisible();
+  await page.getByRole('button', { name: 'Run the test' }).click();
+  await expect(page.getByRole('status', { name: 'Verdict' })).toContainText('The test failed.');
+  await expect(page.locator('tabraft-stage .say .bad')).toContainText('“one vote a term” is violated');
+});

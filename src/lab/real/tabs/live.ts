@@ -7,14 +7,14 @@ import type { LabMessage } from './messages.ts';
 import type { TimesAnswer, NodeTimes } from './node-times.ts';
 import { observedMembers } from './observed.ts';
 import { Pace } from './pace.ts';
-import type { TraceInvariants } from '../../../instruments/check/traces/trace-invariants.ts';
+import type { FirstViolation, TraceInvariants } from '../../../instruments/check/traces/trace-invariants.ts';
 import type { MemberId } from '../../../core/common/ids.ts';
 import { formatEvent, type TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { Seen } from '../../../instruments/trace/merging/export.ts';
 import type { parseTrace } from '../../../instruments/trace/events/lines.ts';
 import { isFrequent } from '../../../instruments/trace/events/sample.ts';
 import { deviceTime, pageTime } from '../../model/page-time.ts';
-import { stopped, type EventGap, type LiveNode, type LiveNodesView } from '../../model/view.ts';
+import { stopped, type EventGap, type LiveNode, type LiveNodesView, type Marks } from '../../model/view.ts';
 import type { KnownContent, LabStatus, WatchedByPages } from '../../node/contract.ts';
 import { activityOf, isIdleEvent, missesHeartbeats } from '../../node/idle.ts';
 
@@ -97,6 +97,7 @@ export class LiveFeed {
   constructor(private readonly deps: LiveDeps) {}
 
   get view(): LiveNodesView {
+    const violation = this.#invariants?.first ?? null;
     return {
       nodes: this.reports,
       isObserved: true,
@@ -105,6 +106,7 @@ export class LiveFeed {
       skipped: this.#skipped,
       verdicts: this.#invariants?.verdicts() ?? [],
       entries: this.#entries?.list ?? [],
+      ...(violation !== null && { marks: marksOf(violation) }),
     };
   }
 
@@ -384,6 +386,11 @@ export function newest(events: readonly TraceEvent[], count: number): TraceEvent
 
 function seenOf(event: TraceEvent | undefined): Seen | null {
   return event === undefined ? null : { node: event.node, seq: event.seq, time: deviceTime(event.time) };
+}
+
+function marksOf({ name, text, events, index, term }: FirstViolation): Marks {
+  const members = events.flatMap((event) => event.name ?? []);
+  return { invariant: name, detail: text, members, index: index ?? null, term: term ?? null };
 }
 
 function judge(invariants: TraceInvariants, one: News): void {

@@ -31,7 +31,7 @@ const UPDATES: Readonly<Record<NonNullable<PageView['offline']['update']>, Banne
 
 /** The banners to show, most serious first. States that the stage shows and offers to fix get no banner. */
 export function bannersOf(view: PageView): Banner[] {
-  if (hasEnded(view.phase)) return phaseBanners(view);
+  if (hasEnded(view.phase)) return [...phaseBanners(view), ...exerciseBanners(view)];
   // Hide the quorum banner during a lesson, which explains its own faults.
   const isInLesson = view.lesson !== null && view.lesson.now.kind !== 'over';
   return [
@@ -44,6 +44,7 @@ export function bannersOf(view: PageView): Banner[] {
     ...(view.offline.update === null || isInLesson || view.test?.report === null
       ? []
       : [UPDATES[view.offline.update]]),
+    ...exerciseBanners(view),
   ];
 }
 
@@ -113,6 +114,16 @@ function spaceBanners({ status: { room, fullMembers } }: PageView): Banner[] {
   if (room === 'short') return [warning('space', text.noSpace)];
   if (fullMembers !== undefined) return [warning('space-elsewhere', text.noSpaceElsewhere(fullMembers))];
   return room === 'low' ? [warning('space', text.littleSpace)] : [];
+}
+
+function exerciseBanners({ exercise }: PageView): Banner[] {
+  if (exercise === undefined) return [];
+  const { written, wrong } = exercise;
+  return [
+    wrong.length === 0
+      ? info('exercise', text.ownRules(written))
+      : warning('exercise', text.wrongRules(wrong)),
+  ];
 }
 
 function signalingBanners(view: PageView): Banner[] {

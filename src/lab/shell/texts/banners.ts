@@ -278,3 +278,18 @@ export function signalingRefused(detail: string | null): Words {
     more: `${detail === null ? '' : `Reason: ${sentence(detail)} `}This tab will keep retrying.`,
   };
 }
+
+export function ownRules(written: number): Words {
+  return {
+    title: 'These tabs run your rules',
+    text:
+      written === 1 ? 'Your one rule passes its check.' : `All ${written} of your rules pass their checks.`,
+  };
+}
+
+export function wrongRules(names: readonly string[]): Words {
+  return {
+    title: 'These tabs run your rules',
+    text: `${new Intl.ListFormat('en').format(names)} ${names.length === 1 ? 'is' : 'are'} wrong. Run “npm run exercise” to see why.`,
+  };
+}

@@ -22,3 +22,11 @@ export function passed(operations: number, faults: number): string {
   const under = faults === 0 ? '' : ` and ${plural(faults, 'fault')}`;
   return `The tabs behaved like a single server across ${plural(operations, 'operation')}${under}.`;
 }
+
+export function aboutScenarios(names: readonly string[]): string {
+  return `The test begins with ${new Intl.ListFormat('en').format(names)}, to provoke your wrong rules.`;
+}
+
+export function missed(rules: readonly string[]): string {
+  return `This run did not expose the mistake in ${new Intl.ListFormat('en').format(rules)}.`;
+}

@@ -7,9 +7,12 @@ import { momentOf } from '../../../../src/lab/playback/moments.ts';
 import { readyView } from '../../../ui/fake-controller.ts';
 import { stated } from '../details.ts';
 
-function shownBy(stage: Partial<StageHost>, marks?: Marks): unknown[] {
+function shownBy(stage: Partial<StageHost>, marks?: Omit<Marks, 'invariant' | 'detail'>): unknown[] {
   const view = readyView();
-  const picture = { ...view, live: { ...view.live, ...(marks && { marks }) } };
+  const picture = {
+    ...view,
+    live: { ...view.live, ...(marks && { marks: { invariant: '', detail: '', ...marks } }) },
+  };
   const plain = { seats: 3, room: { width: 56, height: 26 }, sentence: '', showsDetails: false };
   const { shows } = sceneOf({
     host: { ...plain, ...stage } as unknown as StageHost,

@@ -36,7 +36,7 @@ function remarkView([label, fact, reason]: Remark): unknown {
 }
 
 function aboutPaper({ algorithm, figures, links, moment, host, calls, picture }: StageScene): Remark | null {
-  if (algorithm === 'abd') return null;
+  if (algorithm === 'abd' || picture.live.isRecorded === true) return null;
   const { lead } = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
   // Exclude stories and challenges (`plain`): their timers never expire on their own, so the leader won't step down.
   const isStranded = lead.kind === 'stranded' && picture.simulated?.setup.kind !== 'plain';

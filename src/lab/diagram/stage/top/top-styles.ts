@@ -3,12 +3,14 @@ import { css } from 'lit';
 export const topStyles = css`
   .top {
     display: grid;
-    grid-template-columns: minmax(0, 1fr) 6.2em;
+    grid-template-columns: minmax(0, 1fr) minmax(6.2em, auto);
     align-items: start;
     gap: 0.6em;
   }
-  .top .tool {
-    justify-self: end;
+  .offers {
+    display: flex;
+    justify-content: end;
+    gap: 0.4em;
   }
   .say strong {
     display: block;
@@ -29,6 +31,16 @@ export const topStyles = css`
     .top {
       grid-template-columns: minmax(0, 1fr) 5.6em;
       gap: 0.2em;
+    }
+    .offers {
+      flex-direction: column-reverse;
+      align-items: end;
+      gap: 0.15em;
+    }
+    .offers .replay {
+      padding-inline: 0.3em;
+      line-height: 1;
+      white-space: normal;
     }
   }
   .tool,

@@ -10,6 +10,9 @@ export const whyConsensus =
 export const watch = 'Watch a one-minute intro';
 export const challenges = 'Five challenges';
 export const solve = 'Solve one';
+export const exercise = 'Write Raft yourself';
+export const aboutExercise =
+  'In a checkout, “npm run exercise” lets you write twelve of Raft’s rules, and watch what each mistake does.';
 export const aboutSimulated = 'Three simulated tabs replicate a log. They run the same code as real tabs.';
 export const simulate = 'Simulate';
 export const switchOff = 'Disable a rule';

@@ -1,0 +1,14 @@
+import { recordingIn } from '../counterexample/link.ts';
+import * as text from '../counterexample/texts/counterexample.ts';
+import { CounterexampleViewer } from '../counterexample/viewer.ts';
+import { StartError } from '../site/start-error.ts';
+import type { LabApp } from './app.ts';
+
+/** Replaces the lab with the counterexample in a link's fragment. Throws a `StartError` if the link is unusable. */
+export async function showCounterexample(app: LabApp, fragment: string): Promise<void> {
+  const recording = await recordingIn(fragment);
+  if (typeof recording === 'string')
+    throw new StartError(text.cannotOpen, [text.problems[recording]], text.searchAgain);
+  document.title = text.title(recording.violation.invariant);
+  app.replaceWith(new CounterexampleViewer(recording));
+}

@@ -1,0 +1,113 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, it } from 'vitest';
+import { finalState } from '../../explore/report/grid.ts';
+import { invitationTo } from '../../explore/report/link.ts';
+import { recordingIn } from '../../src/lab/counterexample/link.ts';
+import { MAX_STEPS, membersAfter, type Recording } from '../../src/lab/counterexample/recording.ts';
+import { temporaryFolder } from '../exercise/support.ts';
+import { server, TWO_STEPS } from '../unit/lab/counterexample/support.ts';
+import { command } from './support.ts';
+
+async function linkedIn(text: string): Promise<Recording> {
+  const [file] = /^file:\S+/m.exec(text) ?? [];
+  const source = file === undefined ? text : readFileSync(fileURLToPath(file), 'utf8');
+  const recording = await recordingIn(/#counterexample=[\w-]+/.exec(source)?.[0] ?? '');
+  return typeof recording === 'string' ? expect.fail(`${recording}: ${text}`) : recording;
+}
+
+it('the link has the printed steps, with their messages, calls and disks', async () => {
+  const { output } = command('--members 1+2 --operations change,write --mutant commit-during-hand-over');
+  const recording = await linkedIn(output);
+  const { start, steps, messages, calls, violation } = recording;
+  expect(output.startsWith(start)).toBe(true);
+  expect(steps.map(({ text }) => text)).toEqual(output.match(/(?<=^ +\d+\. ).*/gm));
+  expect(messages.filter(({ receivedAt }) => receivedAt.length > 0)).toMatchObject([
+    { from: 'A', to: 'B', text: 'entry 4 of term 2', sentAt: 1, receivedAt: [2] },
+    { from: 'B', to: 'A', text: 'acknowledgement of entry 4 of term 2', sentAt: 3, receivedAt: [4] },
+  ]);
+  expect(calls).toEqual([
+    { at: 'A', kind: 'write', value: '1', askedAt: 1, answer: { outcome: 'ok', at: 5 } },
+  ]);
+  expect(membersAfter(recording, 5)).toMatchObject([
+    {
+      role: 'leader',
+      commitIndex: 4,
+      durableIndex: 3,
+      value: 1,
+      disk: 'term 2, voted for A, up to entry 3 of term 2',
+    },
+    { role: 'learner', commitIndex: 3, durableIndex: 4, value: null },
+    { role: 'learner', durableIndex: 3 },
+  ]);
+  expect(violation).toMatchObject({ invariant: 'durability', members: ['A'], index: 4 });
+});
+
+it('a stale read returns the value that its member had', async () => {
+  const { output } = command('--members 3 --operations campaign,read --mutant read-without-quorum');
+  const { calls, violation } = await linkedIn(output);
+  expect(calls).toMatchObject([{ at: 'A', kind: 'read', value: null, answer: { outcome: 'ok' } }]);
+  expect(violation.detail).toContain('misses entry 4 of term 3');
+});
+
+it('a duplicated ABD message arrives twice', async () => {
+  const { output } = command(
+    '--members 3 --operations write,duplicate --slow all --mutant abd-counts-copies',
+  );
+  const { messages, steps } = await linkedIn(output);
+  expect(messages.filter(({ receivedAt }) => receivedAt.length === 2)).toHaveLength(1);
+  const phases = steps.flatMap(({ member }) => (member?.algorithm === 'abd' ? (member.operation ?? []) : []));
+  expect(phases.at(-1)).toMatchObject({ kind: 'write', storing: { counter: 1 } });
+  expect(phases.at(-1)?.queried).toEqual(['A', 'B']);
+  expect(output).toContain('Final disks:');
+});
+
+it('a violation while the cluster starts has steps too', async () => {
+  const { output } = command('--members 1 --mutant own-write-not-awaited');
+  const { start, steps } = await linkedIn(output);
+  expect(start).toContain('while the cluster starts');
+  expect(steps.at(0)?.text).toBe('A starts.');
+  expect(steps.at(-1)?.text).toContain('commits up to entry 3 of term 2');
+});
+
+it('the grid distinguishes terms, commits, disks and snapshots', () => {
+  const log = [2, 3].map((term) => ({ term, content: 1 }));
+  const members = [
+    server('A', { first: 2, log, commitIndex: 2, durableIndex: 2 }),
+    server('B', { commitIndex: 0 }),
+  ];
+  expect(
+    finalState({ ...TWO_STEPS, members, steps: [] })
+      .split('\n')
+      .slice(2),
+  ).toEqual([
+    '  index  1   2    3',
+    '  A      -   t2*  (t3)  follower in term 2',
+    '  B      t2             follower in term 2',
+  ]);
+});
+
+const LONG: Recording = {
+  ...TWO_STEPS,
+  steps: Array.from({ length: 500 }, (_, at) => ({ text: String(Math.sin(at)), member: null })),
+};
+
+it('a long link goes into a file', async () => {
+  const invitation = invitationTo(LONG, join(temporaryFolder(), 'logs'));
+  expect(invitation).toMatch(/\nfile:\S+\.html$/);
+  expect(await linkedIn(invitation)).toEqual(LONG);
+});
+
+it('a long link is printed if its file cannot be written', async () => {
+  const notAFolder = join(temporaryFolder(), 'logs');
+  writeFileSync(notAFolder, '');
+  const invitation = invitationTo(LONG, notAFolder);
+  expect(invitation).toContain('Cannot save the link');
+  expect(await linkedIn(invitation)).toEqual(LONG);
+});
+
+it('a run that the lab would reject gets no link', () => {
+  const steps = Array.from({ length: MAX_STEPS + 1 }, () => ({ text: '', member: null }));
+  expect(invitationTo({ ...TWO_STEPS, steps })).toBe('This run exceeds the limits of what the lab can show.');
+});

@@ -1,0 +1,48 @@
+import { expect, test } from 'vitest';
+import { MAX_JSON_BYTES, MAX_LINK_LENGTH, recordingIn } from '../../../../src/lab/counterexample/link.ts';
+import { MAX_STEPS } from '../../../../src/lab/counterexample/recording.ts';
+import { fragmentOf, server, TWO_STEPS } from './support.ts';
+
+const FRAGMENT = fragmentOf(TWO_STEPS);
+
+test('a link survives the punctuation and encoding of a chat program', async () => {
+  const encoded = FRAGMENT.replace('=', '%3D').replaceAll('-', '%2d').replaceAll('_', '%5F');
+  expect(await recordingIn(`${encoded}).`)).toEqual(TWO_STEPS);
+});
+
+test('a link of many chunks is decoded whole', async () => {
+  const steps = Array.from({ length: 3000 }, (_, at) => ({ text: `·${Math.sin(at)}·`, member: null }));
+  expect(await recordingIn(fragmentOf({ ...TWO_STEPS, steps }))).toEqual({ ...TWO_STEPS, steps });
+});
+
+test('a link that is cut off or has a wrong character is damaged', async () => {
+  for (let at = '#counterexample=a'.length; at < FRAGMENT.length - 1; at += 7) {
+    const changed = FRAGMENT.slice(0, at) + (FRAGMENT[at] === 'A' ? 'B' : 'A') + FRAGMENT.slice(at + 1);
+    expect([await recordingIn(FRAGMENT.slice(0, at)), await recordingIn(changed)]).toEqual([
+      'damaged',
+      'damaged',
+    ]);
+  }
+});
+
+test('a link in another format is reported as such', async () => {
+  expect(await recordingIn(FRAGMENT.replace('=a', '=b'))).toBe('other-version');
+});
+
+test('a link is limited before and after decompression', async () => {
+  expect(await recordingIn(FRAGMENT.padEnd(MAX_LINK_LENGTH + 1, '.'))).toBe('too-long');
+  expect(await recordingIn(fragmentOf({ ...TWO_STEPS, padding: ' '.repeat(MAX_JSON_BYTES) }))).toBe(
+    'too-long',
+  );
+});
+
+test.each([
+  ['no members', { members: [] }],
+  ['a huge index', { members: [server('A', { first: 2 ** 40 })] }],
+  ['a fractional index', { members: [server('A', { first: 0.5 })] }],
+  ['a long name', { members: [server('A'.repeat(1000))] }],
+  ['too many steps', { steps: Array(MAX_STEPS + 1).fill({ text: '', member: null }) }],
+  ['an object as its text', { start: { strings: ['<b>'] } }],
+])('a link with %s is rejected', async (_, change) => {
+  expect(await recordingIn(fragmentOf({ ...TWO_STEPS, ...change }))).toBe('damaged');
+});
