@@ -8,7 +8,7 @@ import { FIRST_CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
 import type { Restoring } from '../../core/session/restoring.ts';
-import { RaftLog } from '../../core/raft/log.ts';
+import type { RaftLog } from '../../core/raft/log.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { majorityOf } from '../../core/abd/epochs.ts';
 import { REGISTER_RULES } from '../../core/abd/rules.ts';
@@ -21,12 +21,16 @@ import type { Mutant } from '../common/mutant.ts';
 
 const isGranted = ({ granted }: Vote): boolean => granted;
 
+/** The explorer prepares a node before each turn, but a log must be patched only once. */
+const PATCHED_LOGS = new WeakSet<RaftLog>();
+
 /** Restores the entries after a conflict as soon as the conflicting entry is overwritten. They take its term. */
 function keepTail(raft: Raft): void {
   const { log } = raft;
-  // The explorer prepares a node before each turn, so an earlier patch must be replaced, not wrapped.
-  const truncateFrom = RaftLog.prototype.truncateFrom.bind(log);
-  const append = RaftLog.prototype.append.bind(log);
+  if (PATCHED_LOGS.has(log)) return;
+  PATCHED_LOGS.add(log);
+  const truncateFrom = log.truncateFrom.bind(log);
+  const append = log.append.bind(log);
   let tail: LogEntry[] = [];
   log.truncateFrom = (index) => {
     tail = log.range(index + 1, log.lastIndex);
