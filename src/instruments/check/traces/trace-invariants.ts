@@ -93,6 +93,8 @@ interface NodeState {
   lastIndex: number | null;
   /** The node's commit index since its last restart, or null if it is unknown. */
   commitIndex: number | null;
+  /** The term in which the node last took a role other than leader, or null if it has led since. */
+  resignedIn: number | null;
 }
 
 interface KnownEntry {
@@ -113,7 +115,7 @@ interface KnownVote {
 
 interface Committed {
   readonly term: number;
-  /** The earliest term in which the entry was seen to be committed. */
+  /** The term in which the entry was first seen to be committed, or the earlier term of a leader that committed it. */
   readonly inTerm: number;
   readonly by: EventReference;
 }
@@ -146,6 +148,8 @@ export class TraceInvariants {
   #elections: Election[] = [];
   readonly #nodes = new Map<MemberId, NodeState>();
   readonly #leaders = new Map<number, EventReference>();
+  /** The leader of each term according to any node, even if the trace lacks its election. */
+  readonly #ledBy = new Map<number, MemberId>();
   /** The known votes, keyed by voter and then by term. */
   readonly #votes = new Map<MemberId, Map<number, KnownVote>>();
   /** The known entries by index. */
@@ -172,6 +176,9 @@ export class TraceInvariants {
         return;
       case 'role':
         this.#onRole(node, event);
+        return;
+      case 'leader':
+        if (event.leader !== null) this.#ledBy.set(event.term, event.leader);
         return;
       case 'vote':
         if (!event.preVote) this.#onVote(event, event.candidate, event.term);
@@ -226,7 +233,7 @@ export class TraceInvariants {
     let node = this.#nodes.get(id);
     if (node === undefined) {
       const terms = new Column();
-      node = { run: 0, count: 0, terms, lastIndex: null, commitIndex: null };
+      node = { run: 0, count: 0, terms, lastIndex: null, commitIndex: null, resignedIn: null };
       this.#nodes.set(id, node);
     }
     const run = runOf(seq);
@@ -258,7 +265,9 @@ export class TraceInvariants {
   #onRole(node: NodeState, event: TraceEvent & { kind: 'role' }): void {
     // A candidate votes for itself (§5.2).
     if (event.role === 'candidate') this.#onVote(event, event.node, event.term);
+    node.resignedIn = event.role === 'leader' ? null : event.term;
     if (event.role !== 'leader') return;
+    this.#ledBy.set(event.term, event.node);
     this.#checked.electionSafety += 1;
     const other = this.#leaders.get(event.term);
     if (other === undefined) this.#leaders.set(event.term, referenceTo(event));
@@ -389,16 +398,20 @@ export class TraceInvariants {
     node.commitIndex = event.to;
   }
 
-  #commitEntry({ terms }: NodeState, event: TraceEvent & { kind: 'commit' }, index: number): void {
+  #commitEntry(
+    { terms, resignedIn }: NodeState,
+    event: TraceEvent & { kind: 'commit' },
+    index: number,
+  ): void {
     const term = terms.get(index);
     if (term === null) return;
     const other = this.#committed.get(index);
-    // Skip a commit that only repeats a known one, because that one was compared with every election.
-    if (other?.term !== term || event.term < other.inTerm) {
-      const committed = { term, inTerm: event.term, by: referenceTo(event) };
-      for (const election of this.#elections) this.#lacks(election, index, committed);
-      if (other === undefined || other.term === term) this.#committed.set(index, committed);
-    }
+    const committed = { term, inTerm: event.term, by: referenceTo(event) };
+    // Only a leader's term dates a commit. A follower may learn of one from a response, without adopting its term.
+    const isByLeader = this.#ledBy.get(event.term) === event.node && resignedIn !== event.term;
+    if (isByLeader) for (const election of this.#elections) this.#lacks(election, index, committed);
+    if (other === undefined || (isByLeader && other.term === term && event.term < other.inTerm))
+      this.#committed.set(index, committed);
     if (other === undefined) return;
     this.#checked.stateMachineSafety += 1;
     if (other.term === term) return;

@@ -311,6 +311,22 @@ describe('a deposed leader commits an entry after the next election', () => {
     expect(broken([...BEGIN, ['B', { skip: 5 }], ['B', leads(3)], ...late])).toEqual({});
   });
 
+  it('is found if only a follower has named the old leader', () => {
+    const withoutElection = BEGIN.filter(([, what]) => !('role' in what));
+    const named: Step = ['B', { kind: 'leader', leader: id('A'), term: 2 }];
+    expect(broken([...withoutElection, named, ['B', leads(3)], ...late]).leaderCompleteness).toHaveLength(1);
+  });
+
+  it('violates nothing if a follower in the old term learns of a later leader’s commit', () => {
+    const learner = (name: string): Step[] => [
+      [name, appends(3, 2, [2])],
+      [name, commits(2, 3, 2)],
+    ];
+    const resigns: Step = ['A', { kind: 'role', role: 'follower', term: 2 }];
+    expect(broken([...BEGIN, ['B', leads(3)], ...learner('C')])).toEqual({});
+    expect(broken([...BEGIN, ['B', leads(3)], resigns, ...learner('A')])).toEqual({});
+  });
+
   it('stays the first violation when its consequences follow', () => {
     const consequence: readonly Step[] = [
       ['B', appends(3, 2, [3])],
