@@ -3,6 +3,7 @@ import { integer, minValue, number, parse, pipe, record, string } from 'valibot'
 import { afterAll, expect, it } from 'vitest';
 import type { Violation } from '../../src/sim/invariants/invariants.ts';
 import { algorithmOfMutant, SWEPT_MUTANTS, profileOfMutant } from '../../src/sim/mutants/catalog.ts';
+import { NODE_MUTANTS } from '../../src/sim/mutants/node-mutants.ts';
 import { run } from '../../src/sim/run.ts';
 import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
 import type { SeedOptions } from '../../src/sim/invariants/result.ts';
@@ -11,6 +12,16 @@ import { seedOptionsOf } from '../../src/sim/sweep.ts';
 /** The search ends after so many seeds. A seed of whole tabs takes several times as long as another. */
 const maxSeeds = (algorithm: SimAlgorithm): number =>
   ['raft', 'abd', 'coordination'].includes(algorithm) ? 1500 : 300;
+
+/** No product uses the `released` profile, so the seeds of a default sweep must catch those node mutants too. */
+const SEARCHES = [
+  ...SWEPT_MUTANTS.map((mutant) => ({ name: mutant.name, mutant, profile: profileOfMutant(mutant) })),
+  ...NODE_MUTANTS.filter((mutant) => profileOfMutant(mutant) === 'released').map((mutant) => ({
+    name: `${mutant.name} (shipped)`,
+    mutant,
+    profile: 'shipped' as const,
+  })),
+];
 
 const FIRST_SEEDS_FILE = new URL('first-seeds.json', import.meta.url);
 /**
@@ -36,7 +47,7 @@ function readFirstSeeds(): Map<string, number> {
 
 afterAll(() => {
   if (process.env['SAVE_FIRST_SEEDS'] !== '1') return;
-  const saved = SWEPT_MUTANTS.map(({ name }) => [name, firstSeeds.get(name) ?? 1] as const).filter(
+  const saved = SEARCHES.map(({ name }) => [name, firstSeeds.get(name) ?? 1] as const).filter(
     ([, seed]) => seed > 1,
   );
   writeFileSync(FIRST_SEEDS_FILE, `${JSON.stringify(Object.fromEntries(saved), null, 2)}\n`);
@@ -51,14 +62,15 @@ async function control(options: SeedOptions): Promise<Violation | null | undefin
   return controls.get(key);
 }
 
-it.each(SWEPT_MUTANTS)('$name breaks its invariant, on a seed that passes without it', async (mutant) => {
+it.each(SEARCHES)('$name breaks its invariant, on a seed that passes without it', async (search) => {
+  const { name, mutant, profile } = search;
   const invariant = mutant.breaks;
   const algorithm = algorithmOfMutant(mutant);
-  const first = firstSeeds.get(mutant.name) ?? 1;
+  const first = firstSeeds.get(name) ?? 1;
   const end = first + maxSeeds(algorithm);
   const others = new Set<string>();
   for (let seed = first; seed < end; seed += 1) {
-    const options = seedOptionsOf(seed, { nodes: null, algorithm, profile: profileOfMutant(mutant), mutant });
+    const options = seedOptionsOf(seed, { nodes: null, algorithm, profile, mutant });
     const { violation } = await run(options);
     if (violation === null) continue;
     if (violation.invariant !== invariant) {
@@ -66,7 +78,7 @@ it.each(SWEPT_MUTANTS)('$name breaks its invariant, on a seed that passes withou
       continue;
     }
     expect(await control(options), `${algorithm} seed ${seed} without the mutant`).toBeNull();
-    firstSeeds.set(mutant.name, seed);
+    firstSeeds.set(name, seed);
     return;
   }
   expect.fail(
