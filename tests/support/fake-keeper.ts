@@ -50,6 +50,8 @@ export class FakeMachine {
   onLeave = (): void => undefined;
   /** Replaces fields in the diagnosis of each stored room. */
   diagnosis: object = {};
+  /** Replaces further fields in the page of a release. */
+  leavingDiagnosis: object = {};
   #restores = 0;
 
   constructor(links: string) {
@@ -126,7 +128,7 @@ export class FakeMachine {
       poll: () => {
         if (life.isOver) return new Promise(() => undefined);
         if (purpose === '') return Promise.reject(new Error('The page is closed.'));
-        return Promise.resolve(purpose === 'restore' ? { kind: 'opening' } : this.#stateOf(secret));
+        return Promise.resolve(purpose === 'restore' ? { kind: 'opening' } : this.#stateOf(secret, purpose));
       },
       export: () => unlessFailing('export', () => BACKUP),
       withRollbacks: (use) =>
@@ -159,7 +161,7 @@ export class FakeMachine {
   }
 
   /** A keeper that opens a room beside one of its members joins it. */
-  #stateOf(secret: string) {
+  #stateOf(secret: string, purpose: string) {
     if (this.hosted.has(secret)) {
       this.stored.add(secret);
       this.left.delete(secret);
@@ -175,6 +177,7 @@ export class FakeMachine {
       node: { appliedIndex: 9 },
       links: this.hosted.has(secret) ? [HEIR] : [],
       ...this.diagnosis,
+      ...(purpose === 'leave' && this.leavingDiagnosis),
     });
   }
 }

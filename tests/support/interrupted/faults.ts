@@ -2,7 +2,7 @@ import { corrupt, databaseError } from '../../../src/node/storage/common/errors.
 import type { StorageError } from '../../../src/node/storage/common/storage.ts';
 import type { Operation } from './operations.ts';
 import type { Scene } from './scene.ts';
-import { signOut } from './sign-out.ts';
+import { deleteEachRoom, signOut } from './sign-out.ts';
 import type { StorageStep } from './storage-steps.ts';
 
 /** A nearly full disk has this much space: enough for votes and small entries, but not for a snapshot. */
@@ -36,6 +36,10 @@ export const FAULTS = {
   'a sign-out'(scene: Scene): undefined {
     scene.signingOut = signOut(scene.tab);
   },
+  /** Unlike a sign-out, this cannot name the room to which the operation is moving. */
+  'a deletion of each room'(scene: Scene): undefined {
+    scene.signingOut = deleteEachRoom(scene.tab, scene.rooms.get(scene.tab));
+  },
   'the loss of the other browsers'(scene: Scene): undefined {
     scene.crash(scene.host, scene.other);
   },
@@ -60,12 +64,14 @@ export type Fault = keyof typeof FAULTS;
 export function stepKindsOf(fault: Fault): StorageStep['kind'][] {
   if (fault === 'an unreadable value' || fault === 'a corrupt value') return ['read'];
   // These take time, so they can overtake a slow step, but not a synchronous one.
-  if (fault === 'the return of the majority' || fault === 'a sign-out') return ['read', 'change'];
+  if (['the return of the majority', 'a sign-out', 'a deletion of each room'].includes(fault))
+    return ['read', 'change'];
   return ['change', 'sync'];
 }
 
-export function faultsOf({ host }: Operation): Fault[] {
+export function faultsOf({ host, changesRoom }: Operation): Fault[] {
   const local: Fault[] = ['a crash', 'a full disk', 'a nearly full disk', 'a sign-out'];
+  if (changesRoom) local.push('a deletion of each room');
   if (host === 'none') return local;
   const others = host === 'missing' ? 'the return of the majority' : 'the loss of the other browsers';
   return [...local, others, 'an unreadable value', 'a corrupt value'];

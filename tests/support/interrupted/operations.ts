@@ -22,6 +22,8 @@ export interface Operation {
   readonly host?: 'missing' | 'none';
   /** The situation also arises in a browser that has only read. */
   readonly mayOnlyRead?: true;
+  /** The tab moves to another room. */
+  readonly changesRoom?: true;
   /** The user gives the room up, so it need not work afterwards. */
   readonly endsRoom?: true;
 }
@@ -170,6 +172,7 @@ export const OPERATIONS = {
     perform: openAndWrite,
   },
   'startAnew()': {
+    changesRoom: true,
     mayOnlyRead: true,
     host: 'missing',
     prepare: loseHost,
@@ -177,6 +180,7 @@ export const OPERATIONS = {
     judge: judgeMove,
   },
   'joinOtherSide()': {
+    changesRoom: true,
     mayOnlyRead: true,
     host: 'missing',
     prepare: missSuccessor,
@@ -200,6 +204,7 @@ export const OPERATIONS = {
     },
   },
   'joinOtherSide() with dropWrites': {
+    changesRoom: true,
     prepare: fork,
     perform: dropWrites,
     judge(scene, outcome) {

@@ -28,6 +28,7 @@ const CHEAP: readonly OperationName[] = [
 const SAMPLES: readonly Sweep[] = [
   { operation: 'startAnew()', tabs: 1, fault: 'a full disk' },
   { operation: 'startAnew()', tabs: 1, fault: 'a sign-out' },
+  { operation: 'startAnew()', tabs: 1, fault: 'a deletion of each room' },
   { operation: 'startAnew()', tabs: 1, fault: 'an unreadable value' },
   { operation: 'startAnew()', tabs: 1, fault: 'the return of the majority' },
   { operation: 'rejoining', tabs: 1, fault: 'an unreadable value' },

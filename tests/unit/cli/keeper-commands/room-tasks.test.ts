@@ -358,6 +358,12 @@ describe('a release', () => {
     expect(machine.pages).toContain(SECRET);
   });
 
+  test('succeeds if only the serving page has a link to another member', async () => {
+    const { machine, keeper } = await running();
+    machine.leavingDiagnosis = { links: [{ name: 'K', state: 'connected', channel: 'local' }] };
+    expect(await runTask(keeper, RELEASE)).toMatchObject({ state: 'released' });
+  });
+
   test('that cannot be finished yet lets the keeper serve the room meanwhile', async () => {
     const machine = machineWithRooms();
     await machine.start().deps.journal.write(LINK.id, { step: 'leave', url: LINK.url });
@@ -372,6 +378,7 @@ describe('a release', () => {
   test.each([
     ['cannot be loaded', { phase: 'starting', node: null }],
     ['is corrupt', { phase: 'joining', node: { lastIndex: 0 }, storage: { unreadableReplicas: 1 } }],
+    ['runs in another page', { phase: 'joining', node: { lastIndex: 0 }, links: [{ channel: 'local' }] }],
   ])('that resumes does not mistake a replica that %s for a deleted one', async (_, diagnosis) => {
     const machine = machineWithRooms();
     const keeper = machine.start();

@@ -110,3 +110,16 @@ it(
     expect(await second.listClusters(other)).toHaveLength(2);
   }),
 );
+
+it(
+  'signing out without a majority does not wait for a handover',
+  inScene(async (scene) => {
+    await scene.create(scene.host);
+    await scene.join(scene.tab);
+    scene.close(scene.host);
+    await scene.tabs.sleep(6000);
+    const startedAt = scene.tab.page.now();
+    await signOut(scene.tab);
+    expect(scene.tab.page.now() - startedAt).toBeLessThan(1000);
+  }),
+);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { STORAGE_KEYS } from '../../../../src/shared/base/storage-keys.ts';
 import { APP, Scene } from '../../../support/interrupted/scene.ts';
 
 /** The browser lists both sides of a fork. Two of its tabs are in the old room, which has a majority. */
@@ -48,4 +49,48 @@ it.each([
     expect(await reopened.get('first', { consistency: 'local' })).not.toBeNull();
   }
   return scene.tabs.time.run(run(), 600_000);
+});
+
+it('a tab that reloads while it is leaving a deleted room does not reopen that room', () => {
+  const scene = new Scene(false);
+  const { tabs, tab, browser } = scene;
+  async function run(): Promise<void> {
+    await scene.create(scene.host);
+    await scene.join(tab);
+    const deleter = tabs.openTab(browser);
+    const kept = await deleter.createCluster(APP);
+    const leaving = new Promise<void>((resolve) => {
+      scene.steps.onStep = ({ name }) =>
+        name === 'delete a replica' ? new Promise(() => resolve()) : undefined;
+    });
+    const deleting = deleter.deleteCluster({ app: APP.app, invitation: scene.link });
+    await leaving;
+    scene.crash(tab);
+    expect((await tab.openCluster(APP)).roomId).toBe(kept.roomId);
+    await deleting;
+  }
+  return tabs.time.run(run(), 600_000);
+});
+
+it('deleting a room during startAnew() makes the tab forget the new room too', () => {
+  const scene = new Scene(false);
+  const { tabs, tab, browser } = scene;
+  async function run(): Promise<void> {
+    await scene.create(scene.host);
+    await scene.join(tab);
+    scene.close(scene.host);
+    await tabs.sleep(6000);
+    const deleter = tabs.openTab(browser);
+    scene.steps.onStep = ({ name }) => {
+      if (name !== 'create a replica') return undefined;
+      scene.steps.onStep = () => undefined;
+      void deleter.deleteCluster({ app: APP.app, invitation: scene.link });
+      return tabs.sleep(500);
+    };
+    await expect(scene.roomOf(tab).startAnew()).rejects.toMatchObject({ code: 'closed' });
+    await tabs.sleep(10_000);
+    expect([browser.storage.members, [...browser.localStorage.keys()]]).toEqual([[], []]);
+    expect(tab.sessionStorage.has(STORAGE_KEYS.tabRoom.key(APP.app))).toBe(false);
+  }
+  return tabs.time.run(run(), 600_000);
 });
