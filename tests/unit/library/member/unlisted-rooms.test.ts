@@ -106,3 +106,14 @@ it(
     expect([await scene.listedLinks(), scene.browser.storage.members.length]).toEqual([[scene.link], 1]);
   }),
 );
+
+it(
+  'a tab does not store the secret of a room that it has yet to join',
+  inScene(async (scene) => {
+    await scene.create(scene.host);
+    scene.close(scene.host);
+    await scene.open(scene.tab);
+    await scene.tabs.sleep(10_000);
+    expect([...scene.tab.sessionStorage.values()].join()).not.toContain(scene.link.slice('#c='.length));
+  }),
+);
