@@ -364,6 +364,14 @@ describe('a release', () => {
     expect(await runTask(keeper, RELEASE)).toMatchObject({ state: 'released' });
   });
 
+  test('leaves with its second page only after the serving page has left and closed', async () => {
+    const { machine, keeper } = await running();
+    const wasServing: boolean[] = [];
+    machine.onLeave = () => wasServing.push(machine.pages.includes(SECRET));
+    await runTask(keeper, RELEASE);
+    expect(wasServing).toEqual([true, false]);
+  });
+
   test('that cannot be finished yet lets the keeper serve the room meanwhile', async () => {
     const machine = machineWithRooms();
     await machine.start().deps.journal.write(LINK.id, { step: 'leave', url: LINK.url });

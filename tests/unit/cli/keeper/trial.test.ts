@@ -302,3 +302,14 @@ test('a page that fails is replaced by one with the new link, if that has the sa
   await pass(5000);
   expect(next.load.mock.calls).toEqual([[{ ...LINK, url }, 'keep']]);
 });
+
+test('a page that fails after a move to another origin is replaced at the new origin', async () => {
+  const { room, page, pass } = await start();
+  const url = LINK.url.replace('app.test', 'moved.test');
+  const next = relink(room, url);
+  await pass(60_000);
+  next.poll.mockRejectedValueOnce(new Error('The page has crashed.'));
+  await pass(10_000);
+  expect(next.load.mock.calls.at(-1)).toEqual([{ ...LINK, url }, 'keep']);
+  expect(page.load).toHaveBeenCalledOnce();
+});
