@@ -18,6 +18,7 @@ async function reportOn(name: RuleName, body: string): Promise<string[]> {
 test.each(UNSAFE)('%s gets a short counterexample as %s', async (name, body, invariant) => {
   const report = (await reportOn(name, body)).join('\n');
   expect(report).toContain(`Violation of "${invariant}"`);
+  expect(report).toMatch(/\n(http:\S+#counterexample=\S+|file:\S+)$/);
   expect(report.match(/^ +\d+\. /gm)?.length).toBeLessThanOrEqual(20);
 });
 
