@@ -22,6 +22,7 @@ it('the link has the printed steps, with their messages, calls and disks', async
   const recording = await linkedIn(output);
   const { start, steps, messages, calls, violation } = recording;
   expect(output.startsWith(start)).toBe(true);
+  expect(output).toContain('\nhttp://localhost:5173/#counterexample=');
   expect(steps.map(({ text }) => text)).toEqual(output.match(/(?<=^ +\d+\. ).*/gm));
   expect(messages.filter(({ receivedAt }) => receivedAt.length > 0)).toMatchObject([
     { from: 'A', to: 'B', text: 'entry 4 of term 2', sentAt: 1, receivedAt: [2] },
@@ -46,7 +47,10 @@ it('the link has the printed steps, with their messages, calls and disks', async
 
 it('a stale read returns the value that its member had', async () => {
   const { output } = command('--members 3 --operations campaign,read --mutant read-without-quorum');
-  const { calls, violation } = await linkedIn(output);
+  const { steps, calls, violation } = await linkedIn(output);
+  expect(steps.map(({ member }) => member)).toContainEqual(
+    expect.objectContaining({ name: 'B', role: 'candidate', granted: ['B'] }),
+  );
   expect(calls).toMatchObject([{ at: 'A', kind: 'read', value: null, answer: { outcome: 'ok' } }]);
   expect(violation.detail).toContain('misses entry 4 of term 3');
 });
@@ -60,7 +64,7 @@ it('a duplicated ABD message arrives twice', async () => {
   const phases = steps.flatMap(({ member }) => (member?.algorithm === 'abd' ? (member.operation ?? []) : []));
   expect(phases.at(-1)).toMatchObject({ kind: 'write', storing: { counter: 1 } });
   expect(phases.at(-1)?.queried).toEqual(['A', 'B']);
-  expect(output).toContain('Final disks:');
+  expect(output).toMatch(/Final disks:[^]*B {2}value \d+ with tag 1·A, ready for epoch 1\n/);
 });
 
 it('a violation while the cluster starts has steps too', async () => {

@@ -1,5 +1,3 @@
-import type { LinkProblem } from '../link.ts';
-
 export const openLab = 'Open the lab';
 export const whatHappens = 'What happens';
 export const controls = 'Step controls';
@@ -16,7 +14,7 @@ export const neverArrives = 'never arrives';
 
 export const cannotOpen = 'This counterexample cannot be opened';
 export const searchAgain = 'Run the command again, and open the whole link that it prints.';
-export const problems: Readonly<Record<LinkProblem, string>> = {
+export const problems = {
   damaged: 'The link is incomplete or damaged.',
   'too-long': 'The link contains too much data.',
   'other-version': 'The link comes from another version of tabraft.',

@@ -67,3 +67,17 @@ test('a step’s message arrives before its response leaves', () => {
     ['1 at 0.30'],
   ]);
 });
+
+test('the calls of a single ABD replica are ABD calls', () => {
+  const replica = {
+    algorithm: 'abd',
+    name: 'A',
+    disk: '',
+    isReplica: true,
+    register: null,
+    operation: null,
+  } as const;
+  expect(pictureAfter({ ...TWO_STEPS, members: [replica] }, 1).live.calls).toMatchObject([
+    { algorithm: 'abd' },
+  ]);
+});

@@ -41,6 +41,7 @@ test.each([
   ['a huge index', { members: [server('A', { first: 2 ** 40 })] }],
   ['a fractional index', { members: [server('A', { first: 0.5 })] }],
   ['a long name', { members: [server('A'.repeat(1000))] }],
+  ['a huge sentence', { start: 'word '.repeat(10_000) }],
   ['too many steps', { steps: Array(MAX_STEPS + 1).fill({ text: '', member: null }) }],
   ['an object as its text', { start: { strings: ['<b>'] } }],
 ])('a link with %s is rejected', async (_, change) => {
