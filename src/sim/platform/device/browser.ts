@@ -32,7 +32,8 @@ export interface SimProfile {
 /** One browser on a device of its own. */
 export class SimBrowser implements Device {
   readonly storage: SiteStorage;
-  readonly uplink: Uplink;
+  /** The line to the internet. Devices that are given the same one form a site, such as an office. */
+  uplink: Uplink;
   readonly locks = new WebLocks();
   readonly localStorage = new Map<string, string>();
   /** The browser's own id in each cluster, keyed by cluster id. */
@@ -93,6 +94,11 @@ export class SimBrowser implements Device {
     this.#isOffline = isOffline;
     for (const { page, event, listener } of this.#listeners)
       if (isBack && event === 'online') page.after(0, listener);
+  }
+
+  /** Whether the two devices reach each other without the uplink. A device is in its own site. */
+  sharesSiteWith(other: SimBrowser): boolean {
+    return other.uplink === this.uplink;
   }
 
   listen(page: Thread, event: WindowListener['event'], listener: () => void): () => void {

@@ -47,7 +47,9 @@ export class SimConnection {
       arrivalAt: () => this.#arrivalAt(),
       isUp: () => this.hasPath,
       uplink: () =>
-        this.other === null || this.other.browser === this.browser ? null : this.other.browser.uplink,
+        this.other === null || this.other.browser.sharesSiteWith(this.browser)
+          ? null
+          : this.other.browser.uplink,
     });
     this.channels.set(id, channel);
     return channel;

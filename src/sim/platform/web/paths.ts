@@ -3,6 +3,8 @@ import type { DurationRange, VirtualTime } from '../device/virtual-time.ts';
 
 /** A slow network does not delay the messages within one browser. */
 const LOCAL_MS: DurationRange = [2, 20];
+/** The one-way delay between the devices of one site. */
+const SITE_MS: DurationRange = [1, 6];
 
 interface Block {
   readonly one: SimBrowser;
@@ -31,7 +33,7 @@ export class Paths {
 
   /**
    * Drops the WebRTC packets between two browsers, as a firewall does. No page is told. Without `other`, it applies to all
-   * other browsers. Returns the function that ends it.
+   * browsers of other sites. Returns the function that ends it.
    */
   blockDirect(one: SimBrowser, other?: SimBrowser): () => void {
     const block = { one, other };
@@ -56,7 +58,7 @@ export class Paths {
   carriesDirect(one: SimBrowser, other: SimBrowser): boolean {
     if (one === other) return true;
     if (one.isAsleep || other.isAsleep || one.isOffline || other.isOffline) return false;
-    return this.carriesRelayed(one, other) && !this.#isBlocked(one, other);
+    return this.carriesRelayed(one, other) && (one.sharesSiteWith(other) || !this.#isBlocked(one, other));
   }
 
   /** The arrival time of a message sent now between two browsers. The larger `extraDelayMs` applies. */
@@ -69,7 +71,7 @@ export class Paths {
       leavesAt +
       Math.max(one.extraDelayMs, other.extraDelayMs) +
       linkMs +
-      time.draw(this.#delaysOf(one, other))
+      time.draw(one.sharesSiteWith(other) ? SITE_MS : this.#delaysOf(one, other))
     );
   }
 

@@ -3,6 +3,7 @@ import { AFTERMATH_MS } from '../../workload/referee.ts';
 import { startBystanders } from './bystander.ts';
 import type { Episode, UplinkRoom } from './room.ts';
 import { checkRows, drawRows, type Rows } from './transfers.ts';
+import { Turmoil } from './turmoil.ts';
 
 const VALUE_BYTES = 60_000;
 /** Uplinks that can hardly carry the heartbeats, and the time in which every call must end nevertheless. */
@@ -16,18 +17,16 @@ export const PLAY_EPISODE: Record<Episode, (room: UplinkRoom) => Promise<Rows>> 
   slowdown: playSlowdown,
   trickle: playTrickle,
   'stuck-call': playStuckCall,
+  turmoil: (room) => new Turmoil(room).play(),
 };
 
 /** The leader leaves right after a large write. The others must get the data and the vote. */
 async function playDeparture(room: UplinkRoom): Promise<Rows> {
-  const { leader, members, shape } = room;
-  const rows = drawRows(room, room.network.options.config.limits.valueBytes, members.length - 1);
+  const { leader } = room;
+  const rows = drawRows(room, room.network.options.config.limits.valueBytes, room.copies);
   room.limitUplinks();
   await leader.cluster.transact({ then: rows });
-  // Keepers and the voters of a `fixed` room keep their votes when they close.
-  const closeHandsOver = shape?.quorum === 'dynamic' && shape.keepers === 0;
-  await (closeHandsOver ? leader.cluster.close() : leader.cluster.leave());
-  room.forget(leader);
+  await room.depart(leader);
   await checkRows(room, rows);
   return rows;
 }

@@ -29,8 +29,10 @@ const MAX_DELAY_MS = 100;
 /** Locks outlast a sudden slowdown only on shorter paths, which hold less data (docs/decisions/slow-networks.md). */
 const SLOWDOWN_DELAY_MS = 40;
 
-export const EPISODES = ['departure', 'slowdown', 'trickle', 'stuck-call'] as const;
+export const EPISODES = ['departure', 'slowdown', 'trickle', 'stuck-call', 'turmoil'] as const;
 export type Episode = (typeof EPISODES)[number];
+/** Turmoil has the most variants, so it is drawn most often. */
+const DRAWN_EPISODES: readonly Episode[] = [...EPISODES, 'turmoil', 'turmoil', 'turmoil'];
 
 export interface UplinkMember {
   readonly name: string;
@@ -41,7 +43,7 @@ export interface UplinkMember {
 }
 
 /**
- * A room with one device per member. The seed decides their uplinks, each pair's delay, and whether they use the relay.
+ * A room with one device per member. The seed decides their sites and uplinks, each pair's delay, and whether they use the relay.
  */
 export class UplinkRoom extends SeededRoom {
   readonly network: TabNetwork;
@@ -57,6 +59,8 @@ export class UplinkRoom extends SeededRoom {
   readonly episode: Episode | null;
   readonly #isRelayed = this.chance(0.4);
   readonly #size: number;
+  /** The site of each member that forms the room. Later members are on their own. */
+  readonly sites: readonly number[];
   #invitation: string | undefined;
 
   constructor(options: SeedOptions) {
@@ -65,7 +69,8 @@ export class UplinkRoom extends SeededRoom {
     this.shape = drawShape(options);
     const voters = nodes ?? 3;
     this.#size = this.shape?.browsers ?? Math.max(2, voters + this.pick([-1, 0, 0, 1]));
-    this.episode = this.shape !== null && this.#size > 1 && this.chance(0.35) ? this.pick(EPISODES) : null;
+    this.episode =
+      this.shape !== null && this.#size > 1 && this.chance(0.5) ? this.pick(DRAWN_EPISODES) : null;
     // Sometimes compact the log early, so that a lagging member needs a snapshot.
     const compaction = this.chance(0.5) && { snapshotEntries: 200, retainedEntries: 100 };
     const maxDelayMs = this.episode === 'slowdown' ? SLOWDOWN_DELAY_MS : MAX_DELAY_MS;
@@ -84,6 +89,21 @@ export class UplinkRoom extends SeededRoom {
       },
     });
     this.referee = new TabReferee(this.network.time, OPTIONS.app, narrate);
+    this.sites = this.#drawSites();
+  }
+
+  /** In some rooms, several devices share one of two offices. There are always at least two sites. */
+  #drawSites(): number[] {
+    const own = Array.from({ length: this.#size }, (_, position) => position);
+    if (this.shape === null || this.#size < 3 || this.chance(0.4)) return own;
+    const sites = own.map((position) => this.pick([-1, -1, -2, position]));
+    return new Set(sites).size > 1 ? sites : own;
+  }
+
+  /** How many copies of a write cross the leader's uplink. */
+  get copies(): number {
+    const { browser } = this.leader.tab;
+    return this.members.filter(({ tab }) => !tab.browser.sharesSiteWith(browser)).length;
   }
 
   get leader(): UplinkMember {
@@ -104,7 +124,15 @@ export class UplinkRoom extends SeededRoom {
       `${this.#size} members, ${this.line.mbps} Mbit/s`,
     );
     if (this.shape !== null) this.referee.note('shape', describeShape(this.shape));
-    while (this.members.length < this.#size) await (await this.join()).cluster.ready();
+    for (const site of this.sites) {
+      const tab = this.openTab();
+      const neighbour = this.members[this.sites.indexOf(site)];
+      if (neighbour !== undefined) {
+        tab.browser.uplink = neighbour.tab.browser.uplink;
+        this.referee.note('shared site', `with ${neighbour.name}`);
+      }
+      await (await this.join(tab)).cluster.ready();
+    }
     await this.sleep(PLACEMENT_MS);
   }
 
@@ -132,6 +160,14 @@ export class UplinkRoom extends SeededRoom {
       this.referee.note(`phase ${phase}`, `${member.name} ${role} ${message ?? ''}`);
     });
     return member;
+  }
+
+  /** A member hands its vote over, and departs. */
+  async depart(member: UplinkMember): Promise<void> {
+    // Keepers and the voters of a `fixed` room keep their votes when they close.
+    const closeHandsOver = this.shape?.quorum === 'dynamic' && this.shape.keepers === 0;
+    await (closeHandsOver ? member.cluster.close() : member.cluster.leave());
+    this.forget(member);
   }
 
   /** Stops tracking a member that has closed or left the room. */

@@ -8,6 +8,7 @@ import { startBystanders, type Bystander } from './bystander.ts';
 import { PLAY_EPISODE } from './episodes.ts';
 import { EPISODES, LIMIT_MS, UplinkRoom } from './room.ts';
 import { checkRows, TRANSFERS, type BulkTransfer, type Rows } from './transfers.ts';
+import { UPSETS } from './turmoil.ts';
 
 /** How long to measure the background traffic, so that it can be excluded from the transfer's traffic. */
 const BASELINE_MS = 4000;
@@ -26,7 +27,7 @@ const FAULTS = ['gap', 'reset', 'election'] as const;
 type Fault = (typeof FAULTS)[number];
 
 export function mustHappenOnUplinks(profile: SweepProfile): string[] {
-  const kinds = profile === 'released' ? RELEASED_KINDS : [...KINDS, ...EPISODES];
+  const kinds = profile === 'released' ? RELEASED_KINDS : [...KINDS, ...EPISODES, ...UPSETS, 'shared site'];
   return [...kinds, ...FAULTS, 'direct', 'relayed', 'leader writes', 'follower writes'];
 }
 

@@ -32,12 +32,11 @@ export const TRANSFERS = {
   'large-transaction': (room) => {
     const writer = room.pick(room.members);
     const transfer = byOneWriter(room, 65_536, (cluster, rows) => cluster.transact({ then: rows }), writer);
-    if (writer === room.leader) return transfer;
+    if (writer.tab.browser.sharesSiteWith(room.leader.tab.browser)) return transfer;
     return { ...transfer, uploadMs: bytesOf(transfer.rows) / bytesPerMs(room.line.mbps) };
   },
   'imports-of-all': (room) => {
-    const { members } = room;
-    const copies = members.length - 1;
+    const { members, copies } = room;
     const rows = drawRows(room, 1000, copies);
     const shareOf = (at: number): Rows => rows.filter((_, row) => row % members.length === at);
     return {
@@ -84,7 +83,7 @@ function byOneWriter(
   writer = room.pick(room.members),
 ): BulkTransfer {
   const { cluster, name } = writer;
-  const copies = room.members.length - 1;
+  const { copies } = room;
   const rows = drawRows(room, valueBytes, copies);
   room.referee.note(`${cluster.status.role} writes`, name);
   return { rows, payloadBytes: copies * bytesOf(rows), writers: [writer], run: () => write(cluster, rows) };
