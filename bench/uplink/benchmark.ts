@@ -14,7 +14,7 @@ export const uplink: Benchmark = {
   findMissing,
   note: `Each device is a Chromium in its own network namespace, behind a line with a rate, a queue and a delay, but no random loss.
 Each member holds a lock and writes twice a second. A transfer ends when every member has the data. The payload is the
-values that the leader must send: one copy per other member, or one for a newcomer. The bytes sent are all IP packets of its device.`,
+values that the leader must send: one copy per member outside its local network, or one for a newcomer. The bytes sent are all IP packets on its uplink.`,
   run: async ({ isQuick, testbed, tell }) => {
     const figures: Measured[] = [];
     for (const workload of isQuick ? [QUICK] : WORKLOADS)

@@ -11,7 +11,7 @@ export const SERVER_ADDRESS = `${SUBNET}.1`;
 /** Holds a burst of packets while this process is busy. */
 const SOCKET_BUFFER_BYTES = 4 * 2 ** 20;
 
-/** `relayed`: devices can reach only the server. */
+/** `relayed`: devices can reach only the server and their local network. */
 export type Route = 'direct' | 'relayed';
 
 export interface Host {
@@ -28,6 +28,7 @@ type PacketSink = (packet: Buffer) => void;
  */
 export class ShapedNetwork {
   readonly #sinks = new Map<string, PacketSink>();
+  readonly #hosts = new Map<string, { readonly uplink: Shaper; readonly inject: PacketSink }>();
 
   private constructor(private readonly route: Route) {}
 
@@ -41,19 +42,23 @@ export class ShapedNetwork {
     return network;
   }
 
-  /** Adds a host on fibre. Calls must not overlap. */
-  async addHost(): Promise<Host> {
+  /** Adds a host on fibre, or in the local network of `neighbour`, whose uplink it shares. Calls must not overlap. */
+  async addHost(neighbour?: Host): Promise<Host> {
     const name = `eth${this.#sinks.size}`;
     const address = `${SUBNET}.${this.#sinks.size + 1}`;
-    const uplink = new Shaper('upMbps', (packet) => this.#forward(packet));
+    const uplink = neighbour?.uplink ?? new Shaper('upMbps', (packet) => this.#forward(packet));
     const host: Host = { namespace: await Namespace.create(), uplink, line: FIBRE };
     const inject = await openTun(name, (packet) => {
-      if (this.route === 'direct' || destinationOf(packet) === SERVER_ADDRESS) uplink.send(packet, host.line);
+      const receiver = this.#hosts.get(destinationOf(packet));
+      if (receiver?.uplink === uplink) receiver.inject(packet);
+      else if (this.route === 'direct' || destinationOf(packet) === SERVER_ADDRESS)
+        uplink.send(packet, host.line);
     });
     const downlink = new Shaper('downMbps', inject);
     host.namespace.adopt(name);
     for (const args of setupOf(name, address)) host.namespace.run('ip', ...args);
     this.#sinks.set(address, (packet) => downlink.send(packet, host.line));
+    this.#hosts.set(address, { uplink, inject });
     return host;
   }
 

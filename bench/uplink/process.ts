@@ -41,8 +41,8 @@ const result =
     : await handOver(workload, addDevice);
 process.stdout.write(JSON.stringify(result), () => process.exit(0));
 
-async function addDevice(): Promise<Device> {
-  const host = await network.addHost();
+async function addDevice(neighbour?: Device): Promise<Device> {
+  const host = await network.addHost(neighbour?.host);
   const executablePath = await host.namespace.wrap(browserPath, tmpdir());
   const browser = await chromium.launch({ executablePath, args: BROWSER_ARGS });
   const page = await browser.newPage();

@@ -34,17 +34,19 @@ export interface TransferResult {
 
 /** Forms a room on fast lines, slows them down, and runs the workload while all members work. */
 export async function measureTransfer(
-  { members: size, line, actor, data }: Workload,
+  { members: size, line, actor, data, isOffice }: Workload,
   route: Route,
-  addDevice: () => Promise<Device>,
+  addDevice: (neighbour?: Device) => Promise<Device>,
 ): Promise<TransferResult> {
   const newcomer = actor === 'newcomer' ? await addDevice() : null;
   const creator = await open(await addDevice(), '');
   const invitation = await creator.app.evaluate(({ room }) => room.invitation);
   if (newcomer !== null) await fillWithHistory(creator, data);
   const members = [creator];
+  if (isOffice) members.push(await open(await addDevice(creator), invitation));
   while (members.length < size) members.push(await open(await addDevice(), invitation));
-  for (const member of members) await untilSettled(member, route, size);
+  // In an office, only the remote member's links all take the route.
+  for (const member of isOffice ? members.slice(-1) : members) await untilSettled(member, route, size);
 
   for (const { host } of members) host.line = line;
   if (newcomer !== null) newcomer.host.line = line;

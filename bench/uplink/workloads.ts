@@ -17,6 +17,8 @@ export interface Workload {
   /** A leader or follower writes the data. A newcomer joins a room that already has it. */
   readonly actor: 'leader' | 'follower' | 'newcomer';
   readonly data: Upload;
+  /** The second member is in the creator's local network, and shares its uplink. */
+  readonly isOffice?: true;
 }
 
 export const IMPORT: Workload = {
@@ -50,9 +52,17 @@ export const WORKLOADS: readonly Workload[] = [
     actor: 'leader',
     data: { values: 34, valueBytes: 60_000, perTransaction: 1, inFlight: 1 },
   },
+  {
+    name: '2 MB from an office on DSL',
+    members: 3,
+    line: DSL,
+    actor: 'leader',
+    data: { values: 34, valueBytes: 60_000, perTransaction: 1, inFlight: 1 },
+    isOffice: true,
+  },
 ];
 
-/** The bytes of values that the leader must send: one copy to a newcomer, or one to each other member. */
-export function payloadBytesOf({ members, actor, data }: Workload): number {
-  return data.values * data.valueBytes * (actor === 'newcomer' ? 1 : members - 1);
+/** The bytes of values that the leader must send over its uplink: one copy to a newcomer, or one to each remote member. */
+export function payloadBytesOf({ members, actor, data, isOffice }: Workload): number {
+  return data.values * data.valueBytes * (actor === 'newcomer' ? 1 : members - (isOffice ? 2 : 1));
 }
