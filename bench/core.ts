@@ -153,6 +153,7 @@ class Cluster {
       case 'reply':
         this.#answered += 1;
         return;
+      case 'admit':
       case 'lost':
       case 'restore':
       case 'trace':

@@ -140,6 +140,20 @@ export class CoreCluster {
     return node;
   }
 
+  /** A cluster with learners, which A leads. */
+  static ledByA(voterNames: string, learnerNames: string): CoreCluster {
+    const cluster = new CoreCluster();
+    const entries = logOf(configuration(voterNames, learnerNames));
+    for (const name of voterNames + learnerNames)
+      cluster.add(
+        name,
+        { hardState: { term: 1, votedFor: null, commitIndex: 0 }, entries },
+        { targetVoters: voterNames.length },
+      );
+    cluster.elect('A');
+    return cluster;
+  }
+
   /** Voters that know of each other, all with the log given (default: the configuration alone). */
   static of(voterNames: string, terms: number[] = [], rules?: Rules): CoreCluster {
     const cluster = new CoreCluster(rules);

@@ -1,6 +1,12 @@
 import type { MemberId, RequestId } from '../common/ids.ts';
 import type { Configuration, LogEntry, HardState, HeldSnapshot, SnapshotMetadata } from './log-entry.ts';
-import type { Operation, OperationResult, RaftMessage, SnapshotRequest } from './message.ts';
+import type {
+  CommandOperation,
+  Operation,
+  OperationResult,
+  RaftMessage,
+  SnapshotRequest,
+} from './message.ts';
 
 /**
  * An input from the driver to the core. Inputs are plain serialisable data. The same inputs in the same turns give the
@@ -65,6 +71,8 @@ export type Input =
       readonly operation: Operation;
       readonly reportsLoss?: true;
     }
+  /** The driver's response to an `admit` effect: the command may enter the log. */
+  | { readonly type: 'admitted'; readonly request: RequestId }
   /**
    * The client's deadline has passed. The core replies with `failed` if the operation certainly cannot take effect, and
    * with `unknown` otherwise.
@@ -191,6 +199,8 @@ export type Effect =
   | { readonly type: 'reply'; readonly request: RequestId; readonly result: OperationResult }
   /** Tell the client that it is time to retry. The request stays open, because a late reply may still come. */
   | { readonly type: 'lost'; readonly request: RequestId }
+  /** Apply flow control to a command of the leader's own client, and then respond with `admitted`. */
+  | { readonly type: 'admit'; readonly request: RequestId; readonly operation: CommandOperation }
   /** Report an event for tracing. The protocol does not depend on this effect. */
   | { readonly type: 'trace'; readonly event: RaftEvent };
 
@@ -256,6 +266,8 @@ export interface RaftOptions {
    * (`library/worker/voters/placement.ts`).
    */
   readonly driverPlacesVotes?: true;
+  /** The leader appends its own client's command only after an `admit` effect, because the driver applies flow control. */
+  readonly driverAdmitsWrites?: true;
   /**
    * If set, a follower advances its commit index when the leader reports that a forwarded command has succeeded
    * (docs/decisions/commits.md).

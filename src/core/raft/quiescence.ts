@@ -80,6 +80,9 @@ export function handleRested(raft: Raft, { ms, outcome }: Extract<Input, { type:
     if (!isPresent(raft, progress)) continue;
     progress.heardAtTick = raft.ticks + ticks - Math.ceil(doubtTicks);
     progress.roundBeganAtTick += ticks;
+    // Only a lease renewal can be this recent when a room becomes quiescent. Pings replace the renewals, so it stays recent.
+    if (progress.askedAtTick !== null && raft.ticks - progress.askedAtTick <= raft.election.timeoutRange[1])
+      progress.askedAtTick += ticks;
   }
   raft.ticks += ticks;
   raft.heartbeatElapsedTicks += ticks;

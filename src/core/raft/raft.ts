@@ -115,6 +115,9 @@ function handleInput(raft: Raft, input: Input): void {
     case 'request':
       requests.handleRequest(raft, input);
       return;
+    case 'admitted':
+      requests.handleAdmitted(raft, input.request);
+      return;
     case 'expire':
       requests.handleExpiry(raft, input.request);
       return;

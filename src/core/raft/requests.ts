@@ -82,6 +82,7 @@ export function handleRequest(raft: Raft, input: Extract<Input, { type: 'request
     stage,
     attempts: 0,
     isUncertain: false,
+    admission: 'none',
     ...(reportsLoss && { reportsLoss }),
   });
   if (raft.membership.isRemoved) {
@@ -110,7 +111,9 @@ export function handleExpiry(raft: Raft, request: RequestId): void {
   if (pending === undefined) return;
   const isUndone = raft.rules.isCertainlyUndone(pending.stage.kind === 'queued', pending.attempts);
   const result: OperationResult = isUndone
-    ? failed('no-leader', 'No leader was found in time, so nothing was done.')
+    ? pending.admission === 'requested'
+      ? failed('timed-out', 'The write could not be sent to the other tabs in time, so nothing was done.')
+      : failed('no-leader', 'No leader was found in time, so nothing was done.')
     : {
         outcome: 'unknown',
         code: 'timed-out',
@@ -133,8 +136,29 @@ export function routeRequests(raft: Raft): void {
     if (pending?.stage.kind !== 'queued') continue;
     if (pending.stage.notBeforeTick > raft.ticks) raft.queued.push(request);
     else if (pending.attempts > 0 && pending.reportsLoss) reportLoss(raft, request, pending);
+    else if (awaitsAdmission(raft, request, pending)) raft.queued.push(request);
     else handToLeader(raft, raft.leader, request, pending);
   }
+}
+
+/**
+ * Whether this leader's own command must wait for flow control. It asks only now, because another server may have led
+ * when the command was requested. The driver admits forwarded commands before the core sees them.
+ */
+function awaitsAdmission(raft: Raft, request: RequestId, pending: PendingRequest): boolean {
+  const { operation, admission } = pending;
+  if (!raft.options.driverAdmitsWrites || raft.leadership === null || operation.kind !== 'command')
+    return false;
+  if (admission === 'none') {
+    pending.admission = 'requested';
+    raft.effects.push({ type: 'admit', request, operation });
+  }
+  return admission !== 'granted';
+}
+
+export function handleAdmitted(raft: Raft, request: RequestId): void {
+  const pending = raft.requests.get(request);
+  if (pending?.admission === 'requested') pending.admission = 'granted';
 }
 
 /** Whether a server with this term has never heard of a leader, and may send a command with its join request. */
@@ -170,6 +194,7 @@ function handToLeader(raft: Raft, leader: Origin['node'], request: RequestId, pe
     return;
   }
   pending.attempts += 1;
+  pending.admission = 'none';
   const { attempts: attempt } = pending;
   if (raft.leadership !== null) {
     pending.stage = ACCEPTED;

@@ -76,6 +76,8 @@ export interface PendingRequest {
   /** True if an earlier attempt or a duplicate may still succeed, so a failure must be reported as `unknown`. */
   isUncertain: boolean;
   readonly reportsLoss?: boolean;
+  /** Whether this node, as leader, has asked its driver to admit the next attempt, and whether the driver has done so. */
+  admission: 'none' | 'requested' | 'granted';
 }
 
 /** A client that is waiting to learn whether the entry it appended in `term` gets committed. */

@@ -22,7 +22,7 @@ export class RoomHooks implements ExtensionHooks {
 
   constructor(
     private readonly parts: RunningParts,
-    { core, pinger, links, run, send, isBusy }: ExtendedNode,
+    { core, pinger, links, admission, run, send, isBusy }: ExtendedNode,
   ) {
     const { platform, clusterId, config } = parts;
     const { clock } = platform;
@@ -33,6 +33,7 @@ export class RoomHooks implements ExtensionHooks {
       ...parts,
       core,
       pinger,
+      admission,
       copies: this.copies,
       history: this.guard.own,
     });
@@ -79,10 +80,6 @@ export class RoomHooks implements ExtensionHooks {
 
   takeNewWrite(): SeenWrite | null {
     return this.guard.own.takeNewWrite();
-  }
-
-  isLocal(member: MemberId): boolean {
-    return this.departures.isSibling(member);
   }
 
   intercept(message: Message): boolean {

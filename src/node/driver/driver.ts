@@ -44,8 +44,8 @@ export interface DriverDeps {
   /** Sends a message to a peer, through the fault proxy if there is one. The message may be lost. */
   send(message: RaftMessage): void;
   /**
-   * Applies flow control to writes, by calling `admit` when the core may receive the write. If the write is queued,
-   * returns a function that removes it from the queue. Without this hook, writes reach the core immediately.
+   * Applies flow control to writes, by calling `admit` when the write may enter the log. If the write is queued,
+   * returns a function that removes it from the queue. The option `driverAdmitsWrites` requires this hook.
    */
   readonly offerWrite?:
     ((origin: MemberId, operation: CommandOperation, admit: () => void) => (() => void) | null) | undefined;
@@ -68,12 +68,6 @@ export type DriverEvent =
   | { readonly kind: 'close-failed'; readonly reason: string };
 
 type OnResult = (result: OperationResult) => void;
-
-const NOT_ADMITTED = {
-  outcome: 'failed',
-  code: 'timed-out',
-  reason: 'The write could not be sent to the other tabs in time, so nothing was done.',
-} as const;
 
 /**
  * Passes inputs to the Raft core, and performs the resulting effects in the order that `Effect` requires. No other
@@ -99,7 +93,7 @@ export class Driver {
   #isDiskShort = false;
   readonly #outbox: Outbox<RaftMessage>;
   readonly #requests: PendingRequests<OperationResult>;
-  /** The requests that `offerWrite` is still holding back from the core, each with a function that cancels it. */
+  /** The requests that `offerWrite` has not admitted yet, each with a function that cancels it. */
   readonly #unadmitted = new Map<RequestId, () => void>();
   readonly #snapshots: SnapshotTaker;
   readonly #receiver: SnapshotReceiver;
@@ -150,14 +144,15 @@ export class Driver {
       this.deps.onEvent({ kind: 'overflow', what: 'messages to a paused node' });
       return;
     }
-    if (message.type !== 'forwardRequest') this.#feed({ type: 'message', message });
-    else
-      this.#offer(message.from, message.operation, (operation) =>
-        this.#feed({
-          type: 'message',
-          message: operation === message.operation ? message : { ...message, operation },
-        }),
-      );
+    if (message.type !== 'forwardRequest' || message.operation.kind !== 'command') {
+      this.#feed({ type: 'message', message });
+      return;
+    }
+    const { from, operation } = message;
+    const admit = (): void =>
+      this.#feed({ type: 'message', message: { ...message, operation: this.#measured(operation) } });
+    if (this.deps.offerWrite) this.deps.offerWrite(from, operation, admit);
+    else admit();
   }
 
   noteDelivering(member: MemberId): void {
@@ -226,40 +221,16 @@ export class Driver {
       return;
     }
     const request = this.#requests.add(deadlineOf(timeout, this.deps.clock.now()), onResult, onLost);
-    const withdraw = this.#offer(this.raft.id, operation, (measured) => {
+    const input = { type: 'request', request, operation: this.#measured(operation) } as const;
+    this.#feed(onLost === undefined ? input : { ...input, reportsLoss: true });
+  }
+
+  #offerOwn({ request, operation }: Extract<Effect, { type: 'admit' }>): void {
+    const withdraw = this.deps.offerWrite?.(this.raft.id, operation, () => {
       this.#unadmitted.delete(request);
-      const input = { type: 'request', request, operation: measured } as const;
-      this.#feed(onLost === undefined ? input : { ...input, reportsLoss: true });
+      this.#feed({ type: 'admitted', request });
     });
-    if (withdraw === null) return;
-    this.#unadmitted.set(request, withdraw);
-    // Deadlines are checked on ticks, so make sure that the ticker is running.
-    this.wake();
-    this.#ticker.catchUp();
-    this.#schedule();
-  }
-
-  #offer<O extends Operation>(
-    origin: MemberId,
-    operation: O,
-    feed: (measured: O) => void,
-  ): (() => void) | null {
-    const admit = (): void => feed(this.#measured(operation));
-    if (operation.kind === 'command' && this.deps.offerWrite)
-      return this.deps.offerWrite(origin, operation, admit);
-    admit();
-    return null;
-  }
-
-  #expire(request: RequestId): void {
-    const withdraw = this.#unadmitted.get(request);
-    if (withdraw === undefined) {
-      this.#push({ type: 'expire', request });
-      return;
-    }
-    this.#unadmitted.delete(request);
-    withdraw();
-    this.#requests.answer(request, NOT_ADMITTED);
+    if (withdraw) this.#unadmitted.set(request, withdraw);
   }
 
   /**
@@ -374,7 +345,7 @@ export class Driver {
     const queued = requests.where(({ stage, attempts }) =>
       rules.isCertainlyUndone(stage.kind === 'queued', attempts),
     );
-    return [...queued.map(([request]) => request), ...this.#unadmitted.keys()];
+    return queued.map(([request]) => request);
   }
 
   /**
@@ -414,7 +385,7 @@ export class Driver {
 
   #onTicks(count: number): void {
     for (let told = 0; told < count; told += 1) this.#push({ type: 'tick' });
-    for (const request of this.#requests.due(this.deps.clock.now())) this.#expire(request);
+    for (const request of this.#requests.due(this.deps.clock.now())) this.#push({ type: 'expire', request });
   }
 
   #onGap(gapMs: number): void {
@@ -494,7 +465,12 @@ export class Driver {
         this.#receiver.load(effect.metadata);
         return;
       case 'reply':
+        this.#unadmitted.get(effect.request)?.();
+        this.#unadmitted.delete(effect.request);
         this.#requests.answer(effect.request, effect.result);
+        return;
+      case 'admit':
+        this.#offerOwn(effect);
         return;
       case 'lost':
         this.#requests.onLost(effect.request, () => this.#feed({ type: 'expire', request: effect.request }));

@@ -11,6 +11,7 @@ import type { StoredState } from '../storage/common/storage.ts';
 import type { Follow } from '../operations/page-write.ts';
 import type { CreateMachine, NodeHooks, NodeParts, Replica } from '../replica/replica.ts';
 import type { LinkGuard, LinkTable } from './links.ts';
+import type { WriteAdmission } from './write-admission.ts';
 
 // The two ways in which higher layers plug into a `NetworkedReplica`. A node can have both.
 
@@ -56,6 +57,7 @@ export interface ExtendedNode {
   readonly core: Replica;
   readonly pinger: Pinger;
   readonly links: Pick<LinkTable, 'review' | 'capabilitiesOf'>;
+  readonly admission: Pick<WriteAdmission, 'keepsUp' | 'setHeld'>;
   readonly run: number;
   readonly send: (message: Message) => void;
   /** Whether a transfer is in progress, a write is queued, or a member's disk is full. */
@@ -76,8 +78,6 @@ export interface ExtensionHooks {
    * must know the write's log position by the time it sees the write's effects.
    */
   takeNewWrite(): SeenWrite | null;
-  /** Whether the member is stored in this node's browser, so that messages to it do not use the uplink. */
-  isLocal(member: MemberId): boolean;
   /** Inspects each incoming message before the node does. Return true to consume the message. */
   intercept(message: Message): boolean;
   /** Called before the node handles a change of its links, or probes one. */

@@ -117,10 +117,7 @@ export class NetworkedReplica<S = never> {
     );
     const { core, pinger } = this;
     const flow = { ...core, clock, pinger, linkTo: (member: MemberId) => this.#links.linkTo(member) };
-    this.#admission = new WriteAdmission({
-      ...flow,
-      isLocal: (member) => member === memberId || this.#hooks?.isLocal(member) === true,
-    });
+    this.#admission = new WriteAdmission(flow);
     this.#transfers = new TransferMonitor({
       ...flow,
       sessions: [core.session, core.sideSession],
@@ -134,7 +131,15 @@ export class NetworkedReplica<S = never> {
     if (extension !== null) {
       const isBusy = (): boolean =>
         !this.#transfers.isIdle || !this.#admission.isIdle || this.#fullDisks.isAnyFull;
-      this.#hooks = extension.attach({ core, pinger, links: this.#links, run, send, isBusy });
+      this.#hooks = extension.attach({
+        core,
+        pinger,
+        links: this.#links,
+        admission: this.#admission,
+        run,
+        send,
+        isBusy,
+      });
       this.#links.guard = this.#hooks.guard;
     }
     const isJoining = (): boolean => this.#role() === 'joining';

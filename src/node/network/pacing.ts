@@ -1,16 +1,25 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import { allMembers, electorates, isQuorum } from '../../core/raft/configuration.ts';
+import { electorates, isQuorum, isVoter } from '../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import type { Pinger } from '../round-trips/pinger.ts';
 import type { MemberLink } from '../transport/member-link.ts';
 
-/** Decides which links a leader's write must wait for (docs/decisions/slow-networks.md). */
+/** Measures each member's lag, and decides whose lag delays a leader's writes (docs/decisions/slow-networks.md). */
 
 /**
- * A link is much slower than another if the other's window is `factor` times as large, plus `slackBytes`. The slack
- * allows for small windows, which vary widely among links that share a line.
+ * The bound on a link's lag, in flow control windows. A congested link takes just under a second to send that much. Any
+ * other link is faster than its window suggests.
  */
-const MUCH_SLOWER = { factor: 4, slackBytes: 64 * 1024 };
+const MAX_LAG_WINDOWS = { congested: 2, clear: 3 };
+/**
+ * A link is much faster than another if its window is `factor` times as large, plus `slackBytes`. The slack allows for
+ * small windows, which vary widely among links that share a line.
+ */
+const MUCH_FASTER = { factor: 4, slackBytes: 64 * 1024 };
+/** A learner is idle once it has not read, written or renewed a lease for this long. */
+const IDLE_MS = 20_000;
+/** A link with a shorter round trip may stay within the browser or the local network. */
+const REMOTE_ROUND_TRIP_MS = 25;
 
 export type Link = Pick<
   MemberLink,
@@ -18,7 +27,6 @@ export type Link = Pick<
   | 'windowBytes'
   | 'backlogBytes'
   | 'bytesInFlight'
-  | 'drainedBytes'
   | 'isCongested'
   | 'isStalled'
   | 'preloads'
@@ -26,17 +34,20 @@ export type Link = Pick<
 
 export interface PacingDeps {
   readonly raft: Raft;
-  readonly pinger: Pick<Pinger, 'isReachable'>;
+  readonly pinger: Pick<Pinger, 'typicalMs'>;
   linkTo(member: MemberId): Link | undefined;
-  /** Whether the member runs in this browser. That includes this node. */
-  readonly isLocal: (member: MemberId) => boolean;
 }
 
-type IsReady = (link: Link, member: MemberId) => boolean;
+export type IsReady = (link: Link, member: MemberId) => boolean;
 
-/** Whether this browser can commit without its uplink, as a sole voter does. */
-export function isQuorumLocal({ raft, isLocal }: PacingDeps): boolean {
-  return isQuorum(electorates(configurationInForce(raft).configuration), isLocal);
+/** Whether the member's lag would exceed the bound if the leader appended `bytes` more. */
+export function isLagging({ raft }: PacingDeps, link: Link, member: MemberId, bytes = 0): boolean {
+  const { backlogBytes, bytesInFlight, windowBytes, isCongested } = link;
+  const pendingBytes = backlogBytes + Math.min(bytesInFlight, windowBytes) + bytes;
+  if (!isCongested) return pendingBytes > MAX_LAG_WINDOWS.clear * windowBytes;
+  // The core passes entries to the links of idle learners in batches. A congested link cannot absorb such a burst.
+  const nextIndex = raft.leadership?.progress.get(member)?.nextIndex ?? raft.log.lastIndex + 1;
+  return pendingBytes + raft.log.bytesAfter(nextIndex - 1) > MAX_LAG_WINDOWS.congested * windowBytes;
 }
 
 export function isQuorumReady(deps: PacingDeps, isReady: IsReady): boolean {
@@ -46,24 +57,37 @@ export function isQuorumReady(deps: PacingDeps, isReady: IsReady): boolean {
   });
 }
 
-/**
- * Whether the members that depend on this node's uplink are ready, except for stalled and much slower ones. A full uplink
- * congests every link. So if one link is ready without being congested, the others are limited only by their own lines,
- * and a write need not wait for them.
- */
-export function isUplinkReady(deps: PacingDeps, isReady: IsReady): boolean {
-  const ready: Link[] = [];
-  const waiting: Link[] = [];
-  for (const { id } of allMembers(configurationInForce(deps.raft).configuration)) {
-    const link = deps.linkTo(id);
-    if (link?.hasFlowControl !== true || link.isStalled || deps.isLocal(id) || !deps.pinger.isReachable(id))
-      continue;
-    if (!isReady(link, id)) waiting.push(link);
-    else if (link.isCongested) ready.push(link);
-    else return true;
+/** The leader's links that have flow control, with their members. */
+export function pacedLinks(deps: PacingDeps): [Link, MemberId][] {
+  const links: [Link, MemberId][] = [];
+  for (const member of deps.raft.leadership?.progress.keys() ?? []) {
+    const link = deps.linkTo(member);
+    if (link?.hasFlowControl === true) links.push([link, member]);
   }
-  const { factor, slackBytes } = MUCH_SLOWER;
-  return waiting.every((slow) =>
-    ready.some((fast) => factor * slow.windowBytes + slackBytes < fast.windowBytes),
-  );
+  return links;
+}
+
+/**
+ * Returns the links that a write waits for: all that are not ready, unless they are stalled. An idle learner may also
+ * fall behind if its own line seems to be the limit, because a link that probably uses the uplink is ready, and is either
+ * much faster or not congested.
+ */
+export function awaitedLinks(deps: PacingDeps, isReady: IsReady): Link[] {
+  const links = pacedLinks(deps);
+  const hasSlowLine = (slow: Link): boolean =>
+    links.some(([fast, member]) => {
+      const isMuchFaster = fast.windowBytes > MUCH_FASTER.factor * slow.windowBytes + MUCH_FASTER.slackBytes;
+      const isRemote = deps.pinger.typicalMs(member) >= REMOTE_ROUND_TRIP_MS;
+      return isRemote && isReady(fast, member) && (!fast.isCongested || isMuchFaster);
+    });
+  return links
+    .filter(([link, member]) => !isReady(link, member) && !link.isStalled)
+    .filter(([link, member]) => !(isIdleLearner(deps.raft, member) && hasSlowLine(link)))
+    .map(([link]) => link);
+}
+
+function isIdleLearner(raft: Raft, member: MemberId): boolean {
+  const askedAtTick = raft.leadership?.progress.get(member)?.askedAtTick ?? -Infinity;
+  const isIdle = (raft.ticks - askedAtTick) * raft.options.tickMs > IDLE_MS;
+  return isIdle && !isVoter(configurationInForce(raft).configuration, member);
 }

@@ -20,9 +20,12 @@ const MAX_SILENCE_MS = 10_000;
  * again, and on a very slow line that may never end.
  */
 const MAX_ATTEMPTS = 4;
+/** How often a leader tells its followers that the transfer which blocks its log is making progress. */
+const BLOCKED_REPORT_MS = 1000;
 
 type ByteCounts = Pick<MemberLink, 'deliveredBytes' | 'receivedBytes' | 'unawaitedBytes'>;
-type Link = ByteCounts & Pick<MemberLink, 'isTransferring' | 'isDelivering' | 'isPreloadingOwn'>;
+type Link = ByteCounts &
+  Pick<MemberLink, 'isTransferring' | 'isDelivering' | 'isPreloadingOwn' | 'hasFlowControl' | 'preloads'>;
 
 /** The recent attempts to exchange data with one member, and the node's state at the last report. */
 interface Attempts {
@@ -57,6 +60,8 @@ export class TransferMonitor {
   readonly #reported = new WeakMap<Link, ByteCounts>();
   readonly #usedLinks = new WeakSet<Link>();
   readonly #attempts = new Map<MemberId, Attempts>();
+  /** The commit index that a transfer has last delayed, since when, and when the followers are told next. */
+  #blocked = { commitIndex: -1, since: 0, reportAt: 0 };
 
   constructor(private readonly deps: MonitorDeps) {}
 
@@ -86,6 +91,7 @@ export class TransferMonitor {
       }
       if (!this.#takeProgress(member, link)) continue;
       const since = this.#countAttempt(member, link);
+      if (this.#delaysCommit(member)) this.#reportToFollowers(since);
       if (this.deps.onMemberProgress(member, since) || this.#callsDependOn(member))
         oldest = Math.min(oldest, since);
     }
@@ -126,15 +132,35 @@ export class TransferMonitor {
     return startedAt[MAX_ATTEMPTS] ?? -Infinity;
   }
 
-  /** A leader's calls wait for its own unadmitted writes, and for the voters that lack the next entry to commit. */
+  /** A leader's calls wait for its own unadmitted writes, and for the voters that delay the next commit. */
   #callsDependOn(member: MemberId): boolean {
     const { raft, admission } = this.deps;
+    if (raft.leadership === null || admission.hasOwnWrite) return true;
+    return (!admission.isIdle && this.#hasOlderPeer()) || this.#delaysCommit(member);
+  }
+
+  #delaysCommit(member: MemberId): boolean {
+    const { raft } = this.deps;
     const { leadership, commitIndex, log } = raft;
-    if (leadership === null || admission.hasOwnWrite) return true;
-    if (!admission.isIdle && this.#hasOlderPeer()) return true;
-    const matchIndex = leadership.progress.get(member)?.matchIndex ?? 0;
-    const delaysCommit = commitIndex < log.lastIndex && matchIndex <= commitIndex;
-    return delaysCommit && isVoter(configurationInForce(raft).configuration, member);
+    const lacksNext =
+      commitIndex < log.lastIndex &&
+      (leadership?.progress.get(member)?.matchIndex ?? Infinity) <= commitIndex;
+    return lacksNext && isVoter(configurationInForce(raft).configuration, member);
+  }
+
+  /** The other followers' calls wait for such a voter too, but they cannot see its transfer. */
+  #reportToFollowers(since: number): void {
+    const { raft, clock } = this.deps;
+    const { commitIndex } = raft;
+    const now = clock.now();
+    if (commitIndex !== this.#blocked.commitIndex)
+      this.#blocked = { commitIndex, since: now, reportAt: now + BLOCKED_REPORT_MS };
+    if (now < this.#blocked.reportAt || since > this.#blocked.since) return;
+    this.#blocked.reportAt = now + BLOCKED_REPORT_MS;
+    for (const member of raft.membership.linked) {
+      const link = this.deps.linkTo(member);
+      if (link?.hasFlowControl === true && !this.#delaysCommit(member)) link.preloads.reportProgress();
+    }
   }
 
   /**

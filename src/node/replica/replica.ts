@@ -149,7 +149,7 @@ function driverOptionsOf(parts: NodeParts, appliedIndex: number): DriverOptions 
 
 export function createReplica(parts: NodeParts): Replica {
   const { clock, storage } = parts;
-  const options = optionsOf(parts);
+  const options: RaftOptions = { ...optionsOf(parts), ...(parts.offerWrite && { driverAdmitsWrites: true }) };
   const rules: Rules = { ...RULES, whyUnreadable, uncompressedLength, ...parts.rules?.(() => raft) };
   const { values, machine } = parts.state ?? createState();
   const { appliedIndex, snapshotVersion } = parts.ahead ?? {

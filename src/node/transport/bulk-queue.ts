@@ -53,8 +53,6 @@ export class BulkQueue {
   /** How many of the queued bytes the peer has acknowledged. If it sends no acks, how many the carrier has accepted. */
   deliveredBytes = 0;
   #sentBytes = 0;
-  /** The number of bytes that have left `#ordered` so far. */
-  drainedBytes = 0;
   readonly #ordered: BulkData[] = [];
   /** The preloads being sent, in round-robin order. */
   readonly #preloads = new Set<BulkData>();
@@ -170,7 +168,6 @@ export class BulkQueue {
       if (message !== undefined && (preload === undefined || this.#turnBytes > 0)) {
         const bytes = this.#sendPart(message);
         this.backlogBytes -= bytes;
-        this.drainedBytes += bytes;
         this.#turnBytes -= bytes;
         if (message.leftBytes === 0) this.#ordered.shift();
       } else if (preload !== undefined) {

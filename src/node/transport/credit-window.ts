@@ -43,7 +43,7 @@ const OVERLOAD = { fromQueueMs: 400, fromBytes: 16 * 1024 };
 const LARGE_FLIGHT = { fromBytes: 384 * 1024, queueMs: 15 };
 /** A path is congested for `forMs` after an ack has shown a queuing delay above `fromQueueMs`. */
 const CONGESTION = { fromQueueMs: 40, forMs: 1000 };
-/** A path is stalled if no ack arrives for this long, and the next one is overdue by as much. */
+/** A busy path is stalled if it delivers less than its initial window in this time. One round trip is allowed in addition. */
 const STALL_MS = 2000;
 
 export interface WindowLimits {
@@ -83,7 +83,8 @@ export class CreditWindow {
   /** The longest queuing delay since the window was last reset. */
   #peakQueueMs = 0;
   #congestedUntil = -Infinity;
-  #lastAckAt = -Infinity;
+  /** When the path counts as stalled, unless more data is acknowledged by then. */
+  #stallsAt = -Infinity;
   #unacknowledgedBytes = 0;
   #unrequestedBytes = 0;
   readonly #dueAcks: DueAck[] = [];
@@ -125,12 +126,9 @@ export class CreditWindow {
     return this.clock.now() < this.#congestedUntil;
   }
 
-  /** True if an ack is overdue, for example because the receiver is frozen. */
+  /** True if acks are overdue, because the receiver is frozen or its line is almost unusable. */
   get isStalled(): boolean {
-    const [due] = this.#dueAcks;
-    if (due === undefined) return false;
-    const expectedAt = due.requestedAt + (this.limits.roundTripMs?.() ?? 0);
-    return this.clock.now() - Math.max(expectedAt, this.#lastAckAt) > STALL_MS;
+    return this.#dueAcks.length > 0 && this.clock.now() > this.#stallsAt;
   }
 
   get hasCredit(): boolean {
@@ -158,6 +156,7 @@ export class CreditWindow {
     if (!requestsAck) return;
     const now = this.clock.now();
     const followsPause = this.needsSample && this.#totalBytesInFlight <= this.limits.minBytes;
+    if (this.#dueAcks.length === 0) this.#postponeStall(now, Infinity);
     this.#unacknowledgedBytes += this.#unrequestedBytes;
     const isBusy = this.#unacknowledgedBytes >= this.#limit / 2 || now - this.#requestedAt < BUSY_ACK_MS;
     this.#dueAcks.push({ bytes: this.#unrequestedBytes, requestedAt: now, isBusy, followsPause });
@@ -180,7 +179,7 @@ export class CreditWindow {
     // A standing queue would look like a longer route, so old samples expire only if this node cannot have caused one.
     if (due.followsPause || this.#limit <= this.limits.minBytes) this.#base.expire(now, MEMORY_MS);
     const queueMs = this.#base.measureQueueMs(due.requestedAt, receivedAt);
-    this.#lastAckAt = now;
+    this.#postponeStall(now, due.isBusy ? due.bytes : Infinity);
     if (queueMs > CONGESTION.fromQueueMs) this.#congestedUntil = now + CONGESTION.forMs;
     this.#peakQueueMs = Math.max(this.#peakQueueMs, queueMs);
     const isLarge =
@@ -193,6 +192,13 @@ export class CreditWindow {
       const isCareful = this.#peakQueueMs > (isLarge ? LARGE_FLIGHT.queueMs : CAREFUL_GROWTH.fromQueueMs);
       this.#setLimit(this.#limit + due.bytes * (isCareful ? CAREFUL_GROWTH.share : 1));
     }
+  }
+
+  #postponeStall(now: number, deliveredBytes: number): void {
+    const { initialBytes, minBytes, roundTripMs } = this.limits;
+    const earnedMs = (STALL_MS * deliveredBytes) / Math.max(1, initialBytes?.() ?? minBytes);
+    const latestAt = now + STALL_MS + (roundTripMs?.() ?? 0);
+    this.#stallsAt = Math.min(latestAt, Math.max(now, this.#stallsAt) + earnedMs);
   }
 
   get #totalBytesInFlight(): number {

@@ -187,7 +187,7 @@ export class MemberLink<S = never> {
     return this.#bulk.window?.isCongested === true;
   }
 
-  /** True if the peer has stopped acknowledging bulk data. */
+  /** True if the peer acknowledges almost none of the bulk data that is waiting for it. */
   get isStalled(): boolean {
     return this.#bulk.window?.isStalled === true;
   }
@@ -195,11 +195,6 @@ export class MemberLink<S = never> {
   /** The bulk data that is on its way to the peer. Data that a stalled peer has not acknowledged does not count. */
   get bytesInFlight(): number {
     return this.isStalled ? 0 : (this.#bulk.window?.unacknowledgedBytes ?? 0);
-  }
-
-  /** How many bytes of its backlog the link has sent so far. */
-  get drainedBytes(): number {
-    return this.#bulk.drainedBytes;
   }
 
   /** The size of the messages that wait to be sent. */

@@ -23,7 +23,8 @@ import { beginFrame, FLOW_CONTROL_VERSION, FrameKind } from './framing.ts';
 const MAX_PRELOADED_BYTES = 64 * 1024 * 1024;
 /**
  * How long to keep a preload that no append has used, counted from when its write is admitted to the log. It stays
- * unused if the core rejects the write, or if the member catches up from a snapshot instead.
+ * unused if the core rejects the write, or if the member catches up from a snapshot instead. The time restarts while the
+ * link has a backlog, because the member has not reached the write's entry yet.
  */
 const UNUSED_MS = 10_000;
 
@@ -85,12 +86,12 @@ export class SentPreloads {
   }
 
   /**
-   * Starts sending a preload, unless the receiver has no space. `isOrigin` is true if the commands came from the
-   * receiver.
+   * Starts sending a preload, or returns false if the receiver has no space. `isOrigin` is true if the commands came
+   * from the receiver.
    */
-  start(preload: Preload, isOrigin: boolean): void {
+  start(preload: Preload, isOrigin: boolean): boolean {
     const { bytes, commands } = preload;
-    if (this.heldBytes + bytes.length > MAX_PRELOADED_BYTES) return;
+    if (this.heldBytes + bytes.length > MAX_PRELOADED_BYTES) return false;
     const id = (this.#lastId += 1);
     const data: BulkData = new BulkData(bytes, (writer) => {
       beginFrame(writer, FrameKind.preload, FLOW_CONTROL_VERSION);
@@ -108,12 +109,23 @@ export class SentPreloads {
       offset += command.length;
     }
     this.queue.addPreload(data);
+    return true;
+  }
+
+  /** Sends one byte that the receiver counts as progress of its pending calls. */
+  reportProgress(): void {
+    const marker = new Preload([new Uint8Array(1)]);
+    if (this.start(marker, true)) this.discard(marker);
   }
 
   /** Starts the preload's expiry timer. Call it when the leader is about to append the commands. */
   onAdmitted(preload: Preload): void {
     const sent = this.#sent.get(preload);
-    if (sent !== undefined) sent.cancelExpiry = this.clock.after(UNUSED_MS, () => this.discard(preload));
+    if (sent === undefined) return;
+    sent.cancelExpiry = this.clock.after(UNUSED_MS, () => {
+      if (this.queue.backlogBytes > 0) this.onAdmitted(preload);
+      else this.discard(preload);
+    });
   }
 
   discard(preload: Preload): void {

@@ -76,6 +76,8 @@ function renderEffect(effect: Effect): string {
       return `send ${effect.bytes} stored bytes of snapshot ${effect.message.metadata.index} from ${effect.message.offset} on`;
     case 'restore':
       return `restore snapshot ${effect.snapshot.metadata.index}@t${effect.snapshot.metadata.term}`;
+    case 'admit':
+      return `ask to admit ${effect.request}`;
     case 'lost':
       return `report ${effect.request} as lost`;
     case 'reply':
@@ -91,6 +93,8 @@ function renderInput(node: string, input: Input): string {
       return renderMessage(input.message);
     case 'persisted':
       return `${node} has persisted ${input.sequence}`;
+    case 'admitted':
+      return `${node} may append ${input.request}`;
     case 'applied':
       return `${node} has applied ${input.index}`;
     case 'snapshotTaken':

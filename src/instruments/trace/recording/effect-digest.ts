@@ -22,6 +22,7 @@ export const EFFECT_CODES: Readonly<Record<AnyEffect['type'], number>> = {
   loadState: 9,
   sendPart: 10,
   lost: 11,
+  admit: 12,
 };
 
 /**
@@ -65,6 +66,9 @@ function addEffect(hash: TraceHash, effect: AnyEffect): void {
       return;
     case 'restore':
       addSnapshot(hash, effect.snapshot);
+      return;
+    case 'admit':
+      hash.number(effect.request);
       return;
     case 'stagePart':
       hash.number(effect.offset);

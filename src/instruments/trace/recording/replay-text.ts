@@ -44,6 +44,8 @@ function describeInput(input: Input | RegisterInput, nameOf: NameOf): string {
       return `the state of entry ${input.metadata.index} is loaded`;
     case 'request':
       return `request ${input.request}: ${input.operation.kind}`;
+    case 'admitted':
+      return `request ${input.request} is admitted`;
     case 'expire':
       return `request ${input.request} timed out`;
     case 'disk':
@@ -92,6 +94,8 @@ function describeEffect(effect: Effect | RegisterEffect, nameOf: NameOf): string
       return `restore the snapshot of entry ${effect.snapshot.metadata.index}`;
     case 'reply':
       return `answer request ${effect.request}: ${effect.result.outcome}`;
+    case 'admit':
+      return `apply flow control to request ${effect.request}`;
     case 'lost':
       return `report request ${effect.request} as lost`;
     case 'ready':

@@ -7,7 +7,7 @@ import { HandOver } from './hand-over.ts';
 import { HandOverTimeout } from './hand-over-timeout.ts';
 import { Keepers } from './keepers.ts';
 import { Roster } from './roster.ts';
-import { VotePlacer } from './vote-placer.ts';
+import { VotePlacer, type PlacerDeps } from './vote-placer.ts';
 import type { Pinger } from '../../../node/round-trips/pinger.ts';
 import { writeRoundTripMs } from '../../../node/round-trips/round-trips.ts';
 import type { Request } from '../../../node/session/session.ts';
@@ -34,6 +34,7 @@ interface DeparturesDeps {
   readonly history: OwnHistory;
   readonly core: Replica;
   readonly pinger: Pinger;
+  readonly admission: PlacerDeps['admission'];
   onChange(): void;
   onNotice?(notice: NodeNotice): void;
 }
@@ -54,12 +55,12 @@ export class Departures {
   #roundTripMs = 0;
 
   constructor(private readonly deps: DeparturesDeps) {
-    const { platform, core, pinger } = deps;
+    const { platform, core, pinger, admission } = deps;
     const { clock } = platform;
     this.#roster = new Roster(core.raft.id, clock);
     const common = { ...core, clock, pinger, request: this.#request, roster: this.#roster };
     this.keepers = new Keepers(common);
-    const parts = { ...common, keepers: this.keepers, policy: () => this.#policy };
+    const parts = { ...common, admission, keepers: this.keepers, policy: () => this.#policy };
     this.#placer = new VotePlacer(parts);
     this.#handOver = new HandOver(parts, this.#placer);
     this.#leases = new EndedLeases(parts);
@@ -73,10 +74,6 @@ export class Departures {
 
   get divergedSiblings(): Siblings['parted'] {
     return this.#siblings.parted;
-  }
-
-  isSibling(member: MemberId): boolean {
-    return this.#siblings.list?.stored.includes(member) === true;
   }
 
   /**

@@ -9,6 +9,8 @@ import { configurationInForce, type Leadership, type Raft } from '../../../core/
 import { isCaughtUp, silentTicks } from '../../../core/raft/server-placement.ts';
 import type { VotingPolicy } from '../../../core/session/voting.ts';
 import type { Clock } from '../../../shared/base/clock.ts';
+import type { Driver } from '../../../node/driver/driver.ts';
+import type { ExtendedNode } from '../../../node/network/extensions.ts';
 import type { Pinger } from '../../../node/round-trips/pinger.ts';
 import type { Request } from '../../../node/session/session.ts';
 import type { Keepers } from './keepers.ts';
@@ -41,6 +43,8 @@ export interface PlacerDeps {
   readonly keepers: Pick<Keepers, 'list' | 'store' | 'listsStaleCopy'>;
   readonly pinger: Pick<Pinger, 'isReachable' | 'ping' | 'silentMs' | 'roundTripMs'>;
   readonly request: Request;
+  readonly driver: Pick<Driver, 'isBetweenTurns'>;
+  readonly admission: ExtendedNode['admission'];
   policy(): VotingPolicy;
 }
 
@@ -78,8 +82,9 @@ export class VotePlacer {
 
   /** Runs after each batch of inputs. A leader requests the next step if a check is due and no change is in progress. */
   onTurn(): void {
-    const { raft, clock, request } = this.deps;
+    const { raft, clock, request, admission } = this.deps;
     const { leadership, log, commitIndex } = raft;
+    if (leadership === null) admission.setHeld(false);
     if (leadership === null || this.#isStepInFlight || clock.now() < this.#reviewAt) return;
     // Wait until an entry of this term is applied. Before that, the leader may not have applied the voting policy.
     const hasCommitted = log.termAt(Math.min(commitIndex, raft.appliedIndex)) === raft.term;
@@ -87,13 +92,38 @@ export class VotePlacer {
     // Store the keeper list if it has changed, so that later leaders know it. There is no need to wait for the write.
     this.deps.keepers.store();
     const step = this.plan(leadership);
-    this.#reviewAt = clock.now() + (step === null ? REVIEW_MS : 0);
-    if (step === null) return;
+    const stage = this.#handOverStage(leadership, step);
+    admission.setHeld(stage === 'draining' || stage === 'drained');
+    this.#reviewAt = clock.now() + (step === null || stage === 'lagging' ? REVIEW_MS : 0);
+    if (step === null || stage === 'lagging' || stage === 'draining') return;
     this.#isStepInFlight = true;
     request(step, STEP_TIMEOUT_MS, ({ outcome }) => {
       this.#isStepInFlight = false;
+      admission.setHeld(false);
       this.#reviewAt = clock.now() + (outcome === 'ok' ? 0 : RETRY_MS);
     });
+  }
+
+  /**
+   * A leader gives up its vote as it transfers leadership (dissertation §3.10): it holds back writes until a majority of the
+   * new voters has the whole log. Otherwise, the room would depend on tabs that may close before they have the data. Writes
+   * continue while those voters are `lagging`, so that they are held only briefly. Null: the leader keeps its vote.
+   */
+  #handOverStage(
+    { progress }: Leadership,
+    step: LeaderOperation | null,
+  ): 'lagging' | 'draining' | 'drained' | null {
+    const { raft, driver, admission } = this.deps;
+    const changed = step?.kind === 'change' ? step.changes.map(({ id }) => id) : [];
+    if (!changed.includes(raft.id)) return null;
+    const { members } = configurationInForce(raft).configuration;
+    const voters = members.filter(({ id, kind }) => (kind === 'voter') !== changed.includes(id));
+    const isMajority = (holds: (id: MemberId) => boolean): boolean =>
+      2 * voters.filter(({ id }) => holds(id)).length > voters.length;
+    // Between turns, every admitted write is in the log.
+    if (driver.isBetweenTurns && isMajority((id) => progress.get(id)?.matchIndex === raft.log.lastIndex))
+      return 'drained';
+    return isMajority((id) => admission.keepsUp(id)) ? 'draining' : 'lagging';
   }
 
   /**
@@ -143,14 +173,15 @@ export class VotePlacer {
    * vote, as when it closes) or `leave` (give up its membership).
    */
   #placed({ id, kind }: Member, leadership: Leadership | null, keepers: readonly MemberId[]): PlacedMember {
-    const { raft, roster } = this.deps;
+    const { raft, roster, admission } = this.deps;
     const attendance = this.#attendanceOf(id, leadership);
     const canPlaceVotes = placesVotes(raft, id);
     // Tabs of earlier releases send no announcements, so assume that they are staying instead of waiting for one.
     const intent = canPlaceVotes ? roster.intentOf(id) : null;
     // A tab gets no vote before its announcement, because a browser's second tab would be mistaken for another browser.
     const isKnown = intent !== null || !canPlaceVotes;
-    const hasLog = leadership === null || id === raft.id || isCaughtUp(raft, leadership, id);
+    const hasLog =
+      leadership === null || id === raft.id || (isCaughtUp(raft, leadership, id) && admission.keepsUp(id));
     return {
       id,
       isVoter: kind === 'voter',

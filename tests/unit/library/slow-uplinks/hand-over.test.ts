@@ -3,6 +3,7 @@ import { transactionOf } from '../../../support/large-transaction.ts';
 import { replicaOf } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 import { DSL } from '../../../support/slow-room.ts';
+import { keepSaving, timed } from '../../../support/sustained-writes.ts';
 
 const ROWS = 16;
 
@@ -60,6 +61,52 @@ describe.each([
       await creator.cluster[call]();
       await expectToTakeOver(partner);
     })(),
+  );
+
+  it(
+    'keeps its vote if its partner closes before it has a large write',
+    inTabs(async (tabs) => {
+      tabs.policy = { quorum };
+      const [creator, partner] = await tabs.gather('ab');
+      creator.tab.browser.uplink.limit = DSL;
+      const saving = creator.cluster.transact(transactionOf(ROWS));
+      await tabs.sleep(1000);
+      // After this pause, the write no longer waits for the partner.
+      partner.tab.browser.sleep();
+      await saving;
+      partner.tab.browser.wake();
+      await tabs.sleep(500);
+      const ending = Promise.allSettled([creator.cluster[call]()]);
+      await tabs.sleep(3000);
+      partner.tab.close();
+      await ending;
+      creator.tab.close();
+      await expectToTakeOver(await tabs.open(tabs.openTab(creator.tab.browser)));
+    }),
+  );
+
+  it.each([100, 20_000])(
+    'moves its vote only with the whole log, while its partner writes %i bytes in loops',
+    (bytes) =>
+      inTabs(async (tabs) => {
+        tabs.policy = { quorum };
+        const [creator, partner] = await tabs.gather('ab');
+        creator.tab.browser.uplink.limit = DSL;
+        const { raft } = replicaOf(creator);
+        const partnerLog = replicaOf(partner).raft.log;
+        const missingAtMove: number[] = [];
+        const append = raft.log.append.bind(raft.log);
+        raft.log.append = (entry) => {
+          if (entry.payload.kind === 'configuration')
+            missingAtMove.push(raft.log.lastIndex - partnerLog.lastIndex);
+          append(entry);
+        };
+        const saving = keepSaving(tabs, partner, bytes, 4000, 4);
+        await tabs.sleep(1000);
+        expect(await timed(tabs, creator.cluster[call]())).toBeLessThan(2500);
+        await saving;
+        expect(missingAtMove).toEqual([0]);
+      })(),
   );
 
   it(

@@ -1,68 +1,70 @@
-import { beforeAll, expect, it } from 'vitest';
-import type { Raft } from '../../../../src/core/raft/state.ts';
-import { isUplinkReady, type Link } from '../../../../src/node/network/pacing.ts';
-import { replicaOf } from '../../../support/resting-room.ts';
-import { inTabs } from '../../../support/sim-tabs.ts';
+import { expect, it } from 'vitest';
+import { awaitedLinks, isLagging, type Link } from '../../../../src/node/network/pacing.ts';
+import { command, CoreCluster, id } from '../../../support/core-cluster.ts';
 
 const READY = {
   hasFlowControl: true,
   isCongested: true,
   isStalled: false,
-  isLocal: false,
-  isReachable: true,
+  roundTripMs: 40,
   windowBytes: 10_000,
   backlogBytes: 0,
+  bytesInFlight: 0,
 };
+const CLEAR = { ...READY, isCongested: false };
 const BEHIND = { ...READY, backlogBytes: 1 };
+type FakeLink = typeof READY;
 
-let raft: Raft;
-
-beforeAll(
-  inTabs(async (tabs) => {
-    ({ raft } = replicaOf((await tabs.gather('Kab'))[0]));
-  }),
-);
+/** A leader A with the voter B, and with the learner C, which last made a call `idleMs` ago. */
+function leaderWith(links: Record<string, FakeLink>, idleMs = 21_000) {
+  const cluster = CoreCluster.ledByA('AB', 'C');
+  const raft = cluster.raft('A');
+  Object.assign(raft.leadership?.progress.get(id('C')) ?? {}, { askedAtTick: raft.ticks - idleMs / 50 });
+  const byId = new Map(Object.entries(links).map(([name, link]) => [id(name), link]));
+  const deps = {
+    raft,
+    pinger: { typicalMs: (member) => byId.get(member)?.roundTripMs ?? 0 },
+    linkTo: (member) => byId.get(member) as Link | undefined,
+  } satisfies Parameters<typeof awaitedLinks>[0];
+  return { cluster, deps, awaited: () => awaitedLinks(deps, ({ backlogBytes }) => backlogBytes === 0) };
+}
 
 it.each([
-  ['proceeds if all links are ready', READY, READY, true],
-  ['waits for a link that shares a full uplink', READY, BEHIND, false],
-  [
-    'proceeds if a ready link shows that the uplink is not full',
-    { ...READY, isCongested: false },
+  ['waits for no link if all are ready', READY, READY, 0],
+  ['waits for an idle learner that shares a full uplink', READY, BEHIND, 1],
+  ['waits for a somewhat slower idle learner', { ...READY, windowBytes: 100_000 }, BEHIND, 1],
+  ['does not wait for a much slower idle learner', { ...READY, windowBytes: 110_000 }, BEHIND, 0],
+  ['does not wait for an idle learner if a remote link is ready and not congested', CLEAR, BEHIND, 0],
+  ['waits for all links if none is ready', { ...CLEAR, backlogBytes: 1 }, BEHIND, 2],
+  ['waits for an idle learner if the fast link may be local', { ...CLEAR, roundTripMs: 20 }, BEHIND, 1],
+  ['waits for an idle learner if the fast link has no acks', { ...CLEAR, hasFlowControl: false }, BEHIND, 1],
+  ['waits for a voter, however fast another link is', BEHIND, { ...CLEAR, windowBytes: 2_000_000 }, 1],
+  ['does not wait for a stalled link', { ...BEHIND, isStalled: true }, READY, 0],
+])('a write %s', (_, voter, learner, count) => {
+  expect(leaderWith({ B: voter, C: learner }).awaited()).toHaveLength(count);
+});
+
+it('a write waits for a learner that has made a call recently, however fast another link is', () => {
+  expect(leaderWith({ B: { ...CLEAR, windowBytes: 2_000_000 }, C: BEHIND }, 19_000).awaited()).toEqual([
     BEHIND,
-    true,
-  ],
-  ['waits if no link is ready', { ...BEHIND, isCongested: false }, BEHIND, false],
-  ['waits for a somewhat slower link', { ...READY, windowBytes: 100_000 }, BEHIND, false],
-  ['does not wait for a much slower link', { ...READY, windowBytes: 110_000 }, BEHIND, true],
-  ['does not wait for a stalled link', READY, { ...BEHIND, isStalled: true }, true],
-  ['does not wait for an unreachable member', READY, { ...BEHIND, isReachable: false }, true],
-  [
-    'learns nothing from a link within the browser',
-    { ...READY, isCongested: false, isLocal: true },
-    BEHIND,
-    false,
-  ],
-  [
-    'learns nothing from a link without acks',
-    { ...READY, isCongested: false, hasFlowControl: false },
-    BEHIND,
-    false,
-  ],
-])('a write %s', (_, first, second, isReady) => {
-  for (const order of [
-    [first, second],
-    [second, first],
-  ]) {
-    const links = new Map<string, typeof READY | undefined>(
-      raft.membership.linked.map((id, at) => [id, order[at]]),
-    );
-    const deps = {
-      raft,
-      pinger: { isReachable: (id: string) => links.get(id)?.isReachable === true },
-      isLocal: (id: string) => links.get(id)?.isLocal ?? true,
-      linkTo: (id: string) => links.get(id) as Link | undefined,
-    };
-    expect(isUplinkReady(deps, ({ backlogBytes }) => backlogBytes === 0)).toBe(isReady);
-  }
+  ]);
+});
+
+it.each([
+  [READY, 20_000],
+  [CLEAR, 30_000],
+  [{ ...READY, backlogBytes: 3000, bytesInFlight: 4000 }, 13_000],
+  [{ ...READY, bytesInFlight: 50_000 }, 10_000],
+])('the lag bound of %o leaves room for %i bytes', (link, bytes) => {
+  const { deps } = leaderWith({ B: link });
+  const lagsWith = (more: number) => isLagging(deps, link as unknown as Link, id('B'), more);
+  expect([lagsWith(bytes), lagsWith(bytes + 1)]).toEqual([false, true]);
+});
+
+it('entries that the core has not sent yet count towards the lag of a congested link only', () => {
+  const { cluster, deps } = leaderWith({});
+  cluster.input('A', { type: 'request', request: 1, operation: command(1) });
+  Object.assign(deps.raft.leadership?.progress.get(id('C')) ?? {}, { nextIndex: deps.raft.log.lastIndex });
+  const lags = (link: FakeLink, bytes: number) => isLagging(deps, link as unknown as Link, id('C'), bytes);
+  expect([lags(READY, 20_000), lags(CLEAR, 30_000)]).toEqual([true, false]);
 });

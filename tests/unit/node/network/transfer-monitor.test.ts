@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { TransferMonitor } from '../../../../src/node/network/transfer-monitor.ts';
-import { CoreCluster, id } from '../../../support/core-cluster.ts';
+import type { SentPreloads } from '../../../../src/node/transport/preloads.ts';
+import { command, CoreCluster, id } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 type Session = Record<'resent' | 'respondedIndex' | 'sentBytes', number>;
@@ -11,6 +12,7 @@ function monitor(self: string, peer: string) {
   cluster.elect('A');
   cluster.input(self, { type: 'links', linked: [id(peer)] });
   const clock = new ManualClock();
+  const reportProgress = vi.fn();
   const node = {
     clock,
     raft: cluster.raft(self),
@@ -18,6 +20,8 @@ function monitor(self: string, peer: string) {
       isTransferring: true,
       isDelivering: true,
       isPreloadingOwn: false,
+      hasFlowControl: true,
+      preloads: { reportProgress } as unknown as SentPreloads,
       deliveredBytes: 0,
       receivedBytes: 0,
       unawaitedBytes: 0,
@@ -49,7 +53,7 @@ function monitor(self: string, peer: string) {
     clock.advance(1000);
     return extendedSince <= startedAt;
   };
-  return { node, transfers, isExtended };
+  return { node, transfers, isExtended, cluster, reportProgress };
 }
 
 type MonitoredNode = ReturnType<typeof monitor>['node'];
@@ -98,6 +102,25 @@ it.each<[string, (node: MonitoredNode) => unknown]>([
   expect(isExtended(1000, node.clock.now())).toBe(true);
   node.sessions[1].respondedIndex += 1;
   expect(isExtended(1000)).toBe(true);
+});
+
+it('a leader reports a transfer that blocks its log to the other followers, every second and for four attempts', () => {
+  const { node, isExtended, cluster, reportProgress } = monitor('A', 'B');
+  cluster.input('A', { type: 'links', linked: [id('B'), id('C')] });
+  const reportsAfter = (bytes: number): number => {
+    reportProgress.mockClear();
+    isExtended(bytes);
+    return reportProgress.mock.calls.length;
+  };
+  expect([reportsAfter(1000), reportsAfter(1000)]).toEqual([0, 0]);
+  cluster.input('A', { type: 'request', request: 1, operation: command(1) });
+  Object.assign(node.raft.leadership?.progress.get(id('C')) ?? {}, { matchIndex: node.raft.log.lastIndex });
+  expect([reportsAfter(1000), reportsAfter(1000), reportsAfter(0), reportsAfter(1000)]).toEqual([0, 1, 0, 1]);
+  const attempts = Array.from({ length: 5 }, () => {
+    node.link = { ...node.link };
+    return reportsAfter(1000);
+  });
+  expect(attempts).toEqual([1, 1, 1, 1, 0]);
 });
 
 it('the monitor stops once the transfer has ended', () => {

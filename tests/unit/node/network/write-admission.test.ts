@@ -1,126 +1,183 @@
-import { expect, it, vi } from 'vitest';
-import { WriteAdmission, type AdmissionDeps } from '../../../../src/node/network/write-admission.ts';
+import { expect, it } from 'vitest';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import type { Link } from '../../../../src/node/network/pacing.ts';
+import { WriteAdmission } from '../../../../src/node/network/write-admission.ts';
+import { CoreCluster, id, nameOf } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
-import { replicaOf } from '../../../support/resting-room.ts';
-import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-/** A link that is too far behind to start a preload. */
-const CONGESTED = {
-  hasFlowControl: true,
-  windowBytes: 4096,
-  backlogBytes: 1_000_000,
-  preloads: { leftBytesOf: () => null },
-} as unknown as ReturnType<AdmissionDeps['linkTo']>;
+const WINDOW_BYTES = 4096;
 
-it(
-  'a leader drops forwarded writes while 64 MiB are waiting, but never its own',
-  inTabs(async (tabs) => {
-    const [a, b] = await tabs.openThree();
-    const { raft } = replicaOf(a);
-    const follower = replicaOf(b).raft.id;
-    const admission = new WriteAdmission({
-      clock: new ManualClock(),
-      raft,
-      pinger: { isReachable: () => false },
-      isLocal: () => false,
-      linkTo: () => CONGESTED,
-    });
-    const write = { kind: 'command', command: new Uint8Array(1024 * 1024), repeatable: true } as const;
-    const offer = (origin = follower) => admission.offer(origin, write, () => expect.unreachable());
-    const withdrawals = Array.from({ length: 65 }, () => offer());
-    expect(withdrawals.indexOf(null)).toBe(64);
-    withdrawals[0]?.();
-    expect([offer(), offer(), offer(raft.id)].map((withdraw) => withdraw !== null)).toEqual([
-      true,
-      false,
-      true,
-    ]);
-  }),
-);
+/** A link that sends its preloads only when the test says so. */
+function createLink() {
+  const left = new Map<object, number>();
+  const link = {
+    hasFlowControl: true,
+    isStalled: false,
+    isCongested: false,
+    windowBytes: WINDOW_BYTES,
+    backlogBytes: 0,
+    bytesInFlight: 0,
+    hasSpace: true,
+    events: [] as string[],
+    send: () => left.forEach((_, preload) => left.set(preload, 0)),
+    preloads: {
+      leftBytesOf: (preload: object) => left.get(preload) ?? null,
+      start: (preload: object, isOrigin: boolean) => {
+        if (!link.hasSpace) return false;
+        left.set(preload, 1);
+        return link.events.push(isOrigin ? 'start as origin' : 'start') > 0;
+      },
+      onAdmitted: () => link.events.push('admitted'),
+      discard: () => link.events.push('discard'),
+    },
+  };
+  return link;
+}
 
-/** The admission of a sole voter whose partner is far behind. `admitted` lists the sizes of the admitted writes. */
-async function withLaggingPartner(tabs: SimTabs) {
-  const [a, b] = await tabs.gather('ab');
-  const { raft } = replicaOf(a);
-  const link = { ...CONGESTED, bytesInFlight: 0, drainedBytes: 0 };
+/** The admission of A, which leads. `admitted` lists the sizes of the admitted writes. */
+function leaderOf(voters: string, learners = '') {
+  const cluster = CoreCluster.ledByA(voters, learners);
+  const links = { B: createLink(), C: createLink(), D: createLink() };
   const clock = new ManualClock();
+  const raft = cluster.raft('A');
   const admission = new WriteAdmission({
     clock,
     raft,
-    pinger: { isReachable: () => true },
-    isLocal: (id) => id === raft.id,
-    linkTo: (id) => (id === raft.id ? undefined : (link as Link)),
+    pinger: { typicalMs: () => 0 },
+    linkTo: (member) => (links as Record<string, unknown>)[nameOf(member)] as Link | undefined,
   });
   const admitted: number[] = [];
-  const offer = (bytes: number, origin = raft.id): void => {
-    const place = { session: 1, sequence: 1, lowestPending: 1 };
+  const offer = (bytes: number, origin = 'A', session = 1) => {
+    const place = { session, sequence: 1, lowestPending: 1 };
     const command = encodeEnvelope({ kind: 'session', ...place, command: new Uint8Array(bytes) });
-    admission.offer(origin, { kind: 'command', command, repeatable: true }, () => admitted.push(bytes));
+    return admission.offer(id(origin), { kind: 'command', command, repeatable: true }, () =>
+      admitted.push(bytes),
+    );
   };
-  const drain = (bytes: number): number => {
-    link.drainedBytes += bytes;
-    admission.review();
-    return admitted.length;
+  const send = (...names: (keyof typeof links)[]): number[] => {
+    for (const name of names) links[name].send();
+    admission.onTurn();
+    return [...admitted];
   };
-  return { link, clock, admission, admitted, offer, drain, partner: replicaOf(b).raft.id };
+  return { raft, links, clock, admission, admitted, offer, send };
 }
 
-it(
-  'a sole voter delays its own small write for a lagging partner, but not the partner’s',
-  inTabs(async (tabs) => {
-    const { admission, admitted, offer, drain, partner } = await withLaggingPartner(tabs);
-    offer(100);
-    offer(10, partner);
-    expect(admitted).toEqual([10]);
-    drain(1000);
-    expect([admitted, admission.isIdle]).toEqual([[10, 100], true]);
-  }),
-);
+it('a write that fits every link is admitted at once, and counts towards their lag until the next turn', () => {
+  const { links, admitted, offer } = leaderOf('ABC');
+  expect(offer(7000)).toBeNull();
+  expect(links.B.events).toEqual([]);
+  offer(7001);
+  expect([admitted, links.B.events]).toEqual([[7000], ['start']]);
+});
 
-it(
-  'a writer gets half of what a lagging link sends, and cannot save that up',
-  inTabs(async (tabs) => {
-    const { offer, drain } = await withLaggingPartner(tabs);
-    for (let count = 0; count < 5; count += 1) offer(10_000);
-    expect([drain(19_000), drain(2000), drain(20_000), drain(500_000)]).toEqual([0, 1, 2, 3]);
-  }),
-);
+it('a write is preloaded only on the links that it does not fit, and waits for all of them', () => {
+  const { links, offer, send } = leaderOf('ABC', 'D');
+  links.B.windowBytes = 1_000_000;
+  offer(50_000);
+  expect([send('C'), send('D')]).toEqual([[], [50_000]]);
+  expect([links.B.events, links.C.events]).toEqual([[], ['start', 'admitted']]);
+});
 
-it(
-  'a write waits for the quorum, although a learner could take it',
-  inTabs(async (tabs) => {
-    const [a, , , d] = await tabs.gather('abcd');
-    const { raft } = replicaOf(a);
-    const behind = { ...CONGESTED, bytesInFlight: 0, drainedBytes: 0 } as Link;
-    const preloads = { leftBytesOf: () => 0 } as unknown as Link['preloads'];
-    const admission = new WriteAdmission({
-      clock: new ManualClock(),
-      raft,
-      pinger: { isReachable: (id) => id !== raft.id },
-      isLocal: (id) => id === raft.id,
-      linkTo: (id) => (id === replicaOf(d).raft.id ? { ...behind, backlogBytes: 0, preloads } : behind),
-    });
-    const write = { kind: 'command', command: new Uint8Array(2000), repeatable: true } as const;
-    expect(admission.offer(raft.id, write, () => expect.unreachable())).not.toBeNull();
-  }),
-);
+it('a waiting write is preloaded on the link of its sender, even if it fits', () => {
+  const { links, offer } = leaderOf('ABC');
+  links.B.windowBytes = 1_000_000;
+  offer(50_000, 'B');
+  expect([links.B.events, links.C.events]).toEqual([['start as origin'], ['start']]);
+});
 
-it(
-  'a small write waits for a short backlog, and is preloaded only if that persists',
-  inTabs(async (tabs) => {
-    const { link, clock, offer, drain } = await withLaggingPartner(tabs);
-    const start = vi.fn();
-    Object.assign(link, { backlogBytes: 11_000, preloads: { leftBytesOf: () => null, start } });
-    offer(2000);
-    link.backlogBytes = 9000;
-    expect(drain(2000)).toBe(1);
-    link.backlogBytes = 11_000;
-    offer(2000);
-    expect(start).not.toHaveBeenCalled();
-    clock.advance(500);
-    drain(0);
-    expect(start).toHaveBeenCalledOnce();
-  }),
-);
+it('a session’s writes keep their order, while another session’s overtake them', () => {
+  const { offer, send } = leaderOf('ABC');
+  offer(50_000);
+  offer(2000);
+  offer(2001, 'A', 2);
+  expect([send(), send('B', 'C')]).toEqual([[2001], [2001, 50_000, 2000]]);
+});
+
+it('a write waits for a stalled quorum, although a learner could take it', () => {
+  const { links, offer, send } = leaderOf('ABC', 'D');
+  links.B.isStalled = links.C.isStalled = true;
+  offer(50_000);
+  expect([send('D'), send('B')]).toEqual([[], [50_000]]);
+});
+
+it('a member that has been left behind gets no preload', () => {
+  const { links, offer, send } = leaderOf('ABC');
+  Object.assign(links.C, { isStalled: true, backlogBytes: 1_000_000 });
+  offer(50_000);
+  expect([send('B'), links.C.events]).toEqual([[50_000], []]);
+});
+
+it('a write does not wait for a member that has no space for its preload', () => {
+  const { links, offer, send } = leaderOf('ABC');
+  links.C.hasSpace = false;
+  offer(50_000);
+  expect([send('B'), links.C.events]).toEqual([[50_000], []]);
+});
+
+it('a small write waits for a lagging member for at most 100 ms', () => {
+  const { links, clock, admitted, offer } = leaderOf('ABC');
+  links.C.backlogBytes = 1_000_000;
+  offer(100);
+  offer(2000, 'A', 2);
+  clock.advance(99);
+  expect(admitted).toEqual([]);
+  clock.advance(1000);
+  expect(admitted).toEqual([100]);
+});
+
+it('no write is admitted while writes are held', () => {
+  const { clock, admission, admitted, offer } = leaderOf('ABC');
+  admission.setHeld(true);
+  offer(100, 'B');
+  offer(101, 'B');
+  clock.advance(1000);
+  expect(admitted).toEqual([]);
+  admission.setHeld(false);
+  expect([admitted, admission.isIdle]).toEqual([[100, 101], true]);
+});
+
+it('writes wait while there is no leader, and are released once another member leads', () => {
+  const { raft, links, offer, send } = leaderOf('ABC');
+  offer(50_000);
+  raft.leader = null;
+  expect(send('B', 'C')).toEqual([]);
+  raft.leader = id('B');
+  expect([send(), links.B.events]).toEqual([[50_000], ['start', 'discard']]);
+});
+
+it('forwarded writes end with their link, and do not delay those of the next link', () => {
+  const { links, admitted, offer, send } = leaderOf('ABC');
+  offer(50_000, 'B');
+  offer(2000, 'B');
+  links.B = createLink();
+  offer(2001, 'B');
+  expect(admitted).toEqual([2001]);
+  expect([send('C'), links.C.events]).toEqual([[2001], ['start', 'discard']]);
+});
+
+it.each([
+  ['has no flow control', 'B'],
+  ['is not a member', 'D'],
+])('a write goes straight to the core if its sender %s', (_, sender) => {
+  const { links, admitted, offer } = leaderOf('ABC');
+  links.B.hasFlowControl = false;
+  offer(50_000, sender);
+  expect(admitted).toEqual([50_000]);
+});
+
+it('a member keeps up only while its link exists, delivers, and has little lag', () => {
+  const { links, admission } = leaderOf('ABCD', 'E');
+  links.C.isStalled = true;
+  links.D.backlogBytes = 3 * WINDOW_BYTES + 1;
+  expect(Array.from('BCDE', (name) => admission.keepsUp(id(name)))).toEqual([true, false, false, false]);
+});
+
+it('a leader drops forwarded writes while 64 MiB are waiting, but never its own', () => {
+  const { offer, admitted } = leaderOf('ABC');
+  const write = (origin = 'B') => offer(1024 * 1024, origin);
+  const withdrawals = Array.from({ length: 65 }, () => write());
+  expect(withdrawals.indexOf(null)).toBe(64);
+  withdrawals[0]?.();
+  expect([write(), write(), write('A')].map((withdraw) => withdraw !== null)).toEqual([true, false, true]);
+  expect(admitted).toEqual([]);
+});

@@ -120,6 +120,23 @@ it('a path is stalled only while an ack is due and none has arrived for two seco
   expect(isStalledAfter(10_000)).toBe(false);
 });
 
+it.each([
+  [400, false],
+  [600, true],
+])('a busy path that delivers a quarter of its initial window every %i ms stalls: %s', (periodMs, stalls) => {
+  const clock = new ManualClock();
+  const window = new CreditWindow(clock, { minBytes: 8192 });
+  for (let part = 0; part < 4; part += 1) window.onSent(2048, true);
+  const states = Array.from({ length: 30 }, () => {
+    clock.advance(periodMs);
+    const { isStalled } = window;
+    window.onAck();
+    window.onSent(2048, true);
+    return isStalled;
+  });
+  expect(states.includes(true)).toBe(stalls);
+});
+
 it('a long round trip is not a stall', () => {
   const clock = new ManualClock();
   const window = new CreditWindow(clock, { minBytes: 8192, roundTripMs: () => 2400 });

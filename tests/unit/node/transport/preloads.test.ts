@@ -222,3 +222,29 @@ describe('the receiver rejects', () => {
     expect(() => received.restore(append([new Uint8Array()]), [reference])).toThrow(reason);
   });
 });
+
+it('a preload outlasts a long backlog, so that its commands are sent only once', () => {
+  const { leader, clock, seen, carriers } = connect();
+  const command = new Uint8Array(20_000).fill(7);
+  const preload = new Preload([command]);
+  leader.preloads.start(preload, false);
+  clock.advance(1000);
+  leader.preloads.onAdmitted(preload);
+  const send = carriers[0].send.bind(carriers[0]);
+  carriers[0].send = () => false;
+  leader.send(append([new Uint8Array(50_000)]));
+  clock.advance(15_000);
+  carriers[0].send = send;
+  leader.send(append([command]));
+  clock.advance(1000);
+  expect(seen.received.at(-1)).toBe(digestOf(append([command])));
+  expect(seen.wireBytes).toBeLessThan(75_000);
+});
+
+it('a progress report counts as awaited data, and leaves no preload behind', () => {
+  const { leader, follower, clock } = connect();
+  leader.preloads.reportProgress();
+  clock.advance(1000);
+  expect(follower.receivedBytes).toBeGreaterThan(0);
+  expect([follower.isTransferring, leader.preloads.heldBytes]).toEqual([false, 0]);
+});

@@ -23,6 +23,7 @@ it(
       history: null as never,
       core,
       pinger: null as never,
+      admission: null as never,
       onChange: () => undefined,
     });
     await tabs.until(() => clock.pendingTimers === 1);

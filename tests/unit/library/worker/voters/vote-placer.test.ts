@@ -9,12 +9,14 @@ import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 /** A leader's placer that always has a step to take. The test answers its requests. */
 async function eagerPlacer(tabs: SimTabs) {
   const [{ tab }] = await tabs.gather('a');
-  const { raft } = tab.worker?.replica ?? expect.unreachable();
+  const { raft, driver } = tab.worker?.replica ?? expect.unreachable();
   const clock = new ManualClock();
   const answers: Parameters<Request>[2][] = [];
   const placer = new VotePlacer({
     clock,
     raft,
+    driver,
+    admission: { keepsUp: () => true, setHeld: () => undefined },
     roster: new Roster(raft.id, clock),
     keepers: { list: () => [], store: () => undefined, listsStaleCopy: false },
     pinger: {
