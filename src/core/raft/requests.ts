@@ -38,7 +38,7 @@ import {
   type Waiter,
 } from './state.ts';
 import { beginTransfer } from './transfer.ts';
-import { isCaughtUp, isSpareLearner, withReplacement } from './server-placement.ts';
+import { haveSuccessorsLog, isCaughtUp, isSpareLearner, withReplacement } from './server-placement.ts';
 
 function own(raft: Raft, request: RequestId, attempt = 0): Origin {
   return { node: raft.id, request, attempt };
@@ -384,10 +384,15 @@ function acceptChange(
   origin: Origin,
   changes: readonly ConfigurationChange[],
 ): void {
-  const lagging = changes.some(({ kind, id }) => kind === 'promote' && !isCaughtUp(raft, leadership, id));
+  const complete = withReplacement(raft, leadership, changes);
+  // Only a driver that can hold back writes may insist on the whole log, or a busy room's votes would never move.
+  const needsLog = raft.options.driverPlacesVotes === true && raft.options.driverAdmitsWrites === true;
+  const lagging =
+    changes.some(({ kind, id }) => kind === 'promote' && !isCaughtUp(raft, leadership, id)) ||
+    (needsLog && haveSuccessorsLog(raft, leadership, complete) === false);
   const changed = lagging
     ? { ok: false as const, reason: 'the learner to promote has not caught up yet' }
-    : changeConfiguration(raft, withReplacement(raft, leadership, changes));
+    : changeConfiguration(raft, complete);
   if (changed.ok) {
     leadership.promotedOnRequest = changes.some(({ kind }) => kind === 'promote');
     waitFor(raft, changed.index, origin);

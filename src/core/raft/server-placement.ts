@@ -144,6 +144,36 @@ export function withReplacement(
 }
 
 /**
+ * If the changes take this leader's vote, returns whether a majority of the new voters passes the test. Null: the leader keeps
+ * its vote.
+ */
+export function doSuccessorsPass(
+  raft: Raft,
+  changes: readonly ConfigurationChange[],
+  test: (id: MemberId) => boolean,
+): boolean | null {
+  const changeOf = (member: MemberId): string | undefined =>
+    changes.findLast(({ id }) => id === member)?.kind;
+  if ((changeOf(raft.id) ?? 'promote') === 'promote') return null;
+  const successors = configurationInForce(raft).configuration.members.filter(({ id, kind }) =>
+    changeOf(id) === undefined ? kind === 'voter' : changeOf(id) === 'promote',
+  );
+  return 2 * successors.filter(({ id }) => test(id)).length > successors.length;
+}
+
+/**
+ * Whether a leader that gives up its vote would leave the log with a majority of the new voters. Otherwise, a room would depend on
+ * tabs that may close before they have the data. Null: the leader keeps its vote.
+ */
+export function haveSuccessorsLog(
+  raft: Raft,
+  { progress }: Leadership,
+  changes: readonly ConfigurationChange[],
+): boolean | null {
+  return doSuccessorsPass(raft, changes, (id) => progress.get(id)?.matchIndex === raft.log.lastIndex);
+}
+
+/**
  * Whether this member is a caught-up learner in a cluster with fewer voters than its target. Such a learner was left
  * unpromoted only to keep the number of voters odd.
  */

@@ -1,5 +1,6 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { electorates, isQuorum, isVoter } from '../../core/raft/configuration.ts';
+import { isHeldBack } from '../../core/raft/idle-learners.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import type { Pinger } from '../round-trips/pinger.ts';
 import type { MemberLink } from '../transport/member-link.ts';
@@ -11,6 +12,8 @@ import type { MemberLink } from '../transport/member-link.ts';
  * other link is faster than its window suggests.
  */
 const MAX_LAG_WINDOWS = { congested: 2, clear: 3 };
+/** The slowest supported uplink sends this much in under a second. It is enough for one value of the maximum size. */
+const HARMLESS_BYTES = 72 * 1024;
 /**
  * A link is much faster than another if its window is `factor` times as large, plus `slackBytes`. The slack allows for
  * small windows, which vary widely among links that share a line.
@@ -34,20 +37,28 @@ export type Link = Pick<
 
 export interface PacingDeps {
   readonly raft: Raft;
-  readonly pinger: Pick<Pinger, 'typicalMs'>;
+  readonly pinger: Pick<Pinger, 'typicalMs' | 'isReachable'>;
   linkTo(member: MemberId): Link | undefined;
 }
 
+type PacedLink = readonly [Link, MemberId];
 export type IsReady = (link: Link, member: MemberId) => boolean;
 
+/** What the member's link still has to send of the leader's log, without the bytes in flight. */
+function queuedBytes({ raft }: PacingDeps, link: Link, member: MemberId): number {
+  const progress = raft.leadership?.progress.get(member);
+  if (progress === undefined) return link.backlogBytes;
+  // The core passes entries to the links of idle learners in batches, which only a congested link cannot absorb.
+  const isBatched =
+    !link.isCongested && isHeldBack(raft, configurationInForce(raft).configuration, member, progress);
+  return link.backlogBytes + (isBatched ? 0 : raft.log.bytesAfter(progress.nextIndex - 1));
+}
+
 /** Whether the member's lag would exceed the bound if the leader appended `bytes` more. */
-export function isLagging({ raft }: PacingDeps, link: Link, member: MemberId, bytes = 0): boolean {
-  const { backlogBytes, bytesInFlight, windowBytes, isCongested } = link;
-  const pendingBytes = backlogBytes + Math.min(bytesInFlight, windowBytes) + bytes;
-  if (!isCongested) return pendingBytes > MAX_LAG_WINDOWS.clear * windowBytes;
-  // The core passes entries to the links of idle learners in batches. A congested link cannot absorb such a burst.
-  const nextIndex = raft.leadership?.progress.get(member)?.nextIndex ?? raft.log.lastIndex + 1;
-  return pendingBytes + raft.log.bytesAfter(nextIndex - 1) > MAX_LAG_WINDOWS.congested * windowBytes;
+export function isLagging(deps: PacingDeps, link: Link, member: MemberId, bytes = 0): boolean {
+  const { bytesInFlight, windowBytes, isCongested } = link;
+  const lagBytes = queuedBytes(deps, link, member) + Math.min(bytesInFlight, windowBytes) + bytes;
+  return lagBytes > MAX_LAG_WINDOWS[isCongested ? 'congested' : 'clear'] * windowBytes;
 }
 
 export function isQuorumReady(deps: PacingDeps, isReady: IsReady): boolean {
@@ -58,8 +69,8 @@ export function isQuorumReady(deps: PacingDeps, isReady: IsReady): boolean {
 }
 
 /** The leader's links that have flow control, with their members. */
-export function pacedLinks(deps: PacingDeps): [Link, MemberId][] {
-  const links: [Link, MemberId][] = [];
+export function pacedLinks(deps: PacingDeps): PacedLink[] {
+  const links: PacedLink[] = [];
   for (const member of deps.raft.leadership?.progress.keys() ?? []) {
     const link = deps.linkTo(member);
     if (link?.hasFlowControl === true) links.push([link, member]);
@@ -72,7 +83,7 @@ export function pacedLinks(deps: PacingDeps): [Link, MemberId][] {
  * fall behind if its own line seems to be the limit, because a link that probably uses the uplink is ready, and is either
  * much faster or not congested.
  */
-export function awaitedLinks(deps: PacingDeps, isReady: IsReady): Link[] {
+export function awaitedLinks(deps: PacingDeps, isReady: IsReady): PacedLink[] {
   const links = pacedLinks(deps);
   const hasSlowLine = (slow: Link): boolean =>
     links.some(([fast, member]) => {
@@ -81,9 +92,22 @@ export function awaitedLinks(deps: PacingDeps, isReady: IsReady): Link[] {
       return isRemote && isReady(fast, member) && (!fast.isCongested || isMuchFaster);
     });
   return links
-    .filter(([link, member]) => !isReady(link, member) && !link.isStalled)
-    .filter(([link, member]) => !(isIdleLearner(deps.raft, member) && hasSlowLine(link)))
-    .map(([link]) => link);
+    .filter(([link, member]) => !isReady(link, member) && !link.isStalled && deps.pinger.isReachable(member))
+    .filter(([link, member]) => !(isIdleLearner(deps.raft, member) && hasSlowLine(link)));
+}
+
+/**
+ * Whether these links would be within the bound on any supported uplink, once they have queued their `unsentBytes`. A single
+ * value then need not wait for a distant or frozen member. A congested link is already known to be slow.
+ */
+export function isLagHarmless(
+  deps: PacingDeps,
+  links: readonly PacedLink[],
+  unsentBytes: (link: Link) => number,
+): boolean {
+  const lagBytes = ([link, member]: PacedLink): number =>
+    link.isCongested ? Infinity : queuedBytes(deps, link, member) + link.bytesInFlight + unsentBytes(link);
+  return links.reduce((sum, each) => sum + lagBytes(each), 0) <= HARMLESS_BYTES;
 }
 
 function isIdleLearner(raft: Raft, member: MemberId): boolean {

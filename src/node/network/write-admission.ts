@@ -8,6 +8,7 @@ import { Preload } from '../transport/preloads.ts';
 import {
   awaitedLinks,
   isLagging,
+  isLagHarmless,
   isQuorumReady,
   pacedLinks,
   type IsReady,
@@ -62,10 +63,7 @@ interface WaitingWrite {
 export class WriteAdmission {
   readonly #queues = new Map<string, Queue>();
   #waitingBytes = 0;
-  /**
-   * The size of the writes admitted since the core's last turn, which the links' backlogs do not include yet. Preloaded
-   * writes are not counted.
-   */
+  /** The size of the writes admitted since the core's last turn, which the links' backlogs do not include yet. */
   #admittedBytes = 0;
   #isHeld = false;
 
@@ -164,7 +162,7 @@ export class WriteAdmission {
       else if (this.#isHeld || leader === null || !(write.isOverdue || this.#distribute(write))) return;
       else {
         this.#remove(write, 'onAdmitted');
-        if (write.preload === null) this.#admittedBytes += write.bytes;
+        this.#admittedBytes += write.bytes;
       }
       if (!isAbandoned) write.admit();
     }
@@ -175,26 +173,27 @@ export class WriteAdmission {
     const { deps } = this;
     const leftBytesOn = (link: Link): number | null =>
       write.preload && link.preloads.leftBytesOf(write.preload);
-    const isReady: IsReady = (link, member) => {
-      const leftBytes = leftBytesOn(link);
-      return leftBytes === null
-        ? !isLagging(deps, link, member, this.#admittedBytes + write.bytes)
-        : leftBytes === 0;
-    };
+    const unsentBytes = (link: Link): number => this.#admittedBytes + (leftBytesOn(link) ?? write.bytes);
+    const isReady: IsReady = (link, member) =>
+      leftBytesOn(link) === null
+        ? !isLagging(deps, link, member, unsentBytes(link))
+        : leftBytesOn(link) === 0;
     const awaited = awaitedLinks(deps, isReady);
-    if (awaited.length === 0 && isQuorumReady(deps, isReady)) return true;
+    if (isLagHarmless(deps, awaited, unsentBytes) && isQuorumReady(deps, isReady)) return true;
     write.preload ??= new Preload(commandsOf(write.operation));
     for (const [link, member] of pacedLinks(deps)) {
       // The preload also tells the member that forwarded the write that the leader has received it. A member that has been
       // left behind gets none, because it may need a snapshot instead.
       const isOrigin = link === write.queue.link;
       const isNeeded =
-        isOrigin || awaited.includes(link) || !(isReady(link, member) || isLagging(deps, link, member));
+        isOrigin ||
+        awaited.some(([each]) => each === link) ||
+        !(isReady(link, member) || isLagging(deps, link, member));
       if (isNeeded && leftBytesOn(link) === null && link.preloads.start(write.preload, isOrigin))
         write.links.push(link);
     }
     // A link whose receiver has no space for the preload is left behind.
-    return awaited.every((link) => (leftBytesOn(link) ?? 0) === 0) && isQuorumReady(deps, isReady);
+    return awaited.every(([link]) => (leftBytesOn(link) ?? 0) === 0) && isQuorumReady(deps, isReady);
   }
 
   #remove(write: WaitingWrite, ending: 'onAdmitted' | 'discard'): void {

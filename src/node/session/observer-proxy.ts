@@ -15,6 +15,8 @@ import type { Request } from './session.ts';
  */
 const RELAY_TIMEOUTS = 3;
 const MIN_RELAY_MS = 3000;
+/** A command also gets the time to cross the slowest line that the leader waits for, or each retry would start over. */
+const SLOWEST_BYTES_PER_MS = 32;
 
 /**
  * Runs observers' requests as if they came from this node's own clients, and sends back the responses
@@ -59,7 +61,9 @@ export class ObserverProxy {
     }
     const unreadable = whyUnreadable(this.raft, operation);
     const respond = (result: OperationResult): void => this.#respond(from, request, result);
-    if (unreadable === null) this.request(operation, this.#timeoutMs, respond);
+    const transferMs =
+      operation.kind === 'command' ? Math.floor(operation.command.length / SLOWEST_BYTES_PER_MS) : 0;
+    if (unreadable === null) this.request(operation, this.#timeoutMs + transferMs, respond);
     else respond(rejected(unreadable, this.raft.versions.batchReaders.has(from)));
   }
 

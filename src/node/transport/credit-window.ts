@@ -43,8 +43,11 @@ const OVERLOAD = { fromQueueMs: 400, fromBytes: 16 * 1024 };
 const LARGE_FLIGHT = { fromBytes: 384 * 1024, queueMs: 15 };
 /** A path is congested for `forMs` after an ack has shown a queuing delay above `fromQueueMs`. */
 const CONGESTION = { fromQueueMs: 40, forMs: 1000 };
-/** A busy path is stalled if it delivers less than its initial window in this time. One round trip is allowed in addition. */
-const STALL_MS = 2000;
+/**
+ * A busy path is stalled once it is `ms` and a round trip behind its share of `bytesPerMs`. That rate is a third of the slowest
+ * supported uplink, so the uplink cannot be the cause. Paths share it in proportion to their bytes in flight.
+ */
+const STALL = { ms: 2000, bytesPerMs: 32 };
 
 export interface WindowLimits {
   readonly minBytes: number;
@@ -170,16 +173,17 @@ export class CreditWindow {
    * one-way delay ignores queuing on the return path. Subtracting the base delay cancels the clock offset.
    */
   onAck(receivedAt = this.clock.now()): void {
+    const share = Math.min(1, this.#unacknowledgedBytes / Math.max(1, this.#totalBytesInFlight));
     const due = this.#dueAcks.shift();
     if (due === undefined) return;
     const now = this.clock.now();
     const isBusy = due.isBusy || this.#dueAcks[0]?.isBusy === true;
     this.#unacknowledgedBytes -= due.bytes;
     if (isBusy) this.#confirmedAt = now;
+    this.#postponeStall(now, due.isBusy ? due.bytes / (share * STALL.bytesPerMs) : Infinity);
     // A standing queue would look like a longer route, so old samples expire only if this node cannot have caused one.
     if (due.followsPause || this.#limit <= this.limits.minBytes) this.#base.expire(now, MEMORY_MS);
     const queueMs = this.#base.measureQueueMs(due.requestedAt, receivedAt);
-    this.#postponeStall(now, due.isBusy ? due.bytes : Infinity);
     if (queueMs > CONGESTION.fromQueueMs) this.#congestedUntil = now + CONGESTION.forMs;
     this.#peakQueueMs = Math.max(this.#peakQueueMs, queueMs);
     const isLarge =
@@ -194,11 +198,9 @@ export class CreditWindow {
     }
   }
 
-  #postponeStall(now: number, deliveredBytes: number): void {
-    const { initialBytes, minBytes, roundTripMs } = this.limits;
-    const earnedMs = (STALL_MS * deliveredBytes) / Math.max(1, initialBytes?.() ?? minBytes);
-    const latestAt = now + STALL_MS + (roundTripMs?.() ?? 0);
-    this.#stallsAt = Math.min(latestAt, Math.max(now, this.#stallsAt) + earnedMs);
+  #postponeStall(now: number, byMs: number): void {
+    const latestAt = now + STALL.ms + (this.limits.roundTripMs?.() ?? 0);
+    this.#stallsAt = Math.min(latestAt, Math.max(now, this.#stallsAt) + byMs);
   }
 
   get #totalBytesInFlight(): number {

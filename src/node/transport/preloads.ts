@@ -24,9 +24,10 @@ const MAX_PRELOADED_BYTES = 64 * 1024 * 1024;
 /**
  * How long to keep a preload that no append has used, counted from when its write is admitted to the log. It stays
  * unused if the core rejects the write, or if the member catches up from a snapshot instead. The time restarts while the
- * link has a backlog, because the member has not reached the write's entry yet.
+ * link's backlog exceeds `DOWNLOAD_BYTES`, because the member is then still downloading earlier entries.
  */
 const UNUSED_MS = 10_000;
+const DOWNLOAD_BYTES = 128 * 1024;
 
 /**
  * Locates an entry's command within a preload. `position` identifies the entry in its append message, and `id`
@@ -115,7 +116,9 @@ export class SentPreloads {
   /** Sends one byte that the receiver counts as progress of its pending calls. */
   reportProgress(): void {
     const marker = new Preload([new Uint8Array(1)]);
-    if (this.start(marker, true)) this.discard(marker);
+    this.start(marker, true);
+    this.#finishInOrder(marker);
+    this.discard(marker);
   }
 
   /** Starts the preload's expiry timer. Call it when the leader is about to append the commands. */
@@ -123,7 +126,7 @@ export class SentPreloads {
     const sent = this.#sent.get(preload);
     if (sent === undefined) return;
     sent.cancelExpiry = this.clock.after(UNUSED_MS, () => {
-      if (this.queue.backlogBytes > 0) this.onAdmitted(preload);
+      if (this.queue.backlogBytes > DOWNLOAD_BYTES) this.onAdmitted(preload);
       else this.discard(preload);
     });
   }
@@ -156,9 +159,8 @@ export class SentPreloads {
       const { command } = entry.payload;
       const place = this.#places.get(command);
       if (place === undefined) return entry;
-      const { id, data, preload } = place.sent;
-      // Move an unfinished preload to the ordered queue, so that it arrives before the message that refers to it.
-      if (this.queue.removePreload(data)) this.queue.addInOrder(data);
+      const { id, preload } = place.sent;
+      this.#finishInOrder(preload);
       if (command === preload.commands.at(-1)) usedUp.push(preload);
       references.push({ position, id, offset: place.offset, length: command.length });
       return withCommand(entry, new Uint8Array());
@@ -167,6 +169,12 @@ export class SentPreloads {
     enqueue({ ...message, entries }, references);
     for (const preload of usedUp) this.discard(preload);
     return true;
+  }
+
+  /** Moves an unfinished preload to the ordered queue, so that it arrives before the frames that refer to it. */
+  #finishInOrder(preload: Preload): void {
+    const data = this.#sent.get(preload)?.data;
+    if (data !== undefined && this.queue.removePreload(data)) this.queue.addInOrder(data);
   }
 
   close(): void {

@@ -6,7 +6,12 @@ import { settledVoters } from '../../../core/raft/membership.ts';
 import type { LeaderOperation } from '../../../core/raft/message.ts';
 import { nextStep, wantedVoters, type PlacedMember } from './placement.ts';
 import { configurationInForce, type Leadership, type Raft } from '../../../core/raft/state.ts';
-import { isCaughtUp, silentTicks } from '../../../core/raft/server-placement.ts';
+import {
+  doSuccessorsPass,
+  haveSuccessorsLog,
+  isCaughtUp,
+  silentTicks,
+} from '../../../core/raft/server-placement.ts';
 import type { VotingPolicy } from '../../../core/session/voting.ts';
 import type { Clock } from '../../../shared/base/clock.ts';
 import type { Driver } from '../../../node/driver/driver.ts';
@@ -35,6 +40,8 @@ const RELOAD_MS = 15_000;
 const REVIEW_MS = 100;
 const STEP_TIMEOUT_MS = 2000;
 const RETRY_MS = 300;
+/** A leader holds back writes for at most `STEP_TIMEOUT_MS` and this many round trips at a time, so that leases survive. */
+const HOLD_ROUND_TRIPS = 3;
 
 export interface PlacerDeps {
   readonly clock: Clock;
@@ -57,6 +64,8 @@ export class VotePlacer {
   #reviewAt = 0;
   #isStepInFlight = false;
   #flakyUntil = 0;
+  /** When the leader began to hold back writes, or null if it is not waiting for its successors. */
+  #drainingSince: number | null = null;
 
   constructor(private readonly deps: PlacerDeps) {}
 
@@ -84,7 +93,10 @@ export class VotePlacer {
   onTurn(): void {
     const { raft, clock, request, admission } = this.deps;
     const { leadership, log, commitIndex } = raft;
-    if (leadership === null) admission.setHeld(false);
+    if (leadership === null) {
+      this.#drainingSince = null;
+      admission.setHeld(false);
+    }
     if (leadership === null || this.#isStepInFlight || clock.now() < this.#reviewAt) return;
     // Wait until an entry of this term is applied. Before that, the leader may not have applied the voting policy.
     const hasCommitted = log.termAt(Math.min(commitIndex, raft.appliedIndex)) === raft.term;
@@ -93,6 +105,7 @@ export class VotePlacer {
     this.deps.keepers.store();
     const step = this.plan(leadership);
     const stage = this.#handOverStage(leadership, step);
+    this.#drainingSince = stage === 'draining' ? (this.#drainingSince ?? clock.now()) : null;
     admission.setHeld(stage === 'draining' || stage === 'drained');
     this.#reviewAt = clock.now() + (step === null || stage === 'lagging' ? REVIEW_MS : 0);
     if (step === null || stage === 'lagging' || stage === 'draining') return;
@@ -105,25 +118,23 @@ export class VotePlacer {
   }
 
   /**
-   * A leader gives up its vote as it transfers leadership (dissertation §3.10): it holds back writes until a majority of the
-   * new voters has the whole log. Otherwise, the room would depend on tabs that may close before they have the data. Writes
-   * continue while those voters are `lagging`, so that they are held only briefly. Null: the leader keeps its vote.
+   * A leader gives up its vote as it transfers leadership (dissertation §3.10): it holds back writes until its successors have
+   * the whole log. Writes continue while those are `lagging`, so that they are held only briefly. Null: it keeps its vote.
    */
   #handOverStage(
-    { progress }: Leadership,
+    leadership: Leadership,
     step: LeaderOperation | null,
   ): 'lagging' | 'draining' | 'drained' | null {
-    const { raft, driver, admission } = this.deps;
-    const changed = step?.kind === 'change' ? step.changes.map(({ id }) => id) : [];
-    if (!changed.includes(raft.id)) return null;
-    const { members } = configurationInForce(raft).configuration;
-    const voters = members.filter(({ id, kind }) => (kind === 'voter') !== changed.includes(id));
-    const isMajority = (holds: (id: MemberId) => boolean): boolean =>
-      2 * voters.filter(({ id }) => holds(id)).length > voters.length;
+    const { raft, driver, admission, clock, pinger } = this.deps;
+    const changes = step?.kind === 'change' ? step.changes : [];
+    const haveLog = haveSuccessorsLog(raft, leadership, changes);
+    if (haveLog === null) return null;
     // Between turns, every admitted write is in the log.
-    if (driver.isBetweenTurns && isMajority((id) => progress.get(id)?.matchIndex === raft.log.lastIndex))
-      return 'drained';
-    return isMajority((id) => admission.keepsUp(id)) ? 'draining' : 'lagging';
+    if (haveLog && driver.isBetweenTurns) return 'drained';
+    const heldMs = clock.now() - (this.#drainingSince ?? Infinity);
+    const isDraining = (id: MemberId): boolean =>
+      admission.keepsUp(id) && heldMs < STEP_TIMEOUT_MS + HOLD_ROUND_TRIPS * (pinger.roundTripMs(id) ?? 0);
+    return doSuccessorsPass(raft, changes, isDraining) === true ? 'draining' : 'lagging';
   }
 
   /**

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { transactionOf } from '../../../support/large-transaction.ts';
-import { replicaOf } from '../../../support/resting-room.ts';
+import { hold, replicaOf } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 import { DSL } from '../../../support/slow-room.ts';
-import { keepSaving, timed } from '../../../support/sustained-writes.ts';
+import { keepSaving, repeat, timed } from '../../../support/sustained-writes.ts';
 
 const ROWS = 16;
 
@@ -125,6 +125,27 @@ describe.each([
     }),
   );
 });
+
+it(
+  'a sole voter keeps writing while the keeper that is to take over cannot store the log',
+  inTabs(async (tabs) => {
+    const [creator] = await tabs.gather('a');
+    const holder = await hold(creator);
+    const keeper = await tabs.open(tabs.openTab(), true);
+    const { driver } = replicaOf(keeper);
+    const receive = driver.receive.bind(driver);
+    // Like a node with a stuck disk, it answers heartbeats, but acknowledges no more entries once it has caught up.
+    const { raft } = replicaOf(creator);
+    let isStuck = false;
+    driver.receive = (message) => {
+      isStuck ||= raft.leadership?.progress.get(message.to)?.isCaughtUp === true;
+      if (message.type !== 'appendRequest' || !isStuck) receive(message);
+    };
+    const durations = await repeat(tabs, 15_000, 0, () => creator.cluster.put('small', 'x'));
+    expect(Math.max(...durations)).toSatisfy((ms: number) => ms > 1000 && ms < 3000);
+    expect([creator.cluster.status.role, holder.isAborted]).toEqual(['leader', false]);
+  }),
+);
 
 it(
   'a newcomer closes without finishing its download',

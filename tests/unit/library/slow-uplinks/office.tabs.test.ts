@@ -68,6 +68,18 @@ describe.each(['abc', 'Kab'] as const)('in an office of %s', (letters) => {
   );
 });
 
+it.each([
+  ['distant', ({ tab }: OpenTab) => (tab.browser.extraDelayMs = 600)],
+  ['frozen', ({ tab }: OpenTab) => tab.browser.sleep()],
+])('a single large value does not wait for a %s voter', (_, slowDown) =>
+  inTabs(async (tabs) => {
+    const [leader, , slow] = await tabs.openThree();
+    await tabs.sleep(6000);
+    slowDown(slow);
+    expect(await timed(tabs, leader.cluster.transact(transactionOf(1)))).toBeLessThan(500);
+  }, NEARBY)(),
+);
+
 it(
   'a voter whose line is almost unusable does not set the pace',
   inTabs(async (tabs) => {

@@ -6,6 +6,7 @@ const READY = {
   hasFlowControl: true,
   isCongested: true,
   isStalled: false,
+  isReachable: true,
   roundTripMs: 40,
   windowBytes: 10_000,
   backlogBytes: 0,
@@ -23,10 +24,13 @@ function leaderWith(links: Record<string, FakeLink>, idleMs = 21_000) {
   const byId = new Map(Object.entries(links).map(([name, link]) => [id(name), link]));
   const deps = {
     raft,
-    pinger: { typicalMs: (member) => byId.get(member)?.roundTripMs ?? 0 },
+    pinger: {
+      typicalMs: (member) => byId.get(member)?.roundTripMs ?? 0,
+      isReachable: (member) => byId.get(member)?.isReachable === true,
+    },
     linkTo: (member) => byId.get(member) as Link | undefined,
   } satisfies Parameters<typeof awaitedLinks>[0];
-  return { cluster, deps, awaited: () => awaitedLinks(deps, ({ backlogBytes }) => backlogBytes === 0) };
+  return { deps, awaited: () => awaitedLinks(deps, ({ backlogBytes }) => backlogBytes === 0) };
 }
 
 it.each([
@@ -39,6 +43,7 @@ it.each([
   ['waits for an idle learner if the fast link may be local', { ...CLEAR, roundTripMs: 20 }, BEHIND, 1],
   ['waits for an idle learner if the fast link has no acks', { ...CLEAR, hasFlowControl: false }, BEHIND, 1],
   ['waits for a voter, however fast another link is', BEHIND, { ...CLEAR, windowBytes: 2_000_000 }, 1],
+  ['does not wait for an unreachable member', { ...BEHIND, isReachable: false }, READY, 0],
   ['does not wait for a stalled link', { ...BEHIND, isStalled: true }, READY, 0],
 ])('a write %s', (_, voter, learner, count) => {
   expect(leaderWith({ B: voter, C: learner }).awaited()).toHaveLength(count);
@@ -46,7 +51,7 @@ it.each([
 
 it('a write waits for a learner that has made a call recently, however fast another link is', () => {
   expect(leaderWith({ B: { ...CLEAR, windowBytes: 2_000_000 }, C: BEHIND }, 19_000).awaited()).toEqual([
-    BEHIND,
+    [BEHIND, id('C')],
   ]);
 });
 
@@ -61,10 +66,24 @@ it.each([
   expect([lagsWith(bytes), lagsWith(bytes + 1)]).toEqual([false, true]);
 });
 
-it('entries that the core has not sent yet count towards the lag of a congested link only', () => {
-  const { cluster, deps } = leaderWith({});
+it('entries that the core has not sent yet count towards the lag, unless it batches them for a clear link', () => {
+  const cluster = CoreCluster.ledByA('AB', 'JKL');
+  const raft = cluster.raft('A');
+  Object.assign(raft.options, { retainedEntries: 100 });
+  const progressOf = (name: string) => raft.leadership?.progress.get(id(name)) ?? expect.unreachable();
   cluster.input('A', { type: 'request', request: 1, operation: command(1) });
-  Object.assign(deps.raft.leadership?.progress.get(id('C')) ?? {}, { nextIndex: deps.raft.log.lastIndex });
-  const lags = (link: FakeLink, bytes: number) => isLagging(deps, link as unknown as Link, id('C'), bytes);
-  expect([lags(READY, 20_000), lags(CLEAR, 30_000)]).toEqual([true, false]);
+  for (const name of 'BL')
+    Object.assign(progressOf(name), {
+      nextIndex: raft.log.lastIndex,
+      isCaughtUp: true,
+      state: 'replicate',
+      suppliedAtTick: raft.ticks,
+    });
+  const lags = (name: string, link: FakeLink, bytes: number) =>
+    isLagging({ ...leaderWith({}).deps, raft }, link as unknown as Link, id(name), bytes);
+  expect([lags('B', CLEAR, 30_000), lags('L', READY, 20_000), lags('L', CLEAR, 30_000)]).toEqual([
+    true,
+    true,
+    false,
+  ]);
 });

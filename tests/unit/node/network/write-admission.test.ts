@@ -13,7 +13,7 @@ function createLink() {
   const link = {
     hasFlowControl: true,
     isStalled: false,
-    isCongested: false,
+    isCongested: true,
     windowBytes: WINDOW_BYTES,
     backlogBytes: 0,
     bytesInFlight: 0,
@@ -43,7 +43,7 @@ function leaderOf(voters: string, learners = '') {
   const admission = new WriteAdmission({
     clock,
     raft,
-    pinger: { typicalMs: () => 0 },
+    pinger: { typicalMs: () => 0, isReachable: () => true },
     linkTo: (member) => (links as Record<string, unknown>)[nameOf(member)] as Link | undefined,
   });
   const admitted: number[] = [];
@@ -78,6 +78,21 @@ it('a write is preloaded only on the links that it does not fit, and waits for a
   expect([links.B.events, links.C.events]).toEqual([[], ['start', 'admitted']]);
 });
 
+it.each([
+  [60_000, 0, [60_000]],
+  [80_000, 0, []],
+  [60_000, 20_000, []],
+])(
+  'a write of %i bytes for a clear link with a backlog of %i is admitted only if the lag is harmless',
+  (bytes, backlogBytes, expected) => {
+    const { links, admitted, offer } = leaderOf('ABC');
+    links.B.windowBytes = 1_000_000;
+    Object.assign(links.C, { isCongested: false, backlogBytes });
+    offer(bytes);
+    expect(admitted).toEqual(expected);
+  },
+);
+
 it('a waiting write is preloaded on the link of its sender, even if it fits', () => {
   const { links, offer } = leaderOf('ABC');
   links.B.windowBytes = 1_000_000;
@@ -90,7 +105,7 @@ it('a session’s writes keep their order, while another session’s overtake th
   offer(50_000);
   offer(2000);
   offer(2001, 'A', 2);
-  expect([send(), send('B', 'C')]).toEqual([[2001], [2001, 50_000, 2000]]);
+  expect([send(), send('B', 'C'), send('B', 'C')]).toEqual([[2001], [2001, 50_000], [2001, 50_000, 2000]]);
 });
 
 it('a write waits for a stalled quorum, although a learner could take it', () => {
@@ -168,7 +183,7 @@ it.each([
 it('a member keeps up only while its link exists, delivers, and has little lag', () => {
   const { links, admission } = leaderOf('ABCD', 'E');
   links.C.isStalled = true;
-  links.D.backlogBytes = 3 * WINDOW_BYTES + 1;
+  links.D.backlogBytes = 2 * WINDOW_BYTES + 1;
   expect(Array.from('BCDE', (name) => admission.keepsUp(id(name)))).toEqual([true, false, false, false]);
 });
 

@@ -58,6 +58,15 @@ const forward = (operation: LeaderOperation, attempt = 1, request = 9): boolean 
   proxy.receive({ type: 'forwardRequest', ...envelope, request, attempt, operation });
 
 describe('a node that supplies an observer', () => {
+  it('gives a large command the time to cross a slow line', () => {
+    const command = encodeEnvelope({
+      kind: 'plain',
+      command: encodeTransaction([{ op: 'SET', key: 'k', val: 'x'.repeat(64_000) }]),
+    });
+    forward({ ...COMMAND, command });
+    expect(asked[0]?.timeoutMs).toBeGreaterThanOrEqual(5000);
+  });
+
   it('asks for it, and tells its response to the newest attempt', () => {
     expect(forward(COMMAND)).toBe(true);
     forward(COMMAND, 2);

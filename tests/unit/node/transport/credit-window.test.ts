@@ -121,21 +121,30 @@ it('a path is stalled only while an ack is due and none has arrived for two seco
 });
 
 it.each([
-  [400, false],
-  [600, true],
-])('a busy path that delivers a quarter of its initial window every %i ms stalls: %s', (periodMs, stalls) => {
-  const clock = new ManualClock();
-  const window = new CreditWindow(clock, { minBytes: 8192 });
-  for (let part = 0; part < 4; part += 1) window.onSent(2048, true);
-  const states = Array.from({ length: 30 }, () => {
-    clock.advance(periodMs);
-    const { isStalled } = window;
-    window.onAck();
-    window.onSent(2048, true);
-    return isStalled;
-  });
-  expect(states.includes(true)).toBe(stalls);
-});
+  [50, 1, false],
+  [100, 1, true],
+  [200, 4, false],
+  [400, 4, true],
+])(
+  'a path that delivers 2 KB every %i ms, as one of %i busy paths, stalls: %s',
+  (periodMs, paths, stalls) => {
+    const clock = new ManualClock();
+    const window = new CreditWindow(clock, {
+      minBytes: 8192,
+      maxBytes: 8192,
+      totalBytesInFlight: () => paths * 8192,
+    });
+    for (let part = 0; part < 4; part += 1) window.onSent(2048, true);
+    const states = Array.from({ length: 100 }, () => {
+      clock.advance(periodMs);
+      const { isStalled } = window;
+      window.onAck();
+      window.onSent(2048, true);
+      return isStalled;
+    });
+    expect(states.includes(true)).toBe(stalls);
+  },
+);
 
 it('a long round trip is not a stall', () => {
   const clock = new ManualClock();

@@ -232,13 +232,13 @@ it('a preload outlasts a long backlog, so that its commands are sent only once',
   leader.preloads.onAdmitted(preload);
   const send = carriers[0].send.bind(carriers[0]);
   carriers[0].send = () => false;
-  leader.send(append([new Uint8Array(50_000)]));
+  leader.send(append([new Uint8Array(200_000)]));
   clock.advance(15_000);
   carriers[0].send = send;
   leader.send(append([command]));
   clock.advance(1000);
   expect(seen.received.at(-1)).toBe(digestOf(append([command])));
-  expect(seen.wireBytes).toBeLessThan(75_000);
+  expect(seen.wireBytes).toBeLessThan(225_000);
 });
 
 it('a progress report counts as awaited data, and leaves no preload behind', () => {
@@ -247,4 +247,12 @@ it('a progress report counts as awaited data, and leaves no preload behind', () 
   clock.advance(1000);
   expect(follower.receivedBytes).toBeGreaterThan(0);
   expect([follower.isTransferring, leader.preloads.heldBytes]).toEqual([false, 0]);
+});
+
+it('a progress report is not dropped by a busy link', () => {
+  const { leader, follower, clock } = connect();
+  leader.preloads.start(new Preload([new Uint8Array(MIB)]), false);
+  leader.preloads.reportProgress();
+  clock.advance(1000);
+  expect(follower.receivedBytes).toBeGreaterThan(0);
 });
