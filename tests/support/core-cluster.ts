@@ -205,6 +205,9 @@ export class CoreCluster {
         this.input(name, { type: 'applied', index: last.index, answers });
         return;
       }
+      case 'admit':
+        this.input(name, { type: 'admitted', request: effect.request });
+        return;
       case 'lost':
         node.lost.push(effect.request);
         return;

@@ -94,24 +94,6 @@ function handleInput(raft: Raft, input: Input): void {
     case 'disk':
       raft.disk.isShort = input.isShort;
       return;
-    case 'snapshotTaken':
-      snapshots.handleSnapshotTaken(raft, input.index, input.data);
-      return;
-    case 'snapshotStaged':
-      snapshots.handleSnapshotStaged(raft, input.index, input);
-      return;
-    case 'snapshotFailed':
-      snapshots.handleSnapshotFailed(raft, input.index);
-      return;
-    case 'partStaged':
-      receiver.handleChunkStaged(raft, input.metadata, input.bytes);
-      return;
-    case 'stateLoaded':
-      receiver.handleStateLoaded(raft, input.metadata, input.level);
-      return;
-    case 'compact':
-      raft.snapshots.isWanted = true;
-      return;
     case 'request':
       requests.handleRequest(raft, input);
       return;
@@ -147,6 +129,36 @@ function handleInput(raft: Raft, input: Input): void {
       return;
     case 'level':
       handleMemberVersion(raft, input);
+      return;
+    default:
+      handleSnapshotInput(raft, input);
+  }
+}
+
+type SnapshotInput = Extract<
+  Input,
+  { type: 'snapshotTaken' | 'snapshotStaged' | 'snapshotFailed' | 'partStaged' | 'stateLoaded' | 'compact' }
+>;
+
+function handleSnapshotInput(raft: Raft, input: SnapshotInput): void {
+  switch (input.type) {
+    case 'snapshotTaken':
+      snapshots.handleSnapshotTaken(raft, input.index, input.data);
+      return;
+    case 'snapshotStaged':
+      snapshots.handleSnapshotStaged(raft, input.index, input);
+      return;
+    case 'snapshotFailed':
+      snapshots.handleSnapshotFailed(raft, input.index);
+      return;
+    case 'partStaged':
+      receiver.handleChunkStaged(raft, input.metadata, input.bytes);
+      return;
+    case 'stateLoaded':
+      receiver.handleStateLoaded(raft, input.metadata, input.level);
+      return;
+    case 'compact':
+      raft.snapshots.isWanted = true;
       return;
     default:
       unreachable(input);

@@ -128,20 +128,7 @@ export class NetworkedReplica<S = never> {
     });
     this.#download = new Download(clock, core.raft);
     this.pinger.onEstimate = () => this.#followRoundTrips();
-    if (extension !== null) {
-      const isBusy = (): boolean =>
-        !this.#transfers.isIdle || !this.#admission.isIdle || this.#fullDisks.isAnyFull;
-      this.#hooks = extension.attach({
-        core,
-        pinger,
-        links: this.#links,
-        admission: this.#admission,
-        run,
-        send,
-        isBusy,
-      });
-      this.#links.guard = this.#hooks.guard;
-    }
+    this.#hooks = extension && this.#attach(extension, run, send);
     const isJoining = (): boolean => this.#role() === 'joining';
     const markAt: MarkAt = (revision) => this.#hooks?.markAt(revision);
     const localReads = new LocalReads(
@@ -169,6 +156,15 @@ export class NetworkedReplica<S = never> {
       markAt,
       () => localReads.fallback,
     );
+  }
+
+  #attach(extension: NodeExtension, run: number, send: (message: Message) => void): ExtensionHooks {
+    const { core, pinger } = this;
+    const admission = this.#admission;
+    const isBusy = (): boolean => !this.#transfers.isIdle || !admission.isIdle || this.#fullDisks.isAnyFull;
+    const hooks = extension.attach({ core, pinger, links: this.#links, admission, run, send, isBusy });
+    this.#links.guard = hooks.guard;
+    return hooks;
   }
 
   #createCore(loaded: Loaded, run: number, send: (message: Message) => void): Replica {

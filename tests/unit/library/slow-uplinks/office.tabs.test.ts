@@ -18,7 +18,8 @@ async function openOffice(
   const { uplink } = leader.tab.browser;
   const nearTab = tabs.openTab();
   Object.assign(nearTab.browser, { uplink, extraDelayMs: localDelayMs });
-  const [neighbour, remote] = [await tabs.open(nearTab), await tabs.open()];
+  const neighbour = await tabs.open(nearTab);
+  const remote = await tabs.open();
   await tabs.sleep(3000);
   uplink.limit = DSL;
   return [leader, neighbour, remote];
