@@ -106,6 +106,12 @@ describe('walks', () => {
     expect(walks.filter(({ length }) => length >= 100).length).toBeGreaterThan(20);
   });
 
+  it('check the disks as soon as a write is acknowledged, although no disk has changed', () => {
+    const { act, cluster } = start('abd', '2', findWorldMutant('abd-volatile-replica'));
+    act('A', 'write');
+    expect(() => cluster.settle(({ kind }) => kind === 'disk')).toThrow('would miss an acknowledged value');
+  });
+
   it('print their number when they pass', () => {
     const { status, output } = command('--walks 2 --members 2 --steps 20 --seed 5 --among write,campaign');
     expect(status).toBe(0);
