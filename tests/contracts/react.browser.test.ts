@@ -6,7 +6,7 @@ import { ClusterProvider, useCluster, usePresence } from '../../src/library/bind
 import { acquire, openMember } from '../../src/library/bindings/react/shared-openings.ts';
 import { createCluster, openCluster, type Cluster } from '../../src/library/index.ts';
 
-// `tabraft/react` from its sources. `tests/e2e/examples/frameworks.e2e.ts` tests the package with each version of React.
+// `tabraft/react` from its sources. `tests/e2e/examples/frameworks.full.e2e.ts` tests the package with each version of React.
 
 let root: Root;
 let container: HTMLElement;

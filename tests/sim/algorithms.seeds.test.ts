@@ -1,7 +1,7 @@
 import { SEED_RANGES } from '../../mutate/coverage/seed-ranges.ts';
-import { describeSeeds, firstHalfOf } from './support/seeds.ts';
+import { describeSeeds, gatePartOf } from './support/seeds.ts';
 
-describeSeeds(SEED_RANGES.filter(({ algorithm }) => algorithm !== 'days').map(firstHalfOf));
+describeSeeds(SEED_RANGES.filter(({ algorithm }) => algorithm !== 'days').map(gatePartOf));
 
 describeSeeds([
   // A second tab takes the place of the fifth browser in a full cluster.
@@ -12,6 +12,13 @@ describeSeeds([
   { algorithm: 'advice', profile: 'released', nodes: 3, from: 59_410_506, seeds: 1 },
   // Only a closed copy has the writes that a reverted voter has lost.
   { algorithm: 'copies', profile: 'released', nodes: 3, from: 418_338_917, seeds: 1 },
+]);
+
+describeSeeds([
+  // The leader shares an office with a voter, and writes faster than its uplink carries.
+  { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 193, seeds: 1 },
+  // A tab reloads while its large write is waiting at the leader.
+  { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 223, seeds: 1 },
 ]);
 
 // One of four learners is cut off while the room is idle.

@@ -1,5 +1,5 @@
 import { SEED_RANGES } from '../../mutate/coverage/seed-ranges.ts';
-import { describeSeeds, firstHalfOf } from './support/seeds.ts';
+import { describeSeeds, gatePartOf } from './support/seeds.ts';
 
 // Two files can use two cores.
-describeSeeds(SEED_RANGES.filter(({ algorithm }) => algorithm === 'days').map(firstHalfOf));
+describeSeeds(SEED_RANGES.filter(({ algorithm }) => algorithm === 'days').map(gatePartOf));

@@ -4,7 +4,7 @@ import { expect, ROOT } from '../support/fixtures.ts';
 import { slowDown } from '../support/slow-line.ts';
 import { test, TodoTab } from '../support/todo-app.ts';
 
-// `examples/todo`, with real keys and clicks. todo-seeds.e2e.ts works it at random.
+// `examples/todo`, with real keys and clicks. todo-seeds.full.e2e.ts works it at random.
 
 test('the data layer has at most 30 lines', async () => {
   const text = await readFile(join(ROOT, 'examples/todo/data.ts'), 'utf8');

@@ -4,8 +4,8 @@ import { seedOptionsOf } from '../../../src/sim/sweep.ts';
 import type { SeedRange } from '../../../mutate/coverage/seed-ranges.ts';
 
 /** The part of a range that the gate runs. */
-export function firstHalfOf(range: SeedRange): SeedRange {
-  return { ...range, seeds: Math.ceil(range.seeds / 2) };
+export function gatePartOf(range: SeedRange): SeedRange {
+  return { ...range, seeds: Math.ceil(range.seeds / 4) };
 }
 
 /** Each seed is a test of its own, so that mutation testing can choose the seeds that reach an edit. */
