@@ -90,8 +90,8 @@ export class Values {
   mayGrow(from: number, to: number): boolean {
     if (from === to) return true;
     const start = this.#prefixOf(from);
-    const { first, length } = this.#prefixOf(to);
-    return to !== INITIAL_STATE && start.first <= first && first < start.end && start.length <= length;
+    const { first } = this.#prefixOf(to);
+    return to !== INITIAL_STATE && start.first <= first && first < start.end;
   }
 
   /** The states that appends alone can turn into `state`: the initial state, and its named prefixes of these lengths. */
