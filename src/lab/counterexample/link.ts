@@ -22,7 +22,8 @@ export async function recordingIn(fragment: string): Promise<Recording | LinkPro
   try {
     const json = await inflate(bytes);
     if (json === null) return 'too-long';
-    const { success, output } = v.safeParse(RecordingSchema, JSON.parse(json));
+    // Stop at the first mistake. A short link can contain millions, and describing them all would exhaust the memory.
+    const { success, output } = v.safeParse(RecordingSchema, JSON.parse(json), { abortEarly: true });
     return success ? output : 'damaged';
   } catch {
     // The checksum is wrong, the data is incomplete, or it is not JSON.

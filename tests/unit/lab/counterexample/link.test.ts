@@ -47,3 +47,8 @@ test.each([
 ])('a link with %s is rejected', async (_, change) => {
   expect(await recordingIn(fragmentOf({ ...TWO_STEPS, ...change }))).toBe('damaged');
 });
+
+test('a short link with millions of mistakes is rejected without running out of memory', async () => {
+  const messages = Array<object>(MAX_JSON_BYTES / 4).fill({});
+  expect(await recordingIn(fragmentOf({ ...TWO_STEPS, messages }))).toBe('damaged');
+});
