@@ -93,7 +93,7 @@ interface NodeState {
   lastIndex: number | null;
   /** The node's commit index since its last restart, or null if it is unknown. */
   commitIndex: number | null;
-  /** The term in which the node last took a role other than leader, or null if it has led since. */
+  /** The term in which the node last started or took a role other than leader, or null if it has led since. */
   resignedIn: number | null;
 }
 
@@ -260,6 +260,7 @@ export class TraceInvariants {
     if (lastTerm !== null && lastIndex > 0) node.terms.set(lastIndex, lastTerm);
     node.lastIndex = lastIndex;
     node.commitIndex = event.commitIndex;
+    node.resignedIn = event.term;
   }
 
   #onRole(node: NodeState, event: TraceEvent & { kind: 'role' }): void {

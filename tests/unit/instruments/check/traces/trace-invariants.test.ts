@@ -327,6 +327,15 @@ describe('a deposed leader commits an entry after the next election', () => {
     expect(broken([...BEGIN, ['B', leads(3)], resigns, ...learner('A')])).toEqual({});
   });
 
+  it('violates nothing if the old leader restarts, and then learns of a later leader’s commit', () => {
+    const restarted: readonly Step[] = [
+      ['A', appends(3, 2, [2])],
+      ['A', { run: 2 }],
+      ['A', { kind: 'start', term: 2, commitIndex: 2, snapshotIndex: 0, lastIndex: 3, lastTerm: 2 }],
+    ];
+    expect(broken([...BEGIN, ...restarted, ['B', leads(3)], ['A', commits(2, 3, 2)]])).toEqual({});
+  });
+
   it('stays the first violation when its consequences follow', () => {
     const consequence: readonly Step[] = [
       ['B', appends(3, 2, [3])],
