@@ -222,11 +222,13 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     // If this tab was removed earlier and rejoined as a new member, delete its previous replicas too. Keep any that
     // contain writes that the room lacks.
     const diverged = [...(this.status?.forkedSiblings ?? []), this.status?.newerSibling];
-    const formerMembers = this.options.removedMembers?.filter((member) => !diverged.includes(member)) ?? [];
     // A keeper leaves until it has no replica, and a corrupt one can never leave by itself. The confirmed removal shows
     // that the room has a quorum without it.
     const corruptMembers = this.isKeeper ? this.unreadableMembers : [];
-    await this.end(result === 'removed', [...formerMembers, ...corruptMembers]);
+    const formerMembers = [...(this.options.removedMembers ?? []), ...corruptMembers].filter(
+      (member) => !diverged.includes(member),
+    );
+    await this.end(result === 'removed', formerMembers);
     if (result === 'removed') this.#progress.forget();
     return result;
   }

@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { runTask } from '../../../../src/cli/keeper-commands/room-tasks.ts';
 import { roomIdOf } from '../../../../src/cli/keeper/links.ts';
+import { Siblings } from '../../../../src/library/worker/voters/siblings.ts';
 import { corrupt } from '../../../../src/node/storage/common/errors.ts';
 import type { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
 import { StorageSteps } from '../../../support/interrupted/storage-steps.ts';
@@ -60,5 +61,15 @@ test('a release keeps a corrupt replica that has the room’s only vote', () =>
     const { browser, release } = await damageKeeper(tabs, 'a');
     const damaged = browser.storage.members;
     await expect(release()).rejects.toThrow('was not released');
+    expect(browser.storage.members).toEqual(expect.arrayContaining(damaged));
+  }));
+
+test('a release keeps a skipped replica that turns out to have writes that the room lacks', () =>
+  simulate(1, async (tabs) => {
+    const { browser, process, release } = await damageKeeper(tabs, 'KLa');
+    const damaged = browser.storage.members;
+    await process.serve();
+    const parted = vi.spyOn(Siblings.prototype, 'parted', 'get').mockReturnValue({ forkedSiblings: damaged });
+    await expect(release().finally(() => parted.mockRestore())).rejects.toThrow('was not released');
     expect(browser.storage.members).toEqual(expect.arrayContaining(damaged));
   }));
