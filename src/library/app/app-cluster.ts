@@ -11,7 +11,7 @@ import type { PageNetworkOptions } from '../../tab/supervisor/connections.ts';
 import type { RunOptions } from '../../tab/supervisor/node-handle.ts';
 import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
-import { allRoomsOf, eraseRoom, forgetLeftRoom } from './rooms.ts';
+import { allRoomsOf, eraseRoom, forgetLeftRoom, isStoredOrOpen, staysOpen } from './rooms.ts';
 import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
@@ -163,8 +163,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
         : STORAGE_KEYS.roomCopyFlag.key(supervisor.keys.clusterId);
     const flag = platform.browserStorage.getItem(flagKey);
     this.#setup.onCreated?.(this, this.#tab);
+    if (isSignedOut()) return this.#refuseStart();
     try {
-      if (isSignedOut()) throw closed();
       await this.#tab.start({
         createHandle: (options) => this.#runs.add(new AppHandle({ ...options, app, network }, keeper)),
         onPageEvent: (event) => this.#pageLife.onEvent(event),
@@ -194,12 +194,29 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (isSignedOut()) throw closed();
       return this;
     } catch (error) {
-      // The notice of the sign-out may be older than this object, or the start may have stored more since.
+      // The start may have stored more since the notice of the sign-out.
       if (isSignedOut()) await this.#onDeleted(allRoomsOf(app)).catch(this.#reportError);
       // If the app asked for a new cluster, also delete its data, because the app never received its secret.
       else await this.#close((run) => run.end(this.#setup.bootstrap === true));
       throw error;
     }
+  }
+
+  /**
+   * Ends a call that was signed out before it started its node. It has stored no replica, so one that exists is either
+   * being deleted by another tab, or belongs to a call that began after the sign-out and must be spared.
+   */
+  async #refuseStart(): Promise<never> {
+    const { platform, app } = this.#setup;
+    const { keys } = this.#tab.supervisor;
+    this.#isDeleted = true;
+    this.#forgetInTab();
+    await this.#close();
+    if (!(await isStoredOrOpen(platform, keys.clusterId))) {
+      await eraseRoom(platform, app, keys.clusterId);
+      await this.#tab.catalog.forget(keys.secret);
+    }
+    throw closed();
   }
 
   /** Records the tab's room for a reload, now and after each move. */
@@ -369,7 +386,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   /**
    * Called when any tab of this browser deletes the room, or all rooms. If this tab has a quorum and can reach a member
    * in another browser, it leaves the cluster first, so that its vote is handed over. Every notified tab erases the data
-   * again, because a tab that was still starting may have written more after the first erasure.
+   * again, because a tab that was still starting may have written more after the first erasure. It spares a room that
+   * has been opened again since.
    */
   async #onDeleted(deletedId: string): Promise<void> {
     const { supervisor, catalog } = this.#tab;
@@ -388,7 +406,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     // Closing waits for a recovery call, which may have moved the tab and listed both rooms.
     if (await isDeleted(supervisor.keys)) this.#forgetInTab();
     for (const keys of new Set([...before, supervisor.keys])) {
-      if (!(await isDeleted(keys))) continue;
+      if (!(await isDeleted(keys)) || (await staysOpen(this.#setup.platform, keys.clusterId))) continue;
       await eraseRoom(this.#setup.platform, this.#setup.app, keys.clusterId);
       await catalog.forget(keys.secret);
     }

@@ -1,3 +1,4 @@
+import { sleep } from '../../shared/base/clock.ts';
 import { roomPrefix, STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { Rollbacks } from '../rollbacks/rollbacks.ts';
 import { PendingRooms } from '../member/pending-rooms.ts';
@@ -13,6 +14,10 @@ import { TabRoom } from './tab-room.ts';
 
 // Lists and deletes an app's rooms in this browser, without opening them. The *catalog* is the browser's list of these
 // rooms. `startAnew` replaces a room by a *successor* with a new secret, and the old room's entry then points to that.
+
+/** How long tabs may take to close a deleted room. */
+const CLOSING_MS = 8000;
+const POLL_MS = 50;
 
 /** Lists the app's rooms in this browser. Replaced rooms are omitted, because they redirect to their successors. */
 export async function listRooms(platform: RoomPlatform, app: string): Promise<KnownCluster[]> {
@@ -107,16 +112,14 @@ async function eraseHiddenRooms(platform: RoomPlatform, app: string): Promise<vo
   const unlisted = new UnlistedRooms(platform.browserStorage, app).clusterIds;
   const known = await new Redirects(catalog, platform.browserStorage).list();
   if (known.some(({ successor }) => successor === undefined)) return;
-  const isOpen = async (id: string): Promise<boolean> =>
-    (await platform.heldLocks()).some((name) => name.startsWith(roomPrefix(id)));
   // Call this directly before erasing a room, because another tab may open it at any time. A room goes from open to
   // pending and then listed, so checking in that order cannot miss it.
   const isUnused = async (id: string): Promise<boolean> => {
-    if (await isOpen(id)) return false;
+    if (await isOpen(platform, id)) return false;
     const pending = new PendingRooms(platform, app).secrets;
     const listed = (await currentRooms(platform, app)).map(({ secret }) => secret);
     const joined = await Promise.all([...pending, ...listed].map(keysOf));
-    return !joined.some(({ clusterId }) => clusterId === id) && !(await isOpen(id));
+    return !joined.some(({ clusterId }) => clusterId === id) && !(await isOpen(platform, id));
   };
   for (const clusterId of unlisted) if (await isUnused(clusterId)) await eraseRoom(platform, app, clusterId);
   // A successor that the browser has left still has Web Storage keys, which contain its predecessors' secrets.
@@ -129,6 +132,26 @@ async function eraseHiddenRooms(platform: RoomPlatform, app: string): Promise<vo
     await eraseRoom(platform, app, clusterId);
     await catalog.forget(secret);
   }
+}
+
+/** Whether this browser stores a replica of the room, or a tab is about to store one. */
+export async function isStoredOrOpen(platform: RoomPlatform, clusterId: string): Promise<boolean> {
+  return (await platform.hasReplica(clusterId)) || isOpen(platform, clusterId);
+}
+
+/**
+ * Waits for the other tabs to close a deleted room. A tab that keeps it open has either opened it after the deletion, or
+ * is slow and will erase it once it has closed.
+ */
+export async function staysOpen(platform: RoomPlatform, clusterId: string): Promise<boolean> {
+  const { clock } = platform;
+  for (const end = clock.now() + CLOSING_MS; await isOpen(platform, clusterId); await sleep(clock, POLL_MS))
+    if (clock.now() >= end) return true;
+  return false;
+}
+
+async function isOpen(platform: RoomPlatform, clusterId: string): Promise<boolean> {
+  return (await platform.heldLocks()).some((name) => name.startsWith(roomPrefix(clusterId)));
 }
 
 /**

@@ -123,3 +123,34 @@ it(
     expect(scene.tab.page.now() - startedAt).toBeLessThan(1000);
   }),
 );
+
+it(
+  'a slow call spares the room if it was opened again after the sign-out',
+  inScene(async (scene, second) => {
+    await scene.create(scene.host);
+    signOutAt(scene, 'reorder the rooms');
+    const refused = expect(scene.open(second)).rejects.toMatchObject(CLOSED);
+    await scene.tabs.until(() => scene.signingOut !== null);
+    await scene.signingOut;
+    const later = await scene.open(scene.tab);
+    await refused;
+    await scene.tabs.sleep(10_000);
+    expect(scene.browser.storage.members).toHaveLength(1);
+    expect(await scene.listedLinks()).toEqual([scene.link]);
+    await later.put('after', '1');
+  }),
+);
+
+it(
+  'a call that has just begun spares the room if it is opened again directly after the sign-out',
+  inScene(async (scene, second) => {
+    await scene.create(scene.host);
+    const refused = expect(scene.open(second)).rejects.toMatchObject(CLOSED);
+    await signOut(scene.tab);
+    const later = await scene.open(scene.tab);
+    await refused;
+    await scene.tabs.sleep(10_000);
+    expect(scene.browser.storage.members).toHaveLength(1);
+    await later.put('after', '1');
+  }),
+);
