@@ -19,6 +19,8 @@ describeSeeds([
   { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 193, seeds: 1 },
   // A tab reloads while its large write is waiting at the leader.
   { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 223, seeds: 1 },
+  // An import's first transaction just fits the link, and the second is preloaded.
+  { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 270_672, seeds: 1 },
 ]);
 
 // One of four learners is cut off while the room is idle.

@@ -7,11 +7,8 @@ import type { MemberLink } from '../transport/member-link.ts';
 
 /** Measures each member's lag, and decides whose lag delays a leader's writes (docs/decisions/slow-networks.md). */
 
-/**
- * The bound on a link's lag, in flow control windows. A congested link takes just under a second to send that much. Any
- * other link is faster than its window suggests.
- */
-const MAX_LAG_WINDOWS = { congested: 2, clear: 3 };
+/** The bound on a link's lag, in flow control windows. A congested link takes just under a second to send that much. */
+const MAX_LAG_WINDOWS = 2;
 /** The slowest supported uplink sends this much in under a second. It is enough for one value of the maximum size. */
 const HARMLESS_BYTES = 72 * 1024;
 /**
@@ -56,9 +53,9 @@ function queuedBytes({ raft }: PacingDeps, link: Link, member: MemberId): number
 
 /** Whether the member's lag would exceed the bound if the leader appended `bytes` more. */
 export function isLagging(deps: PacingDeps, link: Link, member: MemberId, bytes = 0): boolean {
-  const { bytesInFlight, windowBytes, isCongested } = link;
+  const { bytesInFlight, windowBytes } = link;
   const lagBytes = queuedBytes(deps, link, member) + Math.min(bytesInFlight, windowBytes) + bytes;
-  return lagBytes > MAX_LAG_WINDOWS[isCongested ? 'congested' : 'clear'] * windowBytes;
+  return lagBytes > MAX_LAG_WINDOWS * windowBytes;
 }
 
 export function isQuorumReady(deps: PacingDeps, isReady: IsReady): boolean {

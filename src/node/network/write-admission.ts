@@ -180,6 +180,8 @@ export class WriteAdmission {
         : leftBytesOn(link) === 0;
     const awaited = awaitedLinks(deps, isReady);
     if (isLagHarmless(deps, awaited, unsentBytes) && isQuorumReady(deps, isReady)) return true;
+    // Wait for the next turn, or a preload would fill the window ahead of the entries that were just admitted.
+    if (this.#admittedBytes > 0) return false;
     write.preload ??= new Preload(commandsOf(write.operation));
     for (const [link, member] of pacedLinks(deps)) {
       // The preload also tells the member that forwarded the write that the leader has received it. A member that has been

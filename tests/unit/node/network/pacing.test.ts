@@ -57,7 +57,6 @@ it('a write waits for a learner that has made a call recently, however fast anot
 
 it.each([
   [READY, 20_000],
-  [CLEAR, 30_000],
   [{ ...READY, backlogBytes: 3000, bytesInFlight: 4000 }, 13_000],
   [{ ...READY, bytesInFlight: 50_000 }, 10_000],
 ])('the lag bound of %o leaves room for %i bytes', (link, bytes) => {
@@ -81,7 +80,7 @@ it('entries that the core has not sent yet count towards the lag, unless it batc
     });
   const lags = (name: string, link: FakeLink, bytes: number) =>
     isLagging({ ...leaderWith({}).deps, raft }, link as unknown as Link, id(name), bytes);
-  expect([lags('B', CLEAR, 30_000), lags('L', READY, 20_000), lags('L', CLEAR, 30_000)]).toEqual([
+  expect([lags('B', CLEAR, 20_000), lags('L', READY, 20_000), lags('L', CLEAR, 20_000)]).toEqual([
     true,
     true,
     false,

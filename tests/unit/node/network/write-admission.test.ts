@@ -63,11 +63,12 @@ function leaderOf(voters: string, learners = '') {
 }
 
 it('a write that fits every link is admitted at once, and counts towards their lag until the next turn', () => {
-  const { links, admitted, offer } = leaderOf('ABC');
+  const { links, admitted, offer, send } = leaderOf('ABC');
   expect(offer(7000)).toBeNull();
-  expect(links.B.events).toEqual([]);
   offer(7001);
-  expect([admitted, links.B.events]).toEqual([[7000], ['start']]);
+  expect([admitted, links.B.events]).toEqual([[7000], []]);
+  links.B.backlogBytes = 7000;
+  expect([send(), links.B.events]).toEqual([[7000], ['start']]);
 });
 
 it('a write is preloaded only on the links that it does not fit, and waits for all of them', () => {
@@ -81,13 +82,17 @@ it('a write is preloaded only on the links that it does not fit, and waits for a
 it.each([
   [60_000, 0, [60_000]],
   [80_000, 0, []],
-  [60_000, 20_000, []],
+  [60_000, 14_000, []],
 ])(
-  'a write of %i bytes for a clear link with a backlog of %i is admitted only if the lag is harmless',
-  (bytes, backlogBytes, expected) => {
+  'a write of %i bytes for a clear link with %i bytes pending is admitted only if the lag is harmless',
+  (bytes, pendingBytes, expected) => {
     const { links, admitted, offer } = leaderOf('ABC');
     links.B.windowBytes = 1_000_000;
-    Object.assign(links.C, { isCongested: false, backlogBytes });
+    Object.assign(links.C, {
+      isCongested: false,
+      backlogBytes: pendingBytes / 2,
+      bytesInFlight: pendingBytes / 2,
+    });
     offer(bytes);
     expect(admitted).toEqual(expected);
   },
