@@ -159,9 +159,11 @@ function customPlan(protocols: readonly Protocol[], values: Values): Bounds[] {
     slow: slow === 'all' ? Infinity : Number(slow),
     isOrdered: ordered,
   };
-  return protocols
+  const plan = protocols
     .map((protocol) => ({ protocol, ...bounds }))
     .filter((each) => scenariosOf(each).length > 0);
+  if (plan.length === 0) throw new UsageError(`--operations: no protocol has all of "${operations}"`);
+  return plan;
 }
 
 function codesOf(steps: string, plan: readonly Bounds[]): string[] {

@@ -93,6 +93,7 @@ it.each([
   ['--members 0+1', '--members: expected 1 to 5'],
   ['--operations 0', '--operations: expected a number from 1 to 9'],
   ['--operations write,jump', 'received "jump"'],
+  ['--operations campaign,delete', 'no protocol has all of "campaign,delete"'],
   ['--operations write --among read', '--among needs a number'],
   ['--protocol abd --operations campaign', 'received "campaign"'],
   ['--protocol lab --mutant abd-amnesia', '--protocol: expected one of abd'],
