@@ -140,7 +140,8 @@ function printWalk(
     MAX_WALK_SHORTENING_STATES,
   );
   const failed = { ...walks, count: 1, seed: walks.seed + Math.max(0, failure.walks - 1) };
-  terminal.print(`Shrunk from ${plural(failure.moves.length, 'step')} of this walk: ${walkFlags(failed)}`);
+  const flags = walkFlags(failed) + (mutant === null ? '' : ` --mutant ${mutant.name}`);
+  terminal.print(`Shrunk from ${plural(failure.moves.length, 'step')} of this walk: ${flags}`);
   return VIOLATED;
 }
 

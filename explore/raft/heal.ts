@@ -1,6 +1,7 @@
 import { configurationInForce, type Raft } from '../../src/core/raft/state.ts';
 import { Violation, type HealingCluster } from '../search/model.ts';
 import type { NodeEvent, RaftNode } from './driver.ts';
+import { nameOf } from './invariants.ts';
 
 /** Ten election timeouts. */
 const MAX_TICKS = 200;
@@ -27,11 +28,12 @@ function problemOf(nodes: readonly Raft[]): string | null {
   if (leader === undefined) return 'no node leads';
   const { configuration } = configurationInForce(leader);
   if (configuration.outgoing !== null) return `${leader.id} has not left the joint configuration`;
-  const { lastIndex } = leader.log;
+  const { lastIndex, lastTerm } = leader.log;
   for (const node of nodes.filter(({ id }) => configuration.members.some((member) => member.id === id))) {
     if (node.leader !== leader.id || node.term !== leader.term)
       return `${node.id} does not follow ${leader.id}, the leader of term ${leader.term}`;
-    if (node.appliedIndex < lastIndex) return `${node.id} has not applied ${leader.id}'s entry ${lastIndex}`;
+    if (node.appliedIndex < lastIndex)
+      return `${node.id} has not applied ${leader.id}'s ${nameOf({ index: lastIndex, term: lastTerm })}`;
     // The core retries only these calls. The others may stay open until their deadline.
     for (const [, { operation }] of node.requests) {
       if (operation.kind === 'read') return `${node.id} has not answered a read`;

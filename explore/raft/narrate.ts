@@ -30,6 +30,8 @@ export function narrate(
   if (event.kind === 'message') {
     const responses = [...events.filter((sent) => sent.kind === 'message'), ...node.held.slice(heldBefore)];
     if (responses.some(({ message }) => isRejection(message))) results.push('rejects the request');
+    if (responses.some(({ message }) => message.type === 'voteResponse' && !message.granted))
+      results.push('refuses its vote');
   }
   const removed = entries.filter((entry) => isRemoved(entry, raft));
   if (removed.length > 0)

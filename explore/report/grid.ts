@@ -1,14 +1,20 @@
 import { membersAfter, type RaftMember, type Recording } from '../../src/lab/counterexample/recording.ts';
 import { wordsOf } from '../search/model.ts';
 
-const LEGEND = 'Final logs (t2: an entry of term 2, *: committed, (t2): not on disk, -: in the snapshot):';
+const LEGEND = '(t2: an entry of term 2, *: committed, (t2): not on disk, -: in the snapshot):';
 
 /** Draws the final logs with one row per member and one column per index. ABD has no logs, so it lists the disks. */
 export function finalState(recording: Recording): string {
   const members = membersAfter(recording, recording.steps.length);
   const servers = members.filter((member) => member.algorithm === 'raft');
+  // A liveness violation happens later than the last step, so this state is not the final one.
+  const isFinal = recording.violation.invariant !== 'liveness';
   if (servers.length === 0)
-    return ['Final disks:', '', ...members.map(({ name, disk }) => `  ${name}  ${disk}`)].join('\n');
+    return [
+      isFinal ? 'Final disks:' : 'Disks after the last step:',
+      '',
+      ...members.map(({ name, disk }) => `  ${name}  ${disk}`),
+    ].join('\n');
   const lastIndex = Math.max(...servers.map(({ first, log }) => first + log.length - 1));
   const indexes = Array.from({ length: lastIndex }, (_, at) => at + 1);
   const rows = servers.map((server) => [
@@ -16,7 +22,8 @@ export function finalState(recording: Recording): string {
     ...indexes.map((index) => cellOf(server, index)),
     `${wordsOf(server.role)} in term ${server.term}`,
   ]);
-  return [LEGEND, '', ...aligned([['index', ...indexes.map(String)], ...rows])].join('\n');
+  const heading = `${isFinal ? 'Final logs' : 'Logs after the last step'} ${LEGEND}`;
+  return [heading, '', ...aligned([['index', ...indexes.map(String)], ...rows])].join('\n');
 }
 
 function cellOf({ first, log, commitIndex, durableIndex }: RaftMember, index: number): string {

@@ -5,6 +5,8 @@ import { finalState } from './grid.ts';
 import { invitationTo } from './link.ts';
 import { record } from './record.ts';
 
+const HEALING = 'Then any messages in flight are lost, and the faults end.';
+
 export interface Report {
   /** The initial state and the numbered steps. A counterexample ends with its violation and the final logs. */
   readonly text: string;
@@ -17,6 +19,8 @@ export function reportOf(model: Model, bounds: Pick<Bounds, 'protocol' | 'member
   const start = describeStart(bounds, replay.start !== null);
   if (violation === null) return { text: numbered(start, replay.lines), invitation: null };
   const recording = record(model, bounds.protocol, start, replay, violation);
+  const last = recording.steps.at(-1);
+  if (last !== undefined && violation.invariant === 'liveness') last.text += ` ${HEALING}`;
   const lines = recording.steps.map(({ text }) => text);
   const verdict = `Violation of "${violation.invariant}": ${violation.message}.`;
   return {

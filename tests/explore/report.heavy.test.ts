@@ -2,8 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { transitionsOf } from '../../explore/explore.ts';
 import { finalState } from '../../explore/report/grid.ts';
 import { invitationTo } from '../../explore/report/link.ts';
+import { Cluster } from '../../explore/walk/cluster.ts';
 import { recordingIn } from '../../src/lab/counterexample/link.ts';
 import { MAX_STEPS, membersAfter, type Recording } from '../../src/lab/counterexample/recording.ts';
 import { temporaryFolder } from '../exercise/support.ts';
@@ -53,6 +55,16 @@ it('a stale read returns the value that its member had', async () => {
   );
   expect(calls).toMatchObject([{ at: 'A', kind: 'read', value: null, answer: { outcome: 'ok' } }]);
   expect(violation.detail).toContain('misses entry 4 of term 3');
+});
+
+it('a step says when a member refuses its vote', () => {
+  const { model } = transitionsOf({ protocol: 'room', members: '3' }, null);
+  const cluster = new Cluster(model);
+  for (const node of cluster.nodes.slice(1)) cluster.perform(node, 'campaign');
+  for (const write of cluster.backlog.filter(({ event }) => event.kind === 'disk')) cluster.deliver(write);
+  expect(cluster.backlog.map(({ event }) => model.narrate(cluster.nodeOf(event), event))).toContain(
+    "C receives B's vote request of term 3. It refuses its vote.",
+  );
 });
 
 it('a duplicated ABD message arrives twice', async () => {

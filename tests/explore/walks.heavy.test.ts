@@ -59,12 +59,18 @@ describe('a failed walk', () => {
     expect(again.output).toContain(`Violation of "${invariant}"`);
   });
 
+  it('says what happens between its last step and a liveness violation', () => {
+    const { output } = command('--walks 500 --protocol room --members 3 --mutant pre-vote-deadlock');
+    expect(stepsOf(output).at(-1)).toMatch(/\. Then any messages in flight are lost, and the faults end\.$/);
+    expect(output).toContain('\nLogs after the last step (');
+  });
+
   it('names its seed, and its steps pass once the bug is fixed', () => {
     const mutant = ' --mutant abd-majority-hands-over';
     const { output } = command(`--walks 500 --seed 7 --members 2+1${mutant}`);
     const walk =
       /^Shrunk from \d+ steps? of this walk: (.* --walks 1 .*)$/m.exec(output)?.[1] ?? expect.fail(output);
-    expect(command(walk + mutant).output).toBe(output);
+    expect(command(walk).output).toBe(output);
     expect(command(replayOf(output).replace(mutant, '')).status).toBe(0);
   });
 
@@ -219,8 +225,8 @@ describe('the model', () => {
 describe('healing', () => {
   it.each<[string, Partial<Rules>, [string, OperationKind, string?][]]>([
     ['no node leads', { isElected: () => false }, [['A', 'crash']]],
-    ["A has not applied A's entry 4", { mayCommit: () => false }, [['A', 'write']]],
-    ["B has not applied A's entry 4", { commitIndexAfterAppend: (own) => own }, [['A', 'write']]],
+    ["A has not applied A's entry 4 of term 2", { mayCommit: () => false }, [['A', 'write']]],
+    ["B has not applied A's entry 4 of term 2", { commitIndexAfterAppend: (own) => own }, [['A', 'write']]],
     ['B has not answered a read', { mayServeReads: () => false }, [['B', 'read']]],
   ])('fails if %s', (problem, broken, steps) => {
     let rules: Partial<Rules> = {};
