@@ -145,8 +145,11 @@ export async function isStoredOrOpen(platform: RoomPlatform, clusterId: string):
  */
 export async function staysOpen(platform: RoomPlatform, clusterId: string): Promise<boolean> {
   const { clock } = platform;
-  for (const end = clock.now() + CLOSING_MS; await isOpen(platform, clusterId); await sleep(clock, POLL_MS))
+  const end = clock.now() + CLOSING_MS;
+  while (await isOpen(platform, clusterId)) {
     if (clock.now() >= end) return true;
+    await sleep(clock, POLL_MS);
+  }
   return false;
 }
 
