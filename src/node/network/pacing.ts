@@ -38,7 +38,7 @@ export interface PacingDeps {
   linkTo(member: MemberId): Link | undefined;
 }
 
-type PacedLink = readonly [Link, MemberId];
+export type PacedLink = readonly [Link, MemberId];
 export type IsReady = (link: Link, member: MemberId) => boolean;
 
 /** What the member's link still has to send of the leader's log, without the bytes in flight. */

@@ -4,6 +4,7 @@ import { commandsOf } from '../../core/raft/batch.ts';
 import type { CommandOperation } from '../../core/raft/message.ts';
 import { sessionOf } from '../../core/session/envelope.ts';
 import { isUrgent } from '../../core/session/proposal.ts';
+import { SMALL_FRAME_BYTES } from '../transport/bulk-queue.ts';
 import { Preload } from '../transport/preloads.ts';
 import {
   awaitedLinks,
@@ -13,6 +14,7 @@ import {
   pacedLinks,
   type IsReady,
   type Link,
+  type PacedLink,
   type PacingDeps,
 } from './pacing.ts';
 
@@ -26,6 +28,8 @@ const MAX_WAITING_BYTES = 64 * 1024 * 1024;
  * from filling the uplink.
  */
 const MAX_URGENT_WAIT_MS = 100;
+/** How long a small write waits for a short backlog, which other writes may keep refilling, before it is preloaded. */
+const MAX_FIT_WAIT_MS = 500;
 /** The approximate overhead of a log entry, in addition to its command. */
 const ENTRY_BYTES = 16;
 
@@ -51,6 +55,8 @@ interface WaitingWrite {
   readonly links: Link[];
   preload: Preload | null;
   isOverdue: boolean;
+  /** When a small write stops waiting for a short backlog. */
+  preloadAt?: number;
   cancelTimer?: () => void;
 }
 
@@ -181,7 +187,7 @@ export class WriteAdmission {
     const awaited = awaitedLinks(deps, isReady);
     if (isLagHarmless(deps, awaited, unsentBytes) && isQuorumReady(deps, isReady)) return true;
     // Wait for the next turn, or a preload would fill the window ahead of the entries that were just admitted.
-    if (this.#admittedBytes > 0) return false;
+    if (this.#admittedBytes > 0 || this.#fitsSoon(write, awaited)) return false;
     write.preload ??= new Preload(commandsOf(write.operation));
     for (const [link, member] of pacedLinks(deps)) {
       // The preload also tells the member that forwarded the write that the leader has received it. A member that has been
@@ -196,6 +202,17 @@ export class WriteAdmission {
     }
     // A link whose receiver has no space for the preload is left behind.
     return awaited.every(([link]) => (leftBytesOn(link) ?? 0) === 0) && isQuorumReady(deps, isReady);
+  }
+
+  /** Whether a small write only has to wait for a short backlog. A preload's two extra frames would add much to its size. */
+  #fitsSoon(write: WaitingWrite, awaited: readonly PacedLink[]): boolean {
+    if (write.preload !== null || write.bytes > SMALL_FRAME_BYTES || awaited.length === 0) return false;
+    const now = this.deps.clock.now();
+    write.preloadAt ??= now + MAX_FIT_WAIT_MS;
+    // The extra window allows for one that has just shrunk.
+    const isShort = ([link, member]: PacedLink): boolean =>
+      link.backlogBytes > 0 && !isLagging(this.deps, link, member, -link.windowBytes);
+    return now < write.preloadAt && awaited.every(isShort);
   }
 
   #remove(write: WaitingWrite, ending: 'onAdmitted' | 'discard'): void {

@@ -145,6 +145,21 @@ it('a small write waits for a lagging member for at most 100 ms', () => {
   expect(admitted).toEqual([100]);
 });
 
+it('a small write waits for a short backlog, and is preloaded only if that persists', () => {
+  const { links, clock, offer, send } = leaderOf('ABC');
+  links.C.backlogBytes = 2.5 * WINDOW_BYTES;
+  offer(2000);
+  links.C.backlogBytes = WINDOW_BYTES;
+  expect(send()).toEqual([2000]);
+  links.C.backlogBytes = 2.5 * WINDOW_BYTES;
+  send();
+  offer(2001);
+  expect(links.C.events).toEqual([]);
+  clock.advance(500);
+  send();
+  expect(links.C.events).toEqual(['start']);
+});
+
 it('no write is admitted while writes are held', () => {
   const { clock, admission, admitted, offer } = leaderOf('ABC');
   admission.setHeld(true);
