@@ -20,7 +20,7 @@ const replayOf = (output: string) =>
   /^Replay: npm run explore -- (.*)$/m.exec(output)?.[1] ?? expect.fail(output);
 const mutantOf = (parts: Partial<Mutant>): Mutant => ({ name: 'test', breaks: '', bug: '', ...parts });
 
-/** A cluster that a test steps through by hand. */
+/** A cluster that advances only when the test runs a step. */
 function start(protocol: Protocol, members: string, mutant: Mutant | null = null) {
   const cluster = new Cluster(transitionsOf({ protocol, members }, mutant).model);
   const node = (name: string) => cluster.nodeOf({ kind: 'crash', at: name === LOG ? LOG : idOf(name) });
