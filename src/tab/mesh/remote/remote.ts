@@ -21,9 +21,14 @@ const UPGRADE_MS = 15_000;
 const OVERLAP_MS = 2000;
 /**
  * A `dial-me` request is ignored for this long after a connection attempt starts, because it was probably sent before
- * the attempt reached the peer. Repeated requests for a local path are suppressed for the same time.
+ * the attempt reached the peer.
  */
 const CROSSING_MS = 1000;
+/**
+ * How long to wait before repeating a request for a local path. A missing answer is nearly always just late, because the
+ * browser is busy. Each repeat would replace the path, and add to the messages that all its tabs must read.
+ */
+const LOCAL_REQUEST_MS = 15_000;
 /**
  * The delay before a second attempt after a network change. Until then, the browser may still offer its old address.
  */
@@ -465,7 +470,7 @@ export class Remote {
 
   #openLocalPath(): void {
     const { web, local } = this.context;
-    if (this.#isYounger(this.#askedLocallyAt, CROSSING_MS)) return;
+    if (this.#isYounger(this.#askedLocallyAt, LOCAL_REQUEST_MS)) return;
     this.#askedLocallyAt = web.clock.now();
     local.openLink(this.page, createId(web.crypto));
   }

@@ -490,6 +490,44 @@ describe('two pages of one browser', () => {
     expect(openers).toEqual([pageOf('b')]);
   });
 
+  it('wait 15 seconds for a busy page before they request another link', async () => {
+    let requests = 0;
+    const channel = web.broadcastIn('one');
+    channel.onmessage = ({ data }: MessageEvent<LocalMessage>) => {
+      if (data.type === 'open') requests += 1;
+    };
+    const busy = web.webOf('a', 'one');
+    void busy.withLock(`tabraft/page/${pageOf('a')}`, undefined, () => new Promise(() => undefined));
+    web.open('b', { browser: 'one', signalingUrl: null });
+    await web.pass(100);
+    channel.postMessage({ type: 'here', from: pageOf('a'), to: null });
+    await web.pass(14_000);
+    expect(requests).toBe(1);
+    await web.pass(14_000);
+    expect(requests).toBe(2);
+  });
+
+  it('keep only their links to the voters if there are 30 of them', async () => {
+    web.hasWebRtc = false;
+    const names = Array.from({ length: 30 }, (_, at) => `p${at}`);
+    const voters = names.slice(0, 3);
+    const pages = names.map((name) => web.open(name, { browser: 'one', signalingUrl: null }));
+    const members = names.map((name) => {
+      return {
+        id: memberOf(name),
+        kind: voters.includes(name) ? 'voter' : 'learner',
+        reachable: true,
+      } as const;
+    });
+    for (const { mesh } of pages) mesh.setMembers(members, { isFull: false, parent: null, isRefused: false });
+    await web.pass(25_000);
+    for (const { name, mesh } of pages) {
+      const linked = voters.includes(name) ? names.filter((other) => other !== name) : voters;
+      expect(mesh.connectedPages().sort()).toEqual(linked.map(pageOf).sort());
+      expect(mesh.knownPeers()).toHaveLength(29);
+    }
+  });
+
   it('link within it if the browser has no WebRTC', async () => {
     web.hasWebRtc = false;
     const [a, b] = await connected({ browser: 'one' });
