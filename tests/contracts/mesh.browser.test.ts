@@ -173,7 +173,8 @@ test('without WebRTC the pages of a browser find each other, and no path leads o
 
 test('in a large cluster only voters stay linked to all pages, and pass on what the others say', async () => {
   Reflect.deleteProperty(globalThis, 'RTCPeerConnection'); // links within the browser cost less
-  const pages = Array.from({ length: 30 }, openPage);
+  // One thread delivers every message to every page, so the cost is cubic. connections.test.ts simulates 30 pages.
+  const pages = Array.from({ length: 14 }, openPage);
   const voters = pages.slice(0, 3);
   const learners = pages.slice(3);
   const members = pages.map(({ memberId: id }, position) => {
@@ -188,7 +189,7 @@ test('in a large cluster only voters stay linked to all pages, and pass on what 
   }
   const [one, other] = learners;
   if (one === undefined || other === undefined) throw new Error('no learners');
-  for (const { mesh } of pages) await vi.waitFor(() => expect(mesh.knownPeers()).toHaveLength(29), PATIENCE);
+  for (const { mesh } of pages) await vi.waitFor(() => expect(mesh.knownPeers()).toHaveLength(13), PATIENCE);
   expect(one.mesh.knownPeers()).toContainEqual({
     page: other.mesh.self,
     memberId: other.memberId,
@@ -206,7 +207,7 @@ test('in a large cluster only voters stay linked to all pages, and pass on what 
     const expected = idsOf(pages.filter((each) => each !== page)).map((id) => [id, id]);
     await vi.waitFor(() => expect(page.topics.toSorted()).toEqual(expected), PATIENCE);
   }
-  // The voters leave together, and so do most learners. The others find each other again.
+  // The voters leave together, and so do some learners. The others find each other again.
   for (const { mesh } of [...learners.splice(9), ...voters]) mesh.close();
   for (const { mesh } of learners)
     await vi.waitFor(
