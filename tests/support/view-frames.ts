@@ -1,9 +1,9 @@
 import { withActions } from '../../src/library/actions/index.ts';
-import type { LiveRange, LiveView, Snapshot } from '../../src/tab/api/types.ts';
+import type { LiveOptions, LiveView, Snapshot } from '../../src/tab/api/types.ts';
 import type { Guest } from '../../src/library/guest.ts';
 import type { Cluster } from '../../src/library/index.ts';
 
-type OpenView = <V>(client: Cluster<V> | Guest<V>, scope: LiveRange) => LiveView<unknown>;
+type OpenView = <V>(client: Cluster<V> | Guest<V>, scope: LiveOptions) => LiveView<unknown>;
 
 /** The two kinds of views, for `describe.each`. */
 export const VIEW_KINDS: [string, OpenView][] = [

@@ -19,6 +19,9 @@ const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 /** The reader creates these. */
 const EXAMPLES = [
   'bind-field.ts',
+  'board.ts',
+  'use-room.ts',
+  'use-room.svelte.ts',
   'my-raft/rules.ts',
   'lab.spec.ts',
   'tests/e2e/mine.spec.ts',

@@ -6,7 +6,6 @@ import type {
   Channel,
   ExportOptions,
   LiveOptions,
-  LiveRange,
   LiveView,
   MaybePromise,
   PredictingView,
@@ -137,7 +136,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * immediately. If a write fails, the view reverts it.
    */
   live<P extends string>(
-    options: LiveRange<P> & { readonly predict: true },
+    options: LiveOptions<P> & { readonly predict: true },
   ): PredictingView<ValueUnder<V, S, P>, EntryKey<S, P>>;
   /**
    * Creates a view of some keys that stays up to date until it is closed. This tab's writes appear in the view by the

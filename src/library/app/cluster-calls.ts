@@ -139,13 +139,15 @@ export abstract class ClusterCalls<V> extends EventTarget {
     return this.#deps.data.watch(scope, options);
   }
 
-  live(options: Data.LiveRange & { readonly predict: true }): Data.PredictingView<V>;
+  live(options: Data.LiveOptions & { readonly predict: true }): Data.PredictingView<V>;
   live(options: Data.LiveOptions): Data.LiveView<V>;
   /** Creates a view of some keys that stays up to date. With `predict`, it also shows this tab's uncommitted writes. */
   live(options: Data.LiveOptions): Data.LiveView<V> {
     const { data } = this.#deps;
     const scope = viewScopeOf(data, options);
-    return options.predict === true ? createPredictingView(data, scope) : createLiveView(data, options);
+    return options.predict === true
+      ? createPredictingView(data, scope, options)
+      : createLiveView(data, options);
   }
 
   presence(name: string): Data.Presence<V> {

@@ -9,10 +9,9 @@ import { instanceWarner } from '../../tab/data/writes/instructions.ts';
 import { Mirror } from '../data/views/mirror.ts';
 import { PredictedItems } from '../data/views/predicted-items.ts';
 import type { ReadableData } from '../../tab/data/reads/readable-data.ts';
-import { ViewEntries } from '../data/views/view-entries.ts';
 import { createViewItems } from '../data/views/view-items.ts';
 import { viewScopeOf, withSpareKeys } from '../data/views/view-scope.ts';
-import { createViewStore } from '../data/views/view-store.ts';
+import { startView } from '../data/views/view-start.ts';
 import { WriteOverlay } from '../data/transactions/write-overlay.ts';
 import { openScope } from '../data/transactions/transaction-scope.ts';
 import type { SharedClock } from '../topics/shared-clock.ts';
@@ -62,13 +61,12 @@ export function createCommonSeam(
       const { scope, range } = withSpareKeys(viewScopeOf(data, options));
       if (range !== null && source === undefined)
         throw invalid('live: ranges require a newer tabraft/actions');
-      const entries = new ViewEntries(data, range?.isReversed);
+      const view = startView(data, { ...options, predict: true });
       return {
         scope,
         items: source === undefined ? new PredictedItems() : createViewItems({ scope, range }, source),
-        entries,
-        decode: (items) => entries.replace(items),
-        ...createViewStore(clock),
+        decode: (items) => view.entries.replace(items),
+        ...view,
       };
     },
     createScopeIndex: () => new ScopeIndex(),

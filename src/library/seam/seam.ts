@@ -12,20 +12,13 @@ import type { KeyScope } from '../../node/contract/key-scope.ts';
 import type { ScopeIndex } from '../../node/contract/scope-index.ts';
 import type { WindowScope } from '../../node/contract/windows.ts';
 import type { ClusterError } from '../../tab/api/cluster-error.ts';
-import type {
-  LiveOptions,
-  PredictedSnapshot,
-  ReadOptions,
-  Snapshot,
-  TransactionResult,
-} from '../../tab/api/types.ts';
+import type { LiveOptions, ReadOptions, Snapshot, TransactionResult } from '../../tab/api/types.ts';
 import type { Claim } from '../../tab/data/calls/claims.ts';
 import type { OpenWrites } from '../../tab/data/calls/open-writes.ts';
 import type { Mirror, MirrorListener } from '../data/views/mirror.ts';
 import type { ViewItems, WindowSource } from '../data/views/view-items.ts';
 import type { ViewCache } from '../data/views/view-cache.ts';
-import type { ViewEntries } from '../data/views/view-entries.ts';
-import type { ViewStore } from '../data/views/view-store.ts';
+import type { StartedView } from '../data/views/view-start.ts';
 import type { WriteOverlay, Source, Write } from '../data/transactions/write-overlay.ts';
 import type { ReadSet } from '../data/transactions/read-set.ts';
 import type { OpenScope, ScopeOptions } from '../data/transactions/transaction-scope.ts';
@@ -42,7 +35,7 @@ export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
  * Increment this when you add a property or method to the interfaces below. An add-on rejects a library whose value is
  * lower than its own, because that library may lack something that it needs.
  */
-export const SEAM_ADDITIONS = 7;
+export const SEAM_ADDITIONS = 8;
 
 export type Seam = MemberSeam | GuestSeam;
 
@@ -125,10 +118,9 @@ export interface CommonSeam {
   checkText(text: unknown, maxBytes?: number): string | null;
 }
 
-export interface ViewParts extends ViewStore<unknown, PredictedSnapshot<unknown>> {
+export interface ViewParts extends StartedView<unknown> {
   readonly scope: WindowScope;
   readonly items: ViewItems;
-  readonly entries: ViewEntries<unknown>;
   /** Replaces the view's entries by decoding all `items`. Kept for compatibility with the 0.4.0 add-on. */
   decode(items: readonly ItemView[]): Pick<Snapshot<unknown>, 'entries' | 'error'>;
 }

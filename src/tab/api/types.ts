@@ -119,6 +119,11 @@ export type LiveRange<P extends string = string> =
 /** The keys of a view. With `predict`, it also shows this tab's pending calls of `put`, `delete` and `update`. */
 export type LiveOptions<P extends string = string> = LiveRange<P> & {
   readonly predict?: boolean | undefined;
+  /**
+   * A view to close. If it has the same `key` or `prefix`, the new view shows its entries until it has loaded its own.
+   * Use this to change a list's range without emptying the list.
+   */
+  readonly replaces?: LiveView<unknown> | undefined;
 };
 
 /**

@@ -5,11 +5,11 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Page } from '@playwright/test';
 import { build as esbuild } from 'esbuild';
-import { compile } from 'svelte/compiler';
 import * as vite8 from 'vite';
 import { installPackage, type InstalledPackage } from '../../../scripts/testing/install-package.mjs';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import type plugin from '../../../src/library/bindings/vite.ts';
+import { compileBoard, FRAMEWORKS } from '../../support/board-recipe.ts';
 import { placeExample } from '../support/example-builds.ts';
 import { expect, ROOT } from '../support/fixtures.ts';
 import { test } from '../support/kit.ts';
@@ -194,29 +194,17 @@ for (const major of [18, 19]) {
   });
 }
 
-test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) => {
+test('the recipe for Lit follows a write', async ({ context }) => {
   const root = await placeExample(installed.fromTarball);
-  await writeFile(join(root, 'vue.ts'), await recipeOf('Vue'));
   await writeFile(join(root, 'lit.ts'), await recipeOf('Lit'));
-  await writeFile(join(root, 'svelte.js'), compile(await recipeOf('Svelte'), {}).js.code);
   await writeFile(
     join(root, 'main.js'),
     `import { html, LitElement } from 'lit';
-    import { mount } from 'svelte';
     import { openCluster } from 'tabraft';
-    import { createApp, h } from 'vue';
     import { live } from './lit.ts';
-    import Seats from './svelte.js';
-    import { useLive } from './vue.ts';
     const cluster = await openCluster({ app: 'recipes' });
-    document.body.innerHTML = '<div id="vue"></div><div id="svelte"></div><lit-seats></lit-seats><button>Buy</button>';
+    document.body.innerHTML = '<lit-seats></lit-seats><button>Buy</button>';
     document.querySelector('button').onclick = () => cluster.update('seat/1', (guests = '') => guests + 'Ada');
-    mount(Seats, { target: document.querySelector('#svelte'), props: { room: cluster, prefix: 'seat/' } });
-    const setup = () => {
-      const seats = useLive(() => cluster.live({ prefix: 'seat/' }));
-      return () => seats.value.entries.map(({ value }) => h('p', value));
-    };
-    createApp({ setup }).mount('#vue');
     customElements.define('lit-seats', class extends LitElement {
       seats = live(this, cluster, 'seat/');
       render() { return this.seats().map(({ value }) => html\`<p>\${value}</p>\`); }
@@ -227,10 +215,54 @@ test('the recipes for Vue, Svelte and Lit follow a write', async ({ context }) =
   const page = await visit(context, urlOf(server));
   for (const guests of ['Ada', 'AdaAda']) {
     await page.getByRole('button').click();
-    await expect(page.getByRole('paragraph')).toHaveText([guests, guests, guests]);
+    await expect(page.getByRole('paragraph')).toHaveText(guests);
   }
   await server.close();
 });
+
+for (const framework of FRAMEWORKS)
+  test(`the ${framework} shift board works for a member and a guest`, async ({ context, otherBrowser }) => {
+    const root = await placeExample(installed.fromTarball);
+    const main = `import { opening } from './board.ts';
+      import { mountApp } from './mount.js';
+      mountApp();
+      opening.then(({ room }) => (window.room = room), () => {});`;
+    await writeFile(join(root, 'main.js'), main);
+    await writeFile(join(root, 'index.html'), '<script type="module" src="main.js"></script>');
+    for (const [name, code] of await compileBoard(framework)) await writeFile(join(root, name), code);
+    await vite8.build({ ...QUIET, root, build: { minify: false } });
+    const server = await vite8.preview({ ...QUIET, root });
+    const host = await visit(context, urlOf(server));
+    await host.waitForFunction('window.room');
+    const invite = (read: string) =>
+      host.evaluate<string>(
+        `room.invite({ name: 'crew', read: ['${read}'], actions: ['take'], update: true })`,
+      );
+    await host.evaluate(
+      `Promise.all(Array.from({ length: 30 }, (_, at) => room.put('shift/' + (10 + at), 'open')))`,
+    );
+    const guest = await visit(await otherBrowser(), urlOf(server) + (await invite('news/')));
+    await expect(guest.getByRole('alert')).toHaveText('The shifts are unavailable.');
+    await invite('shift/');
+
+    for (const page of [host, guest]) {
+      await expect(page.getByRole('listitem')).toHaveCount(20);
+      const row = await page
+        .getByRole('listitem')
+        .last()
+        .evaluateHandle((element) => element);
+      await page.getByRole('button', { name: 'More' }).click();
+      await expect(page.getByRole('listitem')).toHaveCount(30);
+      await expect(page.getByRole('button', { name: 'More' })).toBeHidden();
+      expect(await row.evaluate(({ isConnected }) => isConnected)).toBe(true);
+    }
+    await guest.getByRole('button', { name: 'shift/39: open' }).click();
+    await host.getByRole('button', { name: 'shift/39: taken' }).click();
+    await expect(host.getByRole('alert')).toHaveText('This shift is taken.');
+    await host.close();
+    await expect(guest.getByRole('status')).toContainText('No host');
+    await server.close();
+  });
 
 test('a hot update reloads a member or guest only if it opens the room again', async ({ context }) => {
   const root = await placeExample(installed.fromTarball);

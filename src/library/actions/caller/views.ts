@@ -1,4 +1,12 @@
-import type { ClusterError, GuestSeam, KeyScope, MemberSeam, ScopeIndex, ViewParts } from '../../addon.ts';
+import {
+  scopeId,
+  type ClusterError,
+  type GuestSeam,
+  type KeyScope,
+  type MemberSeam,
+  type ScopeIndex,
+  type ViewParts,
+} from '../../addon.ts';
 import type { LiveOptions } from '../../index.ts';
 import type { ActionContext } from '../common/context.ts';
 import { failed } from '../common/errors.ts';
@@ -11,12 +19,19 @@ const MAX_GUEST_VIEWS = 64;
 /** The views that close within this time share one update of the mirror's scopes. */
 const CLOSING_MS = 50;
 
+type ShownRange = Pick<ViewParts, 'scope' | 'items' | 'entries'>;
+
 interface OpenView extends ViewParts {
   /** This tab's uncommitted puts and updates, or null if the view shows only the predictions of actions. */
   readonly pendingWrites: MemberSeam['pendingWrites'] | null;
   stopListening: (() => void) | undefined;
   /** The view is `stale` until this round of `MirrorConfirmation` has finished. */
   round: number;
+  /**
+   * The range of the view that this one replaced, until the mirror has the new range. That takes long for an offline
+   * guest, whose predictions must still appear and disappear.
+   */
+  former: ShownRange | null;
 }
 
 /**
@@ -26,6 +41,8 @@ interface OpenView extends ViewParts {
 export class ActionViews {
   readonly confirmation: MirrorConfirmation;
   readonly #open = new Set<OpenView>();
+  /** The views that have not been replaced yet, including closed ones, by their `getSnapshot`. */
+  readonly #replaceable = new WeakMap<object, OpenView>();
   readonly #index: ScopeIndex<OpenView>;
   /** The views that the next refresh must update: those whose keys may have changed, and those not yet confirmed. */
   readonly #unsettled = new Set<OpenView>();
@@ -65,8 +82,6 @@ export class ActionViews {
 
   open(options: LiveOptions): ActionView<unknown> {
     const { seam, mirror } = this.context;
-    if (seam.kind === 'guest' && this.#open.size >= MAX_GUEST_VIEWS)
-      throw failed('overloaded', `A guest can have ${MAX_GUEST_VIEWS} open views of actions.`);
     const parts = seam.createView(options, {
       range: (range) => mirror.range(range),
       pendingKeys: (scope) => [
@@ -74,15 +89,21 @@ export class ActionViews {
         ...(view.pendingWrites?.keysIn(scope, () => []) ?? []),
       ],
     });
+    // A replaced view has been closed by now, so it does not count.
+    if (seam.kind === 'guest' && this.#open.size >= MAX_GUEST_VIEWS)
+      throw failed('overloaded', `A guest can have ${MAX_GUEST_VIEWS} open views of actions.`);
     const { scope } = parts;
+    const hasKeptEntries = parts.getSnapshot().stale;
     const view: OpenView = {
       ...parts,
       pendingWrites: options.predict === true && seam.kind === 'member' ? seam.pendingWrites : null,
       stopListening: undefined,
       round: Infinity,
+      former: hasKeptEntries ? this.#takeRange(options.replaces, scope) : null,
     };
-    view.publish({ pending: false, error: this.#error });
-    this.#showCached(view);
+    this.#replaceable.set(view.getSnapshot, view);
+    view.publish({ error: this.#error });
+    if (view.former === null) this.#showCached(view);
     for (const key of mirror.keysIn(scope)) view.items.touch({ key });
     this.#open.add(view);
     this.#index.add(scope, view);
@@ -145,6 +166,20 @@ export class ActionViews {
     if (this.#open.size === 0) readScopes.clear();
     const viewScopes = [...this.#open].map(({ scope }) => scope);
     mirror.watch.watchAlso([...this.fixedScopes, ...viewScopes, ...readScopes.values()]);
+  }
+
+  /** Takes over the range that a replaced view shows, if the mirror has it and `scope` gets all its changes. */
+  #takeRange(replaced: LiveOptions['replaces'], scope: KeyScope): ShownRange | null {
+    const { mirror } = this.context;
+    const view = replaced && this.#replaceable.get(replaced.getSnapshot);
+    if (view === undefined) return null;
+    this.#replaceable.delete(view.getSnapshot);
+    const range = view.former ?? view;
+    if (scopeId(range.scope) !== scopeId(scope) || !mirror.has(range.scope)) return null;
+    // The view has missed the changes since it was closed.
+    range.items.touch(range.scope);
+    for (const key of mirror.keysIn(range.scope)) range.items.touch({ key });
+    return range;
   }
 
   #updateOutdatedScopes(): void {
@@ -214,6 +249,7 @@ export class ActionViews {
 
   #touch(view: OpenView, scope: KeyScope): void {
     view.items.touch(scope);
+    view.former?.items.touch(scope);
     this.#unsettled.add(view);
   }
 
@@ -243,7 +279,7 @@ export class ActionViews {
   #showCached(view: OpenView): void {
     const { seam } = this.context;
     const cached = seam.kind === 'guest' && seam.failure() === null ? seam.cache?.load(view.scope) : null;
-    if (!cached) return;
+    if (!cached || cached.revision < view.getSnapshot().revision) return;
     const { shown } = view.items;
     view.items.startWith(cached.items);
     const { entries, error } = view.entries.update(shown, shown.keys());
@@ -252,13 +288,18 @@ export class ActionViews {
 
   #show(view: OpenView): void {
     const { seam, mirror } = this.context;
-    if (!mirror.has(view.scope)) return;
+    if (!mirror.has(view.scope)) {
+      this.#showFormer(view);
+      return;
+    }
+    view.former = null;
     const last = view.getSnapshot();
     const wasConfirmed = last.loaded && !last.stale;
     const stale = !wasConfirmed && !this.confirmation.isConfirmed(view.round);
     // Keep showing cached entries while they are newer than an unconfirmed mirror. A confirmed mirror always replaces
     // them, because the room may have been restored from a backup.
     if (seam.kind === 'guest' && stale && !last.loaded && mirror.revision < last.revision) return;
+    if (stale && view.keepsNewerThan(mirror.revision)) return;
     if (seam.kind === 'guest' && (!last.loaded || view.items.isTouched))
       seam.cache?.save(view.scope, mirror.stateOf(view.scope));
     const changed = view.items.update(mirror.items, (key, stored) => this.#predict(view, key, stored));
@@ -269,6 +310,17 @@ export class ActionViews {
       return;
     const { entries, error } = view.entries.update(view.items.shown, changed);
     view.publish({ loaded, stale, revision: mirror.revision, pending, entries, error: this.#error ?? error });
+  }
+
+  #showFormer(view: OpenView): void {
+    const { mirror } = this.context;
+    const last = view.getSnapshot();
+    if (view.former === null || !mirror.has(view.former.scope)) return;
+    const { items, entries } = view.former;
+    const changed = items.update(mirror.items, (key, stored) => this.#predict(view, key, stored));
+    if (changed.length === 0 && last.pending === items.isPending) return;
+    const shown = entries.update(items.shown, changed);
+    view.publish({ revision: mirror.revision, pending: items.isPending, entries: shown.entries });
   }
 
   #predict(view: OpenView, key: string, stored: string | null): string | null | undefined {

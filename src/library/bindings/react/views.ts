@@ -4,6 +4,7 @@ import type {
   Cluster,
   InvitationsSnapshot,
   Json,
+  LiveOptions,
   LiveRange,
   PredictedSnapshot,
   Presence,
@@ -34,7 +35,7 @@ export interface PresenceState<V> extends Snapshot<V> {
 
 interface View<T> {
   readonly getSnapshot: () => T;
-  readonly subscribe: (listener: () => void) => () => void;
+  readonly subscribe: (listener: (snapshot: T) => void) => () => void;
   readonly close: () => void;
 }
 
@@ -58,8 +59,7 @@ export function useStatus(): Client['status'] {
 /** Returns a live snapshot of the entries in `scope`. A string is treated as a key prefix. */
 export function useEntries<V = Json>(scope: string | LiveRange): Snapshot<V> {
   const cluster: Pick<Cluster<V>, 'live'> = useClient<V>();
-  const live = scopeOf(scope);
-  return useView(() => cluster.live(live), LOADING, [cluster, JSON.stringify(live)]);
+  return useRangeView((options) => cluster.live(options), scopeOf(scope), LOADING, [cluster]);
 }
 
 export function useKey<V = Json>(key: string): KeyState<V> {
@@ -77,9 +77,11 @@ export function useInvitations(): InvitationsSnapshot {
 export function usePredictedEntries<V = Json>(scope: string | LiveRange): PredictedSnapshot<V> {
   const client: Pick<Cluster<V>, 'live'> = useClient<V>();
   const actions = useContext(ActionsContext) as Actions<unknown, V> | null;
-  const options = { ...scopeOf(scope), predict: true } as const;
-  const open = (): View<PredictedSnapshot<V>> => actions?.live(options) ?? client.live(options);
-  return useView(open, PREDICTING, [client, actions, JSON.stringify(options)]);
+  const open = (range: LiveOptions): View<PredictedSnapshot<V>> => {
+    const options = { ...range, predict: true } as const;
+    return actions?.live(options) ?? client.live(options);
+  };
+  return useRangeView(open, scopeOf(scope), PREDICTING, [client, actions]);
 }
 
 /** Like `useKey`, with this tab's pending writes and actions. */
@@ -132,6 +134,34 @@ function withPresence<V, T>(
   } finally {
     presence.close();
   }
+}
+
+/** Like `useView`, but keeps the entries while a new range of the same prefix loads. */
+function useRangeView<T extends Snapshot<unknown>>(
+  open: (options: LiveOptions) => View<T>,
+  range: LiveRange,
+  loading: NoInfer<T>,
+  dependencies: readonly unknown[],
+): T {
+  const { key, prefix }: { key?: string; prefix?: string } = { ...range };
+  const rangeId = JSON.stringify(range);
+  const latest = useMemo((): { view?: View<T>; rangeId?: string } => ({}), [...dependencies, key, prefix]);
+  const reopen = (): View<T> => {
+    const isNewRange = latest.view !== undefined && latest.rangeId !== rangeId;
+    latest.view = open(isNewRange ? { ...range, replaces: latest.view } : range);
+    latest.rangeId = rangeId;
+    return latest.view;
+  };
+  const snapshot = useView(reopen, loading, [latest, rangeId]);
+  // React renders a new range once before it subscribes, so the former view is still the latest.
+  const former = snapshot === loading ? latest.view?.getSnapshot() : undefined;
+  return useMemo(
+    () =>
+      former
+        ? Object.freeze({ ...former, loaded: false, stale: former.loaded || former.stale, error: null })
+        : snapshot,
+    [former, snapshot],
+  );
 }
 
 /** Opens the view when React subscribes, never during a render. Reopens a forbidden view if a guest gains rights. */

@@ -1,12 +1,11 @@
 import type { WatchScope } from '../../../node/contract/contract.ts';
-import type { LiveOptions, LiveView, PredictedSnapshot, Snapshot } from '../../../tab/api/types.ts';
+import type { LiveOptions, LiveView, Snapshot } from '../../../tab/api/types.ts';
 import { Mirror } from './mirror.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 import type { ViewCache } from './view-cache.ts';
-import { ViewEntries } from './view-entries.ts';
 import { createViewItems } from './view-items.ts';
 import { viewScopeOf } from './view-scope.ts';
-import { createViewStore } from './view-store.ts';
+import { startView } from './view-start.ts';
 
 /**
  * Creates a live view. While it is loading, it shows possibly stale entries from the local replica or, for a guest,
@@ -17,7 +16,7 @@ export function createLiveView<V>(
   options: LiveOptions,
   cache: ViewCache | null = null,
 ): LiveView<V> {
-  return createView(data, { ...viewScopeOf(data, options).scope, standing: 'early' }, cache, options.predict);
+  return createView(data, { ...viewScopeOf(data, options).scope, standing: 'early' }, cache, options);
 }
 
 /**
@@ -25,7 +24,8 @@ export function createLiveView<V>(
  * closed long ago.
  */
 export function createPresenceView<V>(data: ReadableData<V>, name: string): LiveView<V> {
-  return createView(data, { prefix: `${name}/`, standing: 'unconfirmed' }, null);
+  const prefix = `${name}/`;
+  return createView(data, { prefix, standing: 'unconfirmed' }, null, { prefix });
 }
 
 /**
@@ -36,14 +36,10 @@ function createView<V>(
   data: ReadableData<V>,
   scope: WatchScope,
   cache: ViewCache | null,
-  predict = false,
+  options: LiveOptions,
 ): LiveView<V> {
-  const { publish, fail, getSnapshot, subscribe } = createViewStore<V, PredictedSnapshot<V>>(
-    data.deps.platform.clock,
-  );
-  if (predict) publish({ pending: false });
+  const { publish, fail, getSnapshot, subscribe, entries, keepsNewerThan } = startView(data, options);
   const range = scope.window ?? null;
-  const entries = new ViewEntries(data, range?.isReversed);
   // The mirror may have more than the range, because a node can ignore the window.
   const inRange =
     range &&
@@ -72,12 +68,14 @@ function createView<V>(
         // Keep showing cached entries while they are newer than the member's unconfirmed state. A confirmed state
         // always replaces them, because the room may have been restored from a backup.
         if (cache !== null && stale && !last.loaded && mirror.revision < last.revision) return;
+        if (stale && keepsNewerThan(mirror.revision)) return;
         const loaded = mirror.standing !== 'early';
         if (loaded) cache?.save(scope, mirror.stateOf(scope));
         publish({
           loaded,
           stale,
           revision: mirror.revision,
+          ...('pending' in last && { pending: false }),
           ...decodeChanges(),
         });
         changedKeys.clear();

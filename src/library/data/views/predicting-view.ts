@@ -1,19 +1,19 @@
-import type { PredictedSnapshot, PredictingView } from '../../../tab/api/types.ts';
+import type { LiveOptions, PredictingView } from '../../../tab/api/types.ts';
 import { Mirror } from './mirror.ts';
-import { ViewEntries } from './view-entries.ts';
 import { createViewItems } from './view-items.ts';
 import { withSpareKeys, type ViewScope } from './view-scope.ts';
-import { createViewStore } from './view-store.ts';
+import { startView } from './view-start.ts';
 import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 
 /** A live view that also shows this tab's pending calls of `put`, `delete` and `update`. */
-export function createPredictingView<V>(data: SharedData<V>, wanted: ViewScope): PredictingView<V> {
+export function createPredictingView<V>(
+  data: SharedData<V>,
+  wanted: ViewScope,
+  options: LiveOptions,
+): PredictingView<V> {
   const { scope, range } = withSpareKeys(wanted);
   const { pendingWrites } = data;
-  const { publish, fail, invalidate, ...store } = createViewStore<V, PredictedSnapshot<V>>(
-    data.deps.platform.clock,
-  );
-  const entries = new ViewEntries(data, range?.isReversed);
+  const { publish, fail, invalidate, entries, keepsNewerThan, ...store } = startView(data, options);
   const items = createViewItems(
     { scope, range },
     { range: (keys) => mirror.range(keys), pendingKeys: () => pendingWrites.keysIn(scope, () => []) },
@@ -21,6 +21,7 @@ export function createPredictingView<V>(data: SharedData<V>, wanted: ViewScope):
   let hasMessage = false;
 
   function show(): void {
+    if (mirror.standing !== 'confirmed' && keepsNewerThan(mirror.revision)) return;
     const last = store.getSnapshot();
     const changed = items.update(mirror.items, (key, stored) =>
       pendingWrites.predict(key, stored, mirror.revision),
@@ -53,7 +54,6 @@ export function createPredictingView<V>(data: SharedData<V>, wanted: ViewScope):
       },
     },
   );
-  publish({ pending: false });
   const stopListening = pendingWrites.listen(scope, (written, { isNew }) => {
     items.touch(written);
     invalidate(show, isNew);

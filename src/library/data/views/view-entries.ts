@@ -22,6 +22,8 @@ export class ViewEntries<V> {
   constructor(
     private readonly data: ReadableData<V>,
     private readonly isReversed = false,
+    /** Returns the entries on display, which the first update reuses if they are unchanged. Null after that update. */
+    private getInherited: (() => readonly Entry<V>[]) | null = null,
   ) {}
 
   /** Decodes the `changed` keys, and returns all entries. The rest of `items` must be unchanged since the last call. */
@@ -29,6 +31,8 @@ export class ViewEntries<V> {
     items: ReadonlyMap<string, ItemView>,
     changed: Iterable<string>,
   ): Pick<Snapshot<V>, 'entries' | 'error'> {
+    for (const entry of this.getInherited?.() ?? []) this.#inherit(entry, items.get(entry.key));
+    this.getInherited = null;
     const entries = new Map<string, Entry<V> | undefined>();
     const undecodable = new Map<string, Undecodable | undefined>();
     for (const key of changed) {
@@ -64,6 +68,7 @@ export class ViewEntries<V> {
    * which are replaced on every render, do not cause another render.
    */
   reparse(items: ReadonlyMap<string, ItemView>): Pick<Snapshot<V>, 'entries' | 'error'> | null {
+    if (this.getInherited !== null) return null; // Nothing has been parsed yet.
     const former = this.#known;
     const changed: string[] = [];
     this.#known = new WeakMap();
@@ -73,6 +78,11 @@ export class ViewEntries<V> {
       else if (entry !== undefined) this.#known.set(item, entry);
     }
     return changed.length === 0 ? null : this.update(items, changed);
+  }
+
+  #inherit(entry: Entry<V>, item: ItemView | undefined): void {
+    // The revision alone is not enough: all predictions have revision 0, and the schemas may have been replaced.
+    if (item?.revision === entry.revision && this.#parsesAs(item, entry)) this.#known.set(item, entry);
   }
 
   /** Whether the item still parses to `entry` or, if `entry` is undefined, still fails to parse. */

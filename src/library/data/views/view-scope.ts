@@ -10,6 +10,12 @@ import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 const RANGE_OPTIONS = ['from', 'to', 'limit', 'reverse'] as const;
 const MIN_SPARE_KEYS = 32;
 
+interface GivenOptions extends Range {
+  readonly key?: unknown;
+  readonly predict?: unknown;
+  readonly replaces?: { readonly getSnapshot?: unknown; readonly close?: unknown } | null | undefined;
+}
+
 export interface ViewScope {
   /** The keys to watch. */
   readonly scope: WindowScope;
@@ -19,10 +25,15 @@ export interface ViewScope {
 
 /** Validates the options of `live`. Throws a `ClusterError` if they are invalid. */
 export function viewScopeOf<V>(data: ReadableData<V>, given: LiveOptions): ViewScope {
-  const problem = checkNames(given, ['key', 'prefix', ...RANGE_OPTIONS, 'predict']);
+  const problem = checkNames(given, ['key', 'prefix', ...RANGE_OPTIONS, 'predict', 'replaces']);
   if (problem !== null) throw invalid(`live: ${problem}`);
-  const { predict = false, key, ...options }: Range & { key?: unknown; predict?: unknown } = given;
+  const { predict = false, key, replaces, ...options }: GivenOptions = given;
   if (typeof predict !== 'boolean') throw invalid('predict: expected true or false');
+  if (
+    replaces !== undefined &&
+    (typeof replaces?.getSnapshot !== 'function' || typeof replaces.close !== 'function')
+  )
+    throw invalid('replaces: expected a view or undefined');
   const rangeOption = RANGE_OPTIONS.find((name) => options[name] !== undefined);
   if (rangeOption === undefined)
     return { scope: data.scopeOf({ key, prefix: options.prefix } as LiveScope), range: null };

@@ -39,8 +39,10 @@ interface SnapshotStore<T> {
 export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(clock: Clock): ViewStore<V, T> {
   const store = createStore(clock, LOADING as Snapshot<V> as T);
   const fail = (error: ClusterError): void => {
-    const losesEntries = error.code === 'forbidden' && !store.getSnapshot().loaded;
-    store.publish((losesEntries ? { ...LOADING, error } : { error }) as Partial<T>);
+    const last = store.getSnapshot();
+    const losesEntries = error.code === 'forbidden' && !last.loaded;
+    const empty = { ...LOADING, ...('pending' in last && { pending: false }) };
+    store.publish((losesEntries ? { ...empty, error } : { error }) as Partial<T>);
   };
   return { ...store, fail };
 }

@@ -199,7 +199,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     return this.#data.watch(scope, options);
   }
 
-  live(options: Data.LiveRange & { readonly predict: true }): Data.PredictingView<V>;
+  live(options: Data.LiveOptions & { readonly predict: true }): Data.PredictingView<V>;
   live(options: Data.LiveOptions): Data.LiveView<V>;
   live(options: Data.LiveOptions): Data.LiveView<V> {
     return createLiveView(this.#data, options, this.#cache);

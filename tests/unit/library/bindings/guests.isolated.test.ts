@@ -8,6 +8,7 @@ import { openGuest, takeLink } from '../../../../src/library/guest.ts';
 import * as library from '../../../../src/library/index.ts';
 import { testHook } from '../../../../src/library/open/test-hook.ts';
 import { FORBIDDEN } from '../../../support/sim-guests.ts';
+import { frameOf } from '../../../support/view-frames.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a', signaling: '/signaling', codec: 'json' } as const;
@@ -121,6 +122,35 @@ test('the entry hooks follow a changing range', async () => {
   range = { ...range, limit: 1, reverse: false };
   expect(await render()).toEqual(['[1]', '[1]']);
 });
+
+test.each(['member', 'guest'])(
+  'a %s’s entry hooks keep their rows while the limit grows, but not for another prefix',
+  async (role) => {
+    const { hooks, host, link, settle, show } = await setUp();
+    for (const price of [1, 2, 3]) await host.put(`price/${price}`, price);
+    let range = { prefix: 'price/', limit: 1 };
+    const { Probe, results, last } = probe(() => [hooks.useEntries(range), hooks.usePredictedEntries(range)]);
+    const invitation = role === 'guest' ? link : host.invitation;
+    const render = () => show(h(hooks.ClusterProvider, { options: { invitation } }, h(Probe)));
+    render();
+    await settle();
+    const firstRows = last().map(({ entries }) => entries[0]);
+    results.length = 0;
+    for (const limit of [2, 3]) {
+      range = { ...range, limit };
+      render();
+    }
+    expect(new Set(results.flat().map(frameOf))).toEqual(new Set(['stale 1']));
+    await settle();
+    expect(last().map(frameOf)).toEqual(['loaded 1 2 3', 'loaded 1 2 3']);
+    for (const result of results) result.forEach(({ entries }, at) => expect(entries[0]).toBe(firstRows[at]));
+
+    results.length = 0;
+    range = { ...range, prefix: 'price/2' };
+    render();
+    expect(new Set(results.flat().map(frameOf))).toEqual(new Set(['']));
+  },
+);
 
 test('the hooks work in a guest, and show its revocation as their errors', async () => {
   const { hooks, host, link, settle, show } = await setUp();

@@ -1,52 +1,46 @@
 import { createRequire } from 'node:module';
-import { build } from 'esbuild';
-import { compile } from 'svelte/compiler';
-import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
-import type { LiveView } from '../../../../src/library/index.ts';
+import { build, type Plugin } from 'esbuild';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { withActions } from '../../../../src/library/actions/index.ts';
+import { ClusterError, type Cluster } from '../../../../src/library/index.ts';
+import { compileBoard, FRAMEWORKS } from '../../../support/board-recipe.ts';
 import { visit } from '../../../support/sim-guests.ts';
-import { inTabs } from '../../../support/sim-tabs.ts';
+import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-// The Vue and Svelte recipes of docs/frameworks.md.
+// The Vue and Svelte components of docs/frameworks.md. frameworks.full.e2e.ts runs the whole recipes in real tabs.
 
 const { JSDOM } = createRequire(import.meta.url)('jsdom') as {
   JSDOM: new (html: string, options: object) => { window: Window & { eval(code: string): unknown } };
 };
 
-/** Mounts a component that shows the prefix `a/`. */
-type Start = (room: unknown) => { setPrefix(prefix: string): void; stop(): void };
-
-const APPS: Record<string, (recipe: string) => string> = {
-  Vue: (recipe) => `${recipe}
-    import { createApp, ref } from 'vue';
-    window.start = (room) => {
-      const prefix = ref('a/');
-      const app = createApp({
-        setup() {
-          const seats = useLive(() => room.live({ prefix: prefix.value }));
-          return () => seats.value.error?.message ?? seats.value.entries.map(({ value }) => value).join('');
-        },
+function virtualFiles(files: ReadonlyMap<string, string>): Plugin {
+  return {
+    name: 'recipe',
+    setup(bundler) {
+      bundler.onResolve({ filter: /./, namespace: 'recipe' }, ({ path }) => {
+        const name = path.replace('./', '');
+        const found = [name, `${name}.js`].find((each) => files.has(each));
+        return found === undefined ? null : { path: found, namespace: 'recipe' };
       });
-      app.mount(document.body);
-      return { setPrefix: (next) => (prefix.value = next), stop: () => app.unmount() };
-    };`,
-  Svelte: (recipe) => `${compile(recipe, { name: 'Seats' }).js.code}
-    import { mount, unmount } from 'svelte';
-    import { SvelteMap } from 'svelte/reactivity';
-    window.start = (room) => {
-      const state = new SvelteMap([['prefix', 'a/']]);
-      const app = mount(Seats, { target: document.body, props: { room, get prefix() { return state.get('prefix'); } } });
-      return { setPrefix: (next) => state.set('prefix', next), stop: () => unmount(app) };
-    };`,
-};
+      bundler.onResolve({ filter: /^mount\.js$/ }, ({ path }) => ({ path, namespace: 'recipe' }));
+      bundler.onLoad({ filter: /./, namespace: 'recipe' }, ({ path }) => {
+        return { contents: files.get(path) ?? '', loader: 'ts', resolveDir: import.meta.dirname };
+      });
+    },
+  };
+}
 
-describe.each(Object.entries(APPS))('the %s recipe', (name, appOf) => {
+describe.each(FRAMEWORKS)('the %s recipe', (framework) => {
   let bundle = '';
 
   beforeAll(async () => {
-    const recipe = (await codeBlocksOf('docs/frameworks.md')).find(({ heading }) => heading === name);
+    const files = await compileBoard(framework);
+    files.set('board.ts', 'export const opening = Promise.resolve(window.board);');
+    files.set('tabraft/guest', 'export const { ClusterError } = window;');
     const { outputFiles } = await build({
-      stdin: { contents: appOf(recipe?.code ?? ''), loader: 'ts', resolveDir: import.meta.dirname },
+      entryPoints: ['mount.js'],
+      globalName: 'app',
+      plugins: [virtualFiles(files)],
       define: { 'process.env.NODE_ENV': '"production"' },
       bundle: true,
       write: false,
@@ -54,32 +48,60 @@ describe.each(Object.entries(APPS))('the %s recipe', (name, appOf) => {
     bundle = outputFiles[0]?.text ?? '';
   }, 60_000);
 
-  it.each(['member', 'guest'])('follows a changing prefix in a %s, and closes its views', (role) =>
+  async function setUp(tabs: SimTabs, role: string, read: string[]) {
+    const { cluster } = await tabs.open();
+    const then = Array.from({ length: 30 }, (_, at) => ({ put: `shift/${10 + at}`, value: '1' }));
+    await cluster.transact({ then });
+    const { guest } = await visit(tabs, await cluster.invite({ name: 'crew', read }));
+    const room = role === 'guest' ? guest : cluster;
+    const actions = withActions(room as Cluster<unknown>, { version: 1, actions: { take: () => undefined } });
+    const { window } = new JSDOM('', { runScripts: 'outside-only' });
+    onTestFinished(() => window.close());
+    Object.assign(window, { board: { room, actions }, ClusterError });
+    const mount = window.eval(`${bundle}; app.mountApp`) as () => () => void;
+    const find = async (selector: string) => {
+      await tabs.sleep(2000);
+      return [...window.document.querySelectorAll<HTMLElement>(selector)];
+    };
+    return { cluster, guest, mount, find };
+  }
+
+  it.each(['member', 'guest'])('keeps a %s’s rows mounted while it loads more', (role) =>
     inTabs(async (tabs) => {
-      const { cluster } = await tabs.open();
-      const { guest } = await visit(tabs, await cluster.invite({ read: ['a/', 'b/'] }));
-      const room = role === 'guest' ? guest : cluster;
-      const live = vi.spyOn(room, 'live');
-      const { window } = new JSDOM('', { runScripts: 'outside-only' });
-      onTestFinished(() => window.close());
-      const app = (window.eval(`${bundle}; start`) as Start)(room);
-      const textAfterPut = async (key: string, value: string): Promise<string> => {
-        await cluster.put(key, value);
-        await tabs.sleep(2000);
-        return window.document.body.textContent.trim();
-      };
-      expect(await textAfterPut('a/1', '1')).toBe('1');
-      app.setPrefix('private/');
-      expect(await textAfterPut('private/1', '2')).toMatch(role === 'guest' ? /does not cover/ : /^2$/);
-      app.setPrefix('b/');
-      expect(await textAfterPut('b/1', '3')).toBe('3');
-      expect(await textAfterPut('a/2', '4')).toBe('3');
-      app.stop();
-      await textAfterPut('b/2', '5');
-      const sizes = live.mock.results.map(
-        ({ value }) => (value as LiveView<unknown>).getSnapshot().entries.length,
-      );
-      expect(sizes).toEqual([1, role === 'guest' ? 0 : 1, 1]);
+      const { mount, find } = await setUp(tabs, role, ['shift/']);
+      mount();
+      const rows = await find('li');
+      (await find('button')).at(-1)?.click();
+      expect(await find('li')).toHaveLength(30);
+      expect(rows.filter(({ isConnected }) => isConnected)).toHaveLength(20);
     })(),
+  );
+
+  it(
+    'closes its view, so a guest can mount it more often than its limit of views',
+    inTabs(async (tabs) => {
+      const { mount, find } = await setUp(tabs, 'guest', ['shift/']);
+      for (let mounts = 0; mounts < 70; mounts += 1) {
+        const unmount = mount();
+        expect(await find('li')).toHaveLength(20);
+        unmount();
+      }
+    }),
+  );
+
+  it(
+    'shows the rows once the link gains the permission, and rewords the library’s errors',
+    inTabs(async (tabs) => {
+      const { cluster, guest, mount, find } = await setUp(tabs, 'guest', ['news/']);
+      const alertText = async () => (await find('[role=alert]'))[0]?.textContent;
+      mount();
+      expect(await alertText()).toBe('The shifts are unavailable.');
+      await cluster.invite({ name: 'crew', read: ['shift/'], update: true });
+      await tabs.until(() => guest.status.invitation?.read[0] === 'shift/');
+      expect(await find('li')).toHaveLength(20);
+      expect(await alertText()).toBe('');
+      (await find('li button'))[0]?.click();
+      expect(await alertText()).toBe('Your choice could not be confirmed.');
+    }),
   );
 });
