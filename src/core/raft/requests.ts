@@ -387,12 +387,12 @@ function acceptChange(
   const complete = withReplacement(raft, leadership, changes);
   // Only a driver that can hold back writes may insist on the whole log, or a busy room's votes would never move.
   const needsLog = raft.options.driverPlacesVotes === true && raft.options.driverAdmitsWrites === true;
-  const lagging =
-    changes.some(({ kind, id }) => kind === 'promote' && !isCaughtUp(raft, leadership, id)) ||
-    (needsLog && haveSuccessorsLog(raft, leadership, complete) === false);
-  const changed = lagging
-    ? { ok: false as const, reason: 'the learner to promote has not caught up yet' }
-    : changeConfiguration(raft, complete);
+  let reason: string | null = null;
+  if (changes.some(({ kind, id }) => kind === 'promote' && !isCaughtUp(raft, leadership, id)))
+    reason = 'the learner to promote has not caught up yet';
+  else if (needsLog && haveSuccessorsLog(raft, leadership, complete) === false)
+    reason = 'no majority of the remaining voters has the whole log';
+  const changed = reason === null ? changeConfiguration(raft, complete) : { ok: false as const, reason };
   if (changed.ok) {
     leadership.promotedOnRequest = changes.some(({ kind }) => kind === 'promote');
     waitFor(raft, changed.index, origin);

@@ -1,5 +1,5 @@
 import type { MemberId } from '../common/ids.ts';
-import { isVoter, voters } from './configuration.ts';
+import { isQuorum, isVoter, voters } from './configuration.ts';
 import type { Configuration, Member } from './log-entry.ts';
 import type { ConfigurationChange } from './message.ts';
 import type { Progress } from './progress.ts';
@@ -158,7 +158,7 @@ export function doSuccessorsPass(
   const successors = configurationInForce(raft).configuration.members.filter(({ id, kind }) =>
     changeOf(id) === undefined ? kind === 'voter' : changeOf(id) === 'promote',
   );
-  return 2 * successors.filter(({ id }) => test(id)).length > successors.length;
+  return isQuorum([successors.map(({ id }) => id)], test);
 }
 
 /**
