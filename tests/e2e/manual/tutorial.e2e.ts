@@ -195,7 +195,7 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     expect(await scriptsOf(host)).toHaveLength(3);
     expect(await scriptsOf(friend)).toHaveLength(1);
     expect(await friend.content()).toContain('tabraft/early-socket');
-    expect(await friend.evaluate(() => Symbol.for('tabraft/early-socket') in globalThis)).toBe(false);
+    expect(await friend.evaluate(`globalThis[Symbol.for('tabraft/early-socket')]`)).toBeNull();
     return host;
   });
 

@@ -1,11 +1,13 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { runInNewContext } from 'node:vm';
+import { compileFunction, runInNewContext } from 'node:vm';
 import { build, type InlineConfig } from 'vite';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import tabraft, { type PluginOptions } from '../../../../src/library/bindings/vite.ts';
 import { TAKEN_LINK_KEY } from '../../../../src/library/api/taken-link.ts';
+import { withEarlySocket } from '../../../../src/library/browser/early-socket.ts';
+import * as hints from '../../../../src/library/bindings/vite-hints.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'tabraft-hints-'));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -129,6 +131,48 @@ describe('a page with a guest’s code', () => {
     const link = `#g=${'a'.repeat(87)}`;
     expect(effectsOf(html, link)).toEqual(guest);
     expect(effectsOf(html, '#/route', link)).toEqual(guest);
-    expect(effectsOf(html, `#c=${'a'.repeat(22)}`, link)).toEqual(member);
+    expect(effectsOf(html, `#c=${'a'.repeat(22)}`, link)).toEqual(
+      member.length > 0 ? [...member, ...guest] : [],
+    );
+  });
+});
+
+describe.each([
+  { name: 'tabraft/early-socket', code: 'tabraft/early-socket', hash: `#g=${'a'.repeat(87)}` },
+  { name: 'tabraft/member-socket', code: "worker.js, name: 'tabraft'", hash: `#c=${'a'.repeat(22)}` },
+])('the script for $name', ({ name, code, hash }) => {
+  test.each([
+    { steps: ['script', 'library'], states: [1] },
+    { steps: ['library', 'script'], states: [1] },
+    { steps: ['script'], states: [3] },
+  ])('leaves only a used socket open after $steps', ({ steps, states }) => {
+    onTestFinished(() => void Reflect.deleteProperty(globalThis, Symbol.for(name)));
+    const sockets: Socket[] = [];
+    class Socket {
+      readonly OPEN = 1;
+      readyState = 1;
+      onopen = vi.fn();
+      constructor(readonly url: string) {
+        sockets.push(this);
+      }
+      close() {
+        this.readyState = 3;
+      }
+    }
+    const entry = { fileName: 'main.js', code: `${code}; signaling: '/signaling'` };
+    const script =
+      hints.hintsOf(entry, { 'worker.js': { fileName: 'worker.js' } }, String).at(-1)?.children ?? '';
+    const page = {
+      location: { hash },
+      document: { baseURI: 'https://app.test/' },
+      WebSocket: Socket,
+      setTimeout: (callback: () => void) => callback(),
+    };
+    const web = withEarlySocket({ openSocket: (url: string) => new Socket(url) as never }, name);
+    for (const step of steps)
+      if (step === 'library') web.openSocket('wss://app.test/signaling');
+      else Reflect.apply(compileFunction(script, Object.keys(page)), null, Object.values(page));
+    for (const socket of sockets) socket.onopen();
+    expect(sockets.map(({ readyState }) => readyState)).toEqual(states);
   });
 });
