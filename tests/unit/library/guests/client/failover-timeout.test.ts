@@ -21,11 +21,12 @@ async function durationOf(tabs: SimTabs, call: Promise<unknown>): Promise<number
 
 describe('a guest’s read', () => {
   it.each([
-    ['a follower', 'abc', 2],
-    ['the leader', 'abc', 0],
-    ['the non-voter of two members', 'ab', 1],
-    ['a device with three tabs', 'aaabc', 0],
-  ])('with the default timeout succeeds after %s vanishes', (_, letters, vanishing) =>
+    ['a follower', 'abc', 2, 500],
+    ['the leader', 'abc', 0, 500],
+    ['the non-voter of two members', 'ab', 1, 500],
+    // A guest may dial all three tabs in turn, which takes longer than a member's default timeout.
+    ['a device with three tabs', 'aaabc', 0, 5000],
+  ])('with the default timeout succeeds after %s vanishes', (_, letters, vanishing, minPauseMs) =>
     inTabs(async (tabs) => {
       const { members, guests } = await openRoom(tabs, letters, 12);
       // Traffic just before the fault makes its detection take the longest.
@@ -36,7 +37,7 @@ describe('a guest’s read', () => {
         const entries = Promise.all(guests.map((guest) => guest.get('key')));
         return durationOf(tabs, expect(entries).resolves.toMatchObject(guests.map(() => ({ value: 1 }))));
       });
-      expect(Math.max(...(await Promise.all(reads)))).toBeGreaterThan(5000);
+      expect(Math.max(...(await Promise.all(reads)))).toBeGreaterThan(minPauseMs);
     })(),
   );
 
