@@ -104,7 +104,10 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.#setup = setup;
     this.#cache = setup.cache === true ? new GuestCache(setup.cacheStore, clock) : null;
     this.#data = new GuestData(setup, {
-      send: (request) => this.#dialer.stream?.send(request),
+      send: (request) => {
+        this.#dialer.stream?.send(request);
+        if (request.type !== 'feed') this.#dialer.onCall();
+      },
       status: () => this.#status,
       roundTripMs: () => this.#roundTripMs(),
     });
@@ -133,7 +136,11 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       },
       onChange: () => this.#onChange(),
     });
-    const topics = new GuestTopics(this.#tab, () => this.#dialer.stream);
+    const topics = new GuestTopics(
+      this.#tab,
+      () => this.#dialer.stream,
+      () => this.#dialer.onCall(),
+    );
     this.#topics = topics;
     topics.on(PROBLEMS_TOPIC, (problems: RoomProblem[]) => {
       this.#problems = lastSighting.onProblems(problems);

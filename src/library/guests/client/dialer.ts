@@ -13,6 +13,7 @@ import type {
   Welcome,
 } from '../protocol/messages.ts';
 import { isBetter, isSlow, mayBeBetter, type MeasuredMember } from './preference.ts';
+import { ResponseMonitor } from './response-monitor.ts';
 
 /** Another member is dialled if the previous one has not responded within this time. */
 const STAGGER_MS = 1500;
@@ -87,6 +88,8 @@ export class Dialer {
   readonly #candidates = new Map<string, Candidate>();
   /** The member that serves this guest, or null. Its stream is always set. */
   #serving: Candidate | null = null;
+  /** Watches the serving member. Null if there is none. */
+  #monitor: ResponseMonitor | null = null;
   /** The history id from the last `welcome`. Null until a member has served the guest. */
   #history: string | null = null;
   /** The invitation's terms from the last `welcome`, as JSON. */
@@ -135,6 +138,11 @@ export class Dialer {
     return this.#attempts.some(({ failures }) => failures === 0);
   }
 
+  /** Call this after sending a request that a user waits for, so that a silent member is replaced sooner. */
+  onCall(): void {
+    this.#monitor?.onCall();
+  }
+
   /** Called when the serving member reports a new round-trip time to its cluster. */
   onClusterTrip(tripMs: number): void {
     const serving = this.#serving;
@@ -161,6 +169,11 @@ export class Dialer {
     this.#cancelTick();
     this.#dropAll();
     this.search.close();
+  }
+
+  /** The serving member, unless it is overdue. The guest then stays with it only until another one responds. */
+  get #responsive(): Candidate | null {
+    return this.#monitor?.isOverdue === true ? null : this.#serving;
   }
 
   /** The members that were dialled lately, and have not responded. */
@@ -237,8 +250,8 @@ export class Dialer {
   #pauseOf(candidate: Candidate): number {
     const { failures, rejections, rank } = candidate;
     const retryMs = failures === 0 ? 0 : backoffMs(RETRY_MS, failures - 1);
-    if (this.#serving === null) return retryMs;
-    if (!mayBeBetter(candidate, this.#serving)) return Infinity;
+    if (this.#responsive === null) return retryMs;
+    if (!mayBeBetter(candidate, this.#responsive)) return Infinity;
     // Use the low-order digits of the random rank as jitter. The rank itself is biased, because guests prefer low
     // ranks.
     const spreadMs = Math.abs(rank * 1e9) % REBALANCE_MS;
@@ -265,6 +278,12 @@ export class Dialer {
         if (stream === candidate.stream) this.#onMessage(candidate, message as MemberMessage, early);
       },
       onProgress: () => this.deps.onProgress(),
+      onPing: () => {
+        if (stream === this.stream) this.#monitor?.onPing();
+      },
+      onHeard: () => {
+        if (stream === this.stream) this.#monitor?.onHeard();
+      },
       onEnd: () => {
         if (stream === candidate.stream) this.#onLost(candidate, null);
       },
@@ -285,14 +304,14 @@ export class Dialer {
     // Check for a fork explicitly, because both of its sides may report the same history id.
     const isForked = welcome.problems?.includes('forked') === true;
     const mayDiffer = isForked || welcome.history !== this.#history;
-    // Never switch to the other side of a fork just to balance the load.
+    // Never switch to the other side of a fork while the serving member may still be alive.
     if (this.#serving !== null && mayDiffer) {
       this.#onLost(candidate, null);
       return;
     }
     candidate.admissionMs = this.deps.clock.now() - candidate.changedAt;
     candidate.clusterTripMs = welcome.roundTripMs ?? 0;
-    if (this.#serving !== null && !isBetter(candidate, this.#serving)) {
+    if (this.#responsive !== null && !isBetter(candidate, this.#responsive)) {
       candidate.rejections += 1;
       this.#drop(candidate);
       return;
@@ -305,10 +324,28 @@ export class Dialer {
     if (this.#serving !== null && this.#serving !== candidate) this.#retire(this.#serving);
     for (const other of this.#candidates.values()) if (other !== candidate) this.#drop(other);
     candidate.refusal = null;
-    this.#serving = candidate;
     const formerStream = this.#formerStream;
-    const hasMoved = Promise.all([this.deps.onWelcome(welcome, early), formerStream?.drained()]);
-    void hasMoved.then(() => formerStream?.close());
+    // The queue to an overdue member may never drain.
+    const drained = this.#responsive === null ? null : formerStream?.drained();
+    this.#setServing(candidate);
+    void Promise.all([this.deps.onWelcome(welcome, early), drained]).then(() => formerStream?.close());
+  }
+
+  #setServing(candidate: Candidate | null): void {
+    this.#serving = candidate;
+    this.#monitor?.stopTimer();
+    const deps = {
+      clock: this.deps.clock,
+      ping: () => this.stream?.ping(),
+      onChange: () => this.#onOverdueChange(),
+    };
+    this.#monitor = candidate && new ResponseMonitor(deps, candidate.admissionMs);
+  }
+
+  /** Dials another member, or spares it the rest of the admission if the serving one has responded after all. */
+  #onOverdueChange(): void {
+    if (this.#responsive === null) this.#review();
+    else for (const attempt of this.#attempts) this.#drop(attempt);
   }
 
   #onLost(candidate: Candidate, refusal: RefusalReason | null): void {
@@ -326,6 +363,7 @@ export class Dialer {
     this.#formerStream = former.stream;
     former.stream = null;
     former.rejections += 1;
+    if (this.#responsive === null) former.failures += 1;
     former.changedAt = this.deps.clock.now();
   }
 
@@ -340,7 +378,7 @@ export class Dialer {
     candidate.stream = null;
     candidate.changedAt = this.deps.clock.now();
     if (candidate !== this.#serving) return;
-    this.#serving = null;
+    this.#setServing(null);
     this.aloneSince = candidate.changedAt;
   }
 }

@@ -5,6 +5,7 @@ import {
   type ChannelPacket,
 } from '../../topics/channel-packet.ts';
 import type { PeerTopics } from '../../../tab/supervisor/topics.ts';
+import { REQUEST_TOPIC } from '../../seam/action-protocol.ts';
 import type { MessageStream } from '../protocol/message-stream.ts';
 import type { TopicDelivery } from '../protocol/messages.ts';
 
@@ -44,6 +45,8 @@ export class GuestTopics implements PeerTopics {
     private readonly tab: string,
     /** Returns the stream to the serving member, or null if there is none. */
     private readonly streamOf: () => MessageStream | null,
+    /** Called after each request to the executor of actions. */
+    private readonly onCall?: () => void,
   ) {}
 
   get page(): string | null {
@@ -69,6 +72,7 @@ export class GuestTopics implements PeerTopics {
   broadcast(topic: string, body: unknown): void {
     const stream = this.streamOf();
     if (stream !== null && stream.queuedChars < MAX_QUEUED_CHARS) stream.send({ type: topic, body });
+    if (topic === REQUEST_TOPIC) this.onCall?.();
   }
 
   receive({ topic, body }: TopicDelivery): void {

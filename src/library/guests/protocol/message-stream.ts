@@ -41,6 +41,10 @@ export interface StreamOwner {
   isBusy?(): boolean;
   /** Called on each tick if more of a partially received message has arrived since the previous tick. */
   onProgress?(): void;
+  /** Called for each ping that this side sends. */
+  onPing?(): void;
+  /** Called whenever anything arrives from the peer. */
+  onHeard?(): void;
 }
 
 /** Counts the bytes in flight on all of a member's guest streams, which share an uplink with its Raft heartbeats. */
@@ -158,7 +162,7 @@ export class MessageStream {
     this.#idleTicks += 1;
     const isQuiet = this.#silentTicks > PING_TICKS || this.#idleTicks > PING_TICKS;
     if (this.#silentTicks > this.#maxSilentTicks) this.#end();
-    else if (isQuiet && !this.isClosed) this.#transmit(Kind.ping);
+    else if (isQuiet && !this.isClosed) this.ping();
     this.resume();
   }
 
@@ -166,6 +170,11 @@ export class MessageStream {
   probe(timeoutMs: number): void {
     if (this.hasUnansweredProbe) return;
     this.#cancelProbe = this.clock.after(timeoutMs, () => this.#end());
+    this.ping();
+  }
+
+  ping(): void {
+    this.owner.onPing?.();
     this.#transmit(Kind.ping);
   }
 
@@ -208,6 +217,7 @@ export class MessageStream {
     this.#cancelProbe = null;
     this.#silentTicks = 0;
     this.#maxSilentTicks = SILENT_TICKS;
+    this.owner.onHeard?.();
     if (this.#accept(text)) this.resume();
     else this.#end();
   }

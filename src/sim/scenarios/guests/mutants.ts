@@ -20,6 +20,7 @@ import { GUESTS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 import { RECEIPT_MUTANTS, TRIAL_MUTANTS } from './action-mutants.ts';
+import { MOVE_MUTANTS } from './move-mutants.ts';
 
 /** Makes every permit also allow the requests that `accepts` matches. */
 function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): TabMutant['patchTabs'] {
@@ -289,7 +290,7 @@ const BUGS: readonly TabMutant[] = [
   },
 ];
 
-export const GUEST_MUTANTS = [...BUGS, ...RECEIPT_MUTANTS, ...TRIAL_MUTANTS].map((bug) => ({
+export const GUEST_MUTANTS = [...BUGS, ...RECEIPT_MUTANTS, ...TRIAL_MUTANTS, ...MOVE_MUTANTS].map((bug) => ({
   ...bug,
   runs: 'guests' as const,
 }));
