@@ -21,6 +21,8 @@ export interface Comparison<Kind extends string> {
   /** Absent: milliseconds. */
   readonly unit?: string;
   readonly kind: Kind;
+  /** What stands for `kind` in the peers, if they have no such thing. */
+  readonly peerKind?: Kind;
   readonly own: Samples<Kind>;
   /** The first peer is the baseline. */
   readonly peers: readonly [Samples<Kind>, ...Samples<Kind>[]];
@@ -30,15 +32,15 @@ export interface Comparison<Kind extends string> {
 
 export function comparisonRow<Kind extends string>(
   benchmark: string,
-  { figure, unit = 'ms', kind, own, peers: [baseline, ...others], limit }: Comparison<Kind>,
+  { figure, unit = 'ms', kind, peerKind = kind, own, peers: [baseline, ...others], limit }: Comparison<Kind>,
 ): Row {
   const row = rowOf(benchmark, {
     figure,
     unit,
     values: own.of(kind),
-    baseline: { what: baseline.product, values: baseline.of(kind) },
+    baseline: { what: baseline.product, values: baseline.of(peerKind) },
     ...(limit !== undefined && { target: { bound: 'at most', limit } }),
   });
   if (others.length === 0) return row;
-  return { ...row, others: others.map((peer) => ({ what: peer.product, ...spreadOf(peer.of(kind)) })) };
+  return { ...row, others: others.map((peer) => ({ what: peer.product, ...spreadOf(peer.of(peerKind)) })) };
 }

@@ -27,11 +27,18 @@ const RELOADS = 2;
 const REST_MS = 2 * HOME_LINE.roundTripMs;
 /** A new connection has finished its handshake after this time. */
 const LONG_REST_MS = 1000;
+/** An idle guest pings every three seconds, so this is its average time since the last message. */
+const HALF_PING_INTERVAL_MS = 1500;
 const KB = 1024;
 
 /** Besides three. The last device of these rooms has no vote. */
 const ROOM_SIZES = [2, 5] as const;
 type RoomSize = (typeof ROOM_SIZES)[number];
+
+const HOST_ROLES = ['follower', 'leader'] as const;
+type HostRole = (typeof HOST_ROLES)[number];
+/** Guests choose their host at random, so one of this many almost certainly chooses a given one. */
+const MAX_GUEST_VISITS = 40;
 
 type Kind =
   | 'link'
@@ -42,9 +49,12 @@ type Kind =
   | `write in a room of ${RoomSize}`
   | 'write shown'
   | 'write confirmed'
-  | 'silent loss';
+  | 'silent loss'
+  | `${'action' | 'watch'} after the loss of a ${HostRole}`;
 
-type Products = Readonly<Record<'member' | 'guest' | 'cachingGuest' | 'yjs' | 'server', Samples<Kind>>>;
+type Products = Readonly<
+  Record<'member' | 'guest' | 'guestOfThree' | 'cachingGuest' | 'yjs' | 'server', Samples<Kind>>
+>;
 
 export const peers: Benchmark = {
   name: NAME,
@@ -54,13 +64,14 @@ export const peers: Benchmark = {
   note: `Each app is a Vite build that shows ${ENTRIES} entries of ${VALUE_BYTES} bytes. The products take turns in one browser. Each device is a browser context, which
 keeps IndexedDB in memory. The network is the same as in \`join\`. Visits and reloads are timed from the start of navigation.
 
-A room has three devices, unless a row gives another number. Members are on direct paths, and three of them vote, or one in a room of two. Guests use the relay, and have one host. The other products have no roles, so
+A room has three devices, unless a row gives another number. Members are on direct paths, and three of them vote, or one in a room of two. Guests use the relay. Their first visit and failover are measured with three hosts, and the rest with one. The other products have no roles, so
 their first device stands for the leader, and their write for an action. Yjs uses y-webrtc and y-indexeddb. The Durable Object runs in a local workerd
 with SQLite, without Cloudflare's replication. \`bench/peers/products/package.json\` lists the versions.`,
   run: async (context) => {
     const products: Products = {
       member: new Samples('tabraft'),
       guest: new Samples('tabraft'),
+      guestOfThree: new Samples('tabraft'),
       cachingGuest: new Samples('tabraft'),
       yjs: new Samples('Yjs'),
       server: new Samples('Durable Object'),
@@ -77,6 +88,7 @@ with SQLite, without Cloudflare's replication. \`bench/peers/products/package.js
         await measureSize(context, 'member', size, products.member);
       }
       await measureGuests(context, products);
+      for (const role of HOST_ROLES) await measureFailover(context, role, products.guestOfThree);
     };
     for (let round = 1; round <= rounds; round += 1) await unlessInterrupted(context, measureRound());
     return [...ofMembers(products), ...ofGuests(products)].map((each) => comparisonRow(NAME, each));
@@ -104,10 +116,17 @@ function ofMembers({ member: own, yjs, server }: Products): Comparison<Kind>[] {
   ];
 }
 
-function ofGuests({ guest: own, cachingGuest, yjs, server }: Products): Comparison<Kind>[] {
+function ofGuests({ guest: own, guestOfThree, cachingGuest, yjs, server }: Products): Comparison<Kind>[] {
   const both = { own, peers: [server, yjs] } as const;
+  const failover = { own: guestOfThree, peers: [server], peerKind: 'silent loss' } as const;
   return [
-    { own, peers: [yjs, server], figure: 'a guest’s link, until its data shows', kind: 'link', limit: 0.75 },
+    {
+      own: guestOfThree,
+      peers: [yjs, server],
+      figure: 'a guest’s link, until its data shows',
+      kind: 'link',
+      limit: 0.75,
+    },
     { ...both, figure: 'a guest’s download until then', kind: 'download', unit: 'KB' },
     { ...both, figure: 'a guest reloads, until its data shows', kind: 'reload' },
     { ...both, own: cachingGuest, figure: 'a guest reloads, with `cache: true`', kind: 'reload', limit: 0.6 },
@@ -119,6 +138,22 @@ function ofGuests({ guest: own, cachingGuest, yjs, server }: Products): Comparis
       limit: 2.2,
     },
     { ...both, figure: 'that action shows at another guest', kind: 'write shown' },
+    {
+      ...failover,
+      figure: 'a guest’s host goes silent, until its action completes',
+      kind: 'action after the loss of a follower',
+    },
+    { ...failover, figure: 'the same, if that host led', kind: 'action after the loss of a leader' },
+    {
+      ...failover,
+      figure: 'an idle guest’s host goes silent, until a write shows',
+      kind: 'watch after the loss of a follower',
+    },
+    {
+      ...failover,
+      figure: 'the same, if the idle guest’s host led',
+      kind: 'watch after the loss of a leader',
+    },
   ];
 }
 
@@ -198,6 +233,38 @@ async function measureGuests(context: BenchContext, { guest, cachingGuest }: Pro
     await measureReload(first, host, guest);
     await measureReload(caching, host, cachingGuest);
   }
+}
+
+/** Guests visit a room of three hosts. Then the host of two of them goes silent: one calls an action, and one watches. */
+async function measureFailover(context: BenchContext, role: HostRole, samples: Samples<Kind>): Promise<void> {
+  context.checkInterrupt();
+  await using room = new FarRoom(context.testbed, 'direct');
+  const leader = await room.visit('host');
+  const link = await openRoom(leader.page);
+  const memberLink = await leader.page.evaluate(async () => (await window.board.store).memberLink);
+  const follower = await room.visit('host', memberLink);
+  const other = await room.visit('host', memberLink);
+  await untilSettled([leader.page, follower.page, other.page]);
+  await pause(LONG_REST_MS);
+  const host = role === 'leader' ? leader : follower;
+  const visitUntilHostHas = async (guests: number): Promise<Page> => {
+    for (let visit = 0; visit < MAX_GUEST_VISITS; visit += 1) {
+      const page = await measureArrival(await room.visit('guest', link, 'relay'), samples);
+      if ((await host.page.evaluate(async () => (await window.board.store).countGuests?.())) === guests)
+        return page;
+      await page.close();
+    }
+    throw new Error(`No guest chose the ${role}.`);
+  };
+  const caller = await visitUntilHostHas(1);
+  const watcher = await visitUntilHostHas(2);
+  await writeAndSee(caller, watcher); // warm-up
+  await pause(HALF_PING_INTERVAL_MS);
+  await checkLeader(leader.page);
+  await host.silence();
+  const [action, write] = await Promise.all([writeAndSee(caller, caller), writeAndSee(other.page, watcher)]);
+  samples.add(`action after the loss of a ${role}`, action.confirmedMs);
+  samples.add(`watch after the loss of a ${role}`, write.shownMs);
 }
 
 /** Resolves with the fragment of the room's link. */

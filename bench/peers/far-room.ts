@@ -28,14 +28,14 @@ export class FarRoom {
   ) {}
 
   /** Opens the app on a new device. `suffix` ends the address, after its query. */
-  async visit(app: ComparedApp, suffix = ''): Promise<Device> {
+  async visit(app: ComparedApp, suffix = '', path = this.path): Promise<Device> {
     const files = await this.#openLine(Number(new URL(await this.testbed.urlOf('peers')).port));
     const socket = this.server ? await this.#openLine(this.server.port) : files;
     const lines = [...new Set([files, socket])];
     const page = await (await this.testbed.browser()).newPerson();
     this.#pages.push(page);
     const session = await page.context().newCDPSession(page);
-    await (this.path === 'direct' ? emulateLink(session, HOME_LINE) : page.addInitScript(forceTurn));
+    await (path === 'direct' ? emulateLink(session, HOME_LINE) : page.addInitScript(forceTurn));
     const url = `http://localhost:${files.port}/${app}/?room=${this.#name}&socket=${socket.port}${suffix}`;
     await page.goto(url, { waitUntil: 'domcontentloaded' });
     return {

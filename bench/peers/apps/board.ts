@@ -13,6 +13,9 @@ export interface BoardStore {
   /** Whether a room of three devices has its final roles and paths. */
   isSettled?(devices: number): Promise<boolean>;
   isLeader?(): boolean;
+  /** The fragment of the link for other hosts, if `invite` is for guests. */
+  readonly memberLink?: string;
+  countGuests?(): Promise<number>;
 }
 
 /** In milliseconds since the epoch, so that the times of two tabs can be compared. */
