@@ -31,6 +31,7 @@ import { type ExecutorRecord, versionIn } from './common/stored-state.ts';
 import { TimerIndex } from './common/timers.ts';
 import { ExecutorElection } from './executor/election.ts';
 import { Executor } from './executor/executor.ts';
+import { NewerGuests } from './executor/newer-guests.ts';
 import { TimerFailureReporter } from './executor/timer-failures.ts';
 import { ExecutorVacancy } from './executor/vacancy.ts';
 
@@ -49,6 +50,7 @@ export class MemberRuntime implements MemberContext {
   readonly #election: ExecutorElection;
   readonly #failures = new TimerFailureReporter(this);
   readonly #vacancy = new ExecutorVacancy(this);
+  readonly #newerGuests: NewerGuests;
   readonly #stopListening: () => void;
   /** The executor's page id, or null if this tab knows of no executor. */
   #executorPage: string | null = null;
@@ -63,6 +65,7 @@ export class MemberRuntime implements MemberContext {
     this.views = new ActionViews(this, () => this.caller.pending.values(), FIXED_SCOPES);
     this.caller = new ActionCaller(this, (change) => this.views.refresh(change));
     this.#election = new ExecutorElection(this, (error) => this.caller.fail(error.code, error.message));
+    this.#newerGuests = new NewerGuests(this);
     this.#cancelTick = seam.clock.after(TICK_MS, () => this.#tick());
     this.#stopListening = seam.onStatus(() => {
       this.caller.recentRevision.renew();
@@ -102,6 +105,7 @@ export class MemberRuntime implements MemberContext {
    * rejection is the only way to tell a guest that runs 0.4.0, or whose member has not called `withActions`.
    */
   #onRequest(request: CallRequest, page: string): void {
+    this.#newerGuests.onRequest(request);
     if (this.#vacancy.health !== 'no-executor' || request.grant === undefined) {
       this.#executor.onRequest(request, page);
       return;
@@ -162,6 +166,7 @@ export class MemberRuntime implements MemberContext {
     election.review();
     this.#executor.tick();
     this.#vacancy.tick();
+    this.#newerGuests.tick();
   }
 
   get #isWaitingForExecutor(): boolean {

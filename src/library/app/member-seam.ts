@@ -5,7 +5,7 @@ import type { SharedData } from '../../tab/data/writes/shared-data.ts';
 import type { Grant } from '../guests/protocol/grants.ts';
 import type { GuestServer } from '../guests/server/guest-server.ts';
 import type { RoomTab } from '../member/room-tab.ts';
-import { GUESTS_WAIT_TOPIC, REQUEST_TOPIC } from '../seam/action-protocol.ts';
+import { GUESTS_WAIT_TOPIC, NEWER_GUEST_TOPIC, REQUEST_TOPIC } from '../seam/action-protocol.ts';
 import type { ActionsReport } from '../seam/actions-report.ts';
 import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';
 import { remedyFor, remedyForHosts } from '../status/remedy.ts';
@@ -96,6 +96,8 @@ export function createMemberSeam<V>(
     readGrant: (grant, source) => guests.readGrant(grant as Grant, source),
     routeGuestCalls: (executor) => guests.calls.routeTo(executor),
     askForExecutor: () => topics.broadcast(GUESTS_WAIT_TOPIC, null),
+    announceNewerGuest: (version) => topics.broadcast(NEWER_GUEST_TOPIC, version),
+    setNewerGuest: (hasNewerGuest) => report.setNewerGuest(hasNewerGuest),
 
     /**
      * Updates the status advice about outdated actions. The add-on calls this periodically and before each action, with

@@ -200,6 +200,7 @@ export class StatusModel<V> {
       lacksTime: !this.deps.identity.clock.isSet,
       // The advice to show if this page has an old version of the app's actions. Unrelated to `run.isOutdated`.
       outdated: this.deps.actionsReport.remedy,
+      hasNewerGuest: this.deps.actionsReport.hasNewerGuest,
       waitMessage: this.#waitMessage(),
     });
     // Do not advise a recovery call while another is running, or if the same call has just failed.

@@ -33,6 +33,8 @@ export const GUEST_RESPONSE_TOPIC = 'guest-response';
  * unresponsive executor, so the members that receive this message monitor it for them.
  */
 export const GUESTS_WAIT_TOPIC = 'guests-wait';
+/** The topic on which the executor passes on the higher app version that a guest has reported. */
+export const NEWER_GUEST_TOPIC = 'newer-guest';
 
 /** The most calls that a guest may have pending. */
 export const MAX_GUEST_CALLS = 100;

@@ -5,9 +5,10 @@ import type { ActionsHealth } from './seam.ts';
 /** The state that `tabraft/actions` reports to its member, for use in the status, by guests and in `diagnose()`. */
 export class ActionsReport {
   health: ActionsHealth = 'current';
+  hasNewerGuest = false;
   /** Returns the `actions` part of the diagnosis, or null if this tab has not called `withActions`. */
   diagnose: () => ActionsDiagnosis | null = () => null;
-  /** Called after a change of `health` or `remedy`. */
+  /** Called after a change of `health`, `hasNewerGuest` or `remedy`. */
   onChange: () => void = () => undefined;
   /** The advice last passed to `setRemedy`. Always null with the 0.5.0 add-on, which does not report any. */
   #remedy: Remedy | null = null;
@@ -20,6 +21,12 @@ export class ActionsReport {
   setRemedy(remedy: Remedy | null): void {
     if (remedy === this.#remedy) return;
     this.#remedy = remedy;
+    this.onChange();
+  }
+
+  setNewerGuest(hasNewerGuest: boolean): void {
+    if (hasNewerGuest === this.hasNewerGuest) return;
+    this.hasNewerGuest = hasNewerGuest;
     this.onChange();
   }
 

@@ -182,6 +182,10 @@ export interface MemberSeam extends CommonSeam {
   routeGuestCalls(executor: () => string | null): void;
   /** Asks the other members to check the executor, and to replace it if it does not respond. */
   askForExecutor(): void;
+  /** Tells the other members that a guest has reported this higher version. Absent in release 0.8.0. */
+  announceNewerGuest?(version: number): void;
+  /** Sets whether the status mentions a guest with a higher version. Absent in release 0.8.0. */
+  setNewerGuest?(hasNewerGuest: boolean): void;
 
   /** Reports the health of actions to the status and to this member's guests. */
   setHealth(health: ActionsHealth): void;

@@ -28,6 +28,8 @@ const PERMISSION = {
     'The browser is blocking access to the local network, which this tab may need to reach the others. Allow it in the site’s settings.',
 };
 const OUTDATED = 'This page runs an older version of the app and cannot run actions.';
+const NEWER_GUEST =
+  'A guest reports a newer version of the app and cannot run actions. Reload this page, unless you just did.';
 const FORK_CAUSES = {
   'started-anew': 'A tab has started anew',
   'copied-browser': 'A browser was restored or copied',
@@ -192,7 +194,9 @@ function whileReady(sources: StatusSources): Problem | null {
   const lost = lossOf(sources.signaling);
   if (lost !== null) return wait(`Tabs on other devices cannot join now. ${lost}`);
   const unconnected = whyUnconnected(sources);
-  return unconnected === null ? null : follow(unconnected);
+  if (unconnected !== null) return follow(unconnected);
+  // A guest may be lying, so its report hides no other problem. The advice is not `reload`, which apps may automate.
+  return sources.hasNewerGuest ? follow(NEWER_GUEST) : null;
 }
 
 function whyUnconnected({ permission, failedConnections }: StatusSources): string | null {

@@ -49,6 +49,8 @@ export interface StatusSources extends Surroundings, ForkSources {
    * The advice to show if a newer version of the app's actions than this page's has run in the room. Otherwise null.
    */
   readonly outdated: Remedy | null;
+  /** True if a guest has recently reported a higher actions version than this page's. The report is unverified. */
+  readonly hasNewerGuest: boolean;
   /** Explains why a call has been waiting for a long time. */
   readonly waitMessage: string | null;
 }

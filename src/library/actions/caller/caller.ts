@@ -147,8 +147,8 @@ export class ActionCaller {
   }
 
   /**
-   * Sends this guest's app version to the executor if it is newer than the room's, which makes a keeper check for a
-   * deploy. The executor would not otherwise learn of that version, because such a guest rejects its calls locally.
+   * Sends this guest's app version to the executor if it is newer than the room's. The executor tells the members, and
+   * a keeper checks for a deploy. They would not otherwise know, because such a guest rejects its calls locally.
    *
    * Call this each tick. It sends one request per executor, and another after a call was rejected.
    */

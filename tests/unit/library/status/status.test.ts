@@ -77,6 +77,7 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     permission: null,
     lacksTime: false,
     outdated: null,
+    hasNewerGuest: false,
     waitMessage: null,
     ...others,
   };
