@@ -1,4 +1,5 @@
 import { useState, type ChangeEvent, type SyntheticEvent } from 'react';
+import { ClusterError } from 'tabraft/guest';
 import { auction, useSale } from './auction.ts';
 import { bidKey } from './rules.ts';
 import { Stage } from './stage.tsx';
@@ -27,7 +28,9 @@ export function Bidder() {
     void bid.run({ lot, name, price });
   }
 
-  const answer = bid.error?.message ?? (ownBid && `You have bid $${ownBid.price} for lot ${lot + 1}.`);
+  const answer = bid.error
+    ? errorText(bid.error)
+    : ownBid && `You have bid $${ownBid.price} for lot ${lot + 1}.`;
   return (
     <Stage className="bidder">
       <form onSubmit={submitBid}>
@@ -42,4 +45,10 @@ export function Bidder() {
       <p role="status">{bid.pending ? 'Bidding…' : answer}</p>
     </Stage>
   );
+}
+
+/** The errors that the rules throw are written for bidders. All others are written for developers. */
+function errorText(error: Error): string {
+  if (error instanceof ClusterError && error.outcome === 'unknown') return 'Your bid may not have arrived.';
+  return error.name === 'Error' ? error.message : 'Your bid was not placed. Try again, or tell a host.';
 }

@@ -244,7 +244,9 @@ export class Invitations<V> {
 
 function nameTaken({ name }: WantedTerms, differing: readonly string[]): ClusterError {
   const problem = `the invitation ${JSON.stringify(name)} exists, and differs in ${differing.join(' and ')}`;
-  return invalid(`invite: ${problem}. Pass update: true to change it, or use another name.`);
+  return invalid(
+    `invite: ${problem}. Pass update: true to change it, or use another name. To get its link, call invitations().`,
+  );
 }
 
 /**
