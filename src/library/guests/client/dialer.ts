@@ -97,7 +97,7 @@ export class Dialer {
   /**
    * The stream to the previous serving member, which may already be closed. Its incoming messages are ignored. Closing
    * it makes that member delete the guest's presence entries, so it stays open until the new member has rewritten them
-   * and all queued messages have been sent.
+   * and, unless the previous member was overdue, all queued messages have been sent.
    */
   #formerStream: MessageStream | null = null;
   #cancelTick: () => void;
@@ -354,8 +354,16 @@ export class Dialer {
     if (candidate.stream?.hasUnansweredProbe === true) candidate.failures = 0;
     else candidate.failures = hasWorked ? 1 : candidate.failures + 1;
     candidate.refusal = refusal;
+    if (candidate === this.#serving && this.#responsive === null) this.#forgiveHedges();
     this.#drop(candidate);
     this.#review();
+  }
+
+  /** Resets the backoff of the members that were dialled in vain while the serving one was overdue. */
+  #forgiveHedges(): void {
+    const now = this.deps.clock.now();
+    for (const other of this.#candidates.values())
+      if (other !== this.#serving && now - other.changedAt < ATTEMPT_MS) other.failures = 0;
   }
 
   #retire(former: Candidate): void {

@@ -66,7 +66,7 @@ class GuestWire extends SecureWire {
     );
     this.begin(ciphers);
     const [bits = 0] = ciphers.payload;
-    // Nothing may be awaited since `begin`, which releases the `hello`. The member takes these requests to be older.
+    // Do not await after `begin`, which releases the `hello`: early requests must be older than the admission's read.
     if ((bits & EARLY_DATA_BIT) !== 0 && this.route.carrier.allowsData) this.onEarlyData();
   }
 

@@ -105,3 +105,33 @@ it(
     dialer.close();
   }),
 );
+
+it(
+  'a member that refused while the serving one was overdue is dialled as soon as that one times out',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.1, 0.5], (count) => (count === 1 ? 600_000 : 100), 1);
+    await tabs.sleep(100);
+    Object.assign(dialer.stream?.wire ?? {}, { send: () => undefined });
+    dialer.onCall();
+    await tabs.sleep(7400);
+    dialer.close();
+    expect(dials.filter(({ rank }) => rank === 0.5).map(({ second }) => second)).toEqual([1, 2, 5, 7]);
+  }),
+);
+
+it(
+  'a guest hangs up on another member as soon as its overdue one responds',
+  inTabs(async (tabs) => {
+    const { dialer, dials } = dial(tabs, [0.1, 0.5], () => 600_000, 1);
+    await tabs.sleep(100);
+    Object.assign(dialer.stream?.wire ?? {}, { send: () => undefined });
+    dialer.onCall();
+    await tabs.sleep(800);
+    expect(dialer.hasFreshAttempt).toBe(true);
+    dialer.stream?.wire.onText('q');
+    await tabs.sleep(2000);
+    expect(dialer.hasFreshAttempt).toBe(false);
+    expect(dials).toHaveLength(2);
+    dialer.close();
+  }),
+);
