@@ -242,7 +242,7 @@ for (const framework of FRAMEWORKS)
       `Promise.all(Array.from({ length: 30 }, (_, at) => room.put('shift/' + (10 + at), 'open')))`,
     );
     const guest = await visit(await otherBrowser(), urlOf(server) + (await invite('news/')));
-    await expect(guest.getByRole('alert')).toHaveText('The shifts are unavailable.');
+    await expect(guest.getByRole('alert')).toHaveText('Some shifts cannot be shown.');
     await invite('shift/');
 
     for (const page of [host, guest]) {

@@ -316,6 +316,8 @@ export class ActionViews {
     const { mirror } = this.context;
     const last = view.getSnapshot();
     if (view.former === null || !mirror.has(view.former.scope)) return;
+    // A failed view may have been emptied, and entries from the cache may be newer than the mirror.
+    if (this.#error !== null || mirror.revision < last.revision) return;
     const { items, entries } = view.former;
     const changed = items.update(mirror.items, (key, stored) => this.#predict(view, key, stored));
     if (changed.length === 0 && last.pending === items.isPending) return;

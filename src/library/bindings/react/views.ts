@@ -8,6 +8,7 @@ import type {
   LiveRange,
   PredictedSnapshot,
   Presence,
+  Range,
   Snapshot,
 } from '../../index.ts';
 import { ActionsContext, useClient, useCluster, type Client } from './context.ts';
@@ -136,7 +137,7 @@ function withPresence<V, T>(
   }
 }
 
-/** Like `useView`, but keeps the entries while a new range of the same prefix loads. */
+/** Like `useView`, but keeps the entries while an overlapping range of the same prefix loads. */
 function useRangeView<T extends Snapshot<unknown>>(
   open: (options: LiveOptions) => View<T>,
   range: LiveRange,
@@ -145,16 +146,20 @@ function useRangeView<T extends Snapshot<unknown>>(
 ): T {
   const { key, prefix }: { key?: string; prefix?: string } = { ...range };
   const rangeId = JSON.stringify(range);
-  const latest = useMemo((): { view?: View<T>; rangeId?: string } => ({}), [...dependencies, key, prefix]);
+  const latest = useMemo((): { view?: View<T>; range?: LiveRange } => ({}), [...dependencies, key, prefix]);
+  const findReplaced = (): View<T> | undefined =>
+    JSON.stringify(latest.range) !== rangeId && overlaps({ ...latest.range }, { ...range })
+      ? latest.view
+      : undefined;
   const reopen = (): View<T> => {
-    const isNewRange = latest.view !== undefined && latest.rangeId !== rangeId;
-    latest.view = open(isNewRange ? { ...range, replaces: latest.view } : range);
-    latest.rangeId = rangeId;
+    const replaces = findReplaced();
+    latest.view = open(replaces === undefined ? range : { ...range, replaces });
+    latest.range = { ...range };
     return latest.view;
   };
   const snapshot = useView(reopen, loading, [latest, rangeId]);
-  // React renders a new range once before it subscribes, so the former view is still the latest.
-  const former = snapshot === loading ? latest.view?.getSnapshot() : undefined;
+  // React renders a new range once before it subscribes.
+  const former = snapshot === loading ? findReplaced()?.getSnapshot() : undefined;
   return useMemo(
     () =>
       former
@@ -162,6 +167,12 @@ function useRangeView<T extends Snapshot<unknown>>(
         : snapshot,
     [former, snapshot],
   );
+}
+
+/** Separate bounds, such as two days of a calendar, are different lists. */
+function overlaps(one: Range & { key?: string }, other: Range & { key?: string }): boolean {
+  const startsBeforeEnd = ({ from = '' }: Range, { to }: Range): boolean => to === undefined || from < to;
+  return startsBeforeEnd(one, other) && startsBeforeEnd(other, one);
 }
 
 /** Opens the view when React subscribes, never during a render. Reopens a forbidden view if a guest gains rights. */

@@ -124,11 +124,11 @@ test('the entry hooks follow a changing range', async () => {
 });
 
 test.each(['member', 'guest'])(
-  'a %s’s entry hooks keep their rows while the limit grows, but not for another prefix',
+  'a %s’s entry hooks keep their rows while the limit grows, but not for another list',
   async (role) => {
     const { hooks, host, link, settle, show } = await setUp();
     for (const price of [1, 2, 3]) await host.put(`price/${price}`, price);
-    let range = { prefix: 'price/', limit: 1 };
+    let range = { prefix: 'price/', limit: 1, from: '', to: 'price/4' };
     const { Probe, results, last } = probe(() => [hooks.useEntries(range), hooks.usePredictedEntries(range)]);
     const invitation = role === 'guest' ? link : host.invitation;
     const render = () => show(h(hooks.ClusterProvider, { options: { invitation } }, h(Probe)));
@@ -145,10 +145,13 @@ test.each(['member', 'guest'])(
     expect(last().map(frameOf)).toEqual(['loaded 1 2 3', 'loaded 1 2 3']);
     for (const result of results) result.forEach(({ entries }, at) => expect(entries[0]).toBe(firstRows[at]));
 
-    results.length = 0;
-    range = { ...range, prefix: 'price/2' };
-    render();
-    expect(new Set(results.flat().map(frameOf))).toEqual(new Set(['']));
+    for (const change of [{ from: 'price/4', to: '~' }, { from: '', to: 'price/4' }, { prefix: 'price/2' }]) {
+      results.length = 0;
+      range = { ...range, ...change };
+      render();
+      expect(new Set(results.flat().map(frameOf))).toEqual(new Set(['']));
+      await settle();
+    }
   },
 );
 

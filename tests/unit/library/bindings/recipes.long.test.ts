@@ -95,7 +95,7 @@ describe.each(FRAMEWORKS)('the %s recipe', (framework) => {
       const { cluster, guest, mount, find } = await setUp(tabs, 'guest', ['news/']);
       const alertText = async () => (await find('[role=alert]'))[0]?.textContent;
       mount();
-      expect(await alertText()).toBe('The shifts are unavailable.');
+      expect(await alertText()).toBe('Some shifts cannot be shown.');
       await cluster.invite({ name: 'crew', read: ['shift/'], update: true });
       await tabs.until(() => guest.status.invitation?.read[0] === 'shift/');
       expect(await find('li')).toHaveLength(20);

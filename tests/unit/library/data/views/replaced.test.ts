@@ -38,7 +38,7 @@ async function setUp(tabs: SimTabs) {
     await tabs.sleep(2000);
     return view;
   };
-  return { host, member, guestTab, guestActions, live, load };
+  return { host, link, member, guestTab, guestActions, live, load };
 }
 
 describe.each(KINDS)('a replacing view of %s', (kind) => {
@@ -171,6 +171,24 @@ it(
 );
 
 it(
+  'a guest that is revoked while it waits for more entries loses them, even with a pending action',
+  inTabs(async (tabs) => {
+    const { host, link, guestTab, guestActions, load } = await setUp(tabs);
+    const replaces = await load('a guest’s actions', { prefix, to: `${prefix}3` });
+    guestTab.browser.isOffline = true;
+    await host.cluster.revoke(link);
+    await tabs.sleep(10_000);
+    const view = guestActions.live({ prefix, replaces });
+    const outcome = guestActions.run('set', `${prefix}0`, 7).catch(() => 'rejected');
+    await tabs.sleep(100);
+    guestTab.browser.isOffline = false;
+    expect(await outcome).toBe('rejected');
+    await tabs.sleep(10_000);
+    expect(frameOf(view.getSnapshot())).toBe('forbidden');
+  }),
+);
+
+it(
   'a pending write stays visible, and a write right after the replacement does not empty the list',
   inTabs(async (tabs) => {
     const { member, load } = await setUp(tabs);
@@ -196,9 +214,16 @@ type Entries = readonly Entry<unknown>[];
 async function openList(live: (options: LiveOptions) => unknown, reverse: boolean) {
   const frames: Entries[] = [];
   const render = ({ entries }: { entries: Entries }) => frames.push(entries);
+  const limits: number[] = [];
+  const room = {
+    live: (options: LiveOptions & { limit: number }) => {
+      limits.push(options.limit);
+      return live(options);
+    },
+  };
   const call = `showTickets({ reverse: ${reverse}, pageSize: ${PAGE_SIZE} })`;
-  const { loadMore } = await play<{ loadMore: () => void }>({ code }, { room: { live }, render }, call);
-  return { frames, reverse, loadMore, limit: PAGE_SIZE };
+  const { loadMore } = await play<{ loadMore: () => void }>({ code }, { room, render }, call);
+  return { frames, reverse, loadMore, limits };
 }
 
 /** Each frame must be whole pages from one end of a state, and neither that state nor the page count may go back. */
@@ -233,7 +258,6 @@ async function pageUnderWrites(tabs: SimTabs, seed: number): Promise<void> {
       .filter(() => nextInteger(random, 0, 2) === 0)
       .map(async (list) => {
         await tabs.sleep(nextInteger(random, 0, 60));
-        list.limit += PAGE_SIZE;
         list.loadMore();
       });
     await Promise.all([host.cluster.transact({ then }, PATIENT), ...clicks]);
@@ -242,7 +266,9 @@ async function pageUnderWrites(tabs: SimTabs, seed: number): Promise<void> {
   }
   guestTab.browser.isOffline = false;
   await tabs.sleep(20_000);
-  for (const { frames, reverse, limit } of lists) {
+  for (const { frames, reverse, limits } of lists) {
+    const limit = PAGE_SIZE * limits.length;
+    expect(limit).toBeGreaterThan(PAGE_SIZE);
     expectRuns(frames, reverse ? states.map((state) => state.toReversed()) : states);
     expect(frames.at(-1)).toEqual(await host.cluster.entries({ prefix, reverse, limit }));
   }
