@@ -89,8 +89,7 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
       return;
     }
     const base = config.base?.startsWith('/') === true ? config.base.replace(/\/$/, '') : '';
-    // Allow all host names under HTTPS, as Vite does, because the certificate already restricts them.
-    const allowedHosts = hosts.https ? true : (hosts.allowedHosts ?? true);
+    const allowedHosts = allowedHostsOf(config, hosts);
     const path = ['/signaling', `${base}/signaling`];
     const attached = createSignalingServer({ path, allowedHosts, ...signaling, server });
     server.once('close', () => void attached.close());
@@ -119,6 +118,18 @@ export default function tabraft({ signaling = {}, hints = true }: PluginOptions 
     configureServer: (server) => attach(server, server.config.server),
     configurePreviewServer: (server) => attach(server, server.config.preview),
   };
+}
+
+/** Returns the host names that Vite serves, or true if it serves all. */
+function allowedHostsOf(
+  config: ViteServer['config'],
+  { https, allowedHosts = true }: ViteHosts,
+): true | string[] {
+  // Allow all host names under HTTPS, as Vite does, because the certificate already restricts them.
+  if (https || allowedHosts === true) return true;
+  // Vite also serves the names in its `host`, `hmr.host` and `origin` options. Vite 6 keeps them in a separate list.
+  const { additionalAllowedHosts = [] } = config as { additionalAllowedHosts?: readonly string[] };
+  return [...allowedHosts, ...additionalAllowedHosts];
 }
 
 /** Returns the paths of the worker's files, next to the built plugin. Vite uses forward slashes on every system. */

@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { createServer as createHttpServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,6 +11,9 @@ import { adviceIn } from '../../../support/advice.ts';
 import { sendJoin } from '../../../support/signaling-site.ts';
 
 const ALICE = 'alice-0123456789abcdef';
+
+const responseOf = async (site: AddressInfo, host: string) =>
+  (await sendJoin(site, ALICE, { origin: `http://${host}`, headers: { host } })).next();
 
 beforeEach(() => void vi.spyOn(console, 'error').mockImplementation(() => undefined));
 
@@ -55,8 +60,6 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
   });
 
   test('admits only the host names that Vite allows', async () => {
-    const responseOf = async (site: AddressInfo, host: string) =>
-      (await sendJoin(site, ALICE, { origin: `http://${host}`, headers: { host } })).next();
     const site = await start('/', ['one.example', '.all.example']);
     for (const host of ['localhost', '192.0.2.7', 'one.example', 'all.example', 'sub.all.example'])
       expect(await responseOf(site, host)).toMatchObject({ type: 'joined' });
@@ -68,6 +71,27 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
     expect(await responseOf(await start('/', true), 'any.example')).toMatchObject({ type: 'joined' });
   });
 });
+
+test.each(['configureServer', 'configurePreviewServer'] as const)(
+  '%s admits the host names that Vite 6 lists separately',
+  async (hook) => {
+    const httpServer = createHttpServer();
+    const hosts = { allowedHosts: ['listed.example'] };
+    const config = {
+      server: hosts,
+      preview: hosts,
+      additionalAllowedHosts: ['own.example'],
+      logger: console,
+    };
+    tabraft()[hook]({ httpServer, config });
+    await once(httpServer.listen(0, '127.0.0.1'), 'listening');
+    onTestFinished(() => void httpServer.close());
+    const site = httpServer.address() as AddressInfo;
+    for (const host of ['listed.example', 'own.example'])
+      expect(await responseOf(site, host)).toMatchObject({ type: 'joined' });
+    expect(await responseOf(site, 'other.example')).toMatchObject({ code: 'unknown-host' });
+  },
+);
 
 test('the warning for Vite as middleware ends with the option that it advises', async () => {
   const root = await mkdtemp(join(tmpdir(), 'tabraft-'));
