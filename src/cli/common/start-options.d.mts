@@ -2,6 +2,7 @@ import type { CommandOptions } from '../../../signaling/main.ts';
 
 export interface StartOptions extends CommandOptions {
   help: boolean;
+  version: boolean;
 }
 export type CommandName = 'start' | 'npx' | 'tabraft';
 export declare function installedCommand(env: Readonly<Record<string, string | undefined>>): CommandName;

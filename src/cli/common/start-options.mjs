@@ -1,6 +1,7 @@
 // The options, help and messages that `npm start` and the installed command `tabraft` share. This file uses only Node's
 // built-in modules.
 
+import { createRequire } from 'node:module';
 import { isIP } from 'node:net';
 import { parseArgs } from 'node:util';
 import { reportUsageError, USAGE_STATUS, UsageError } from './usage-error.mjs';
@@ -99,6 +100,7 @@ ${does}
   --redis URL     share rooms with other servers through Redis, such as redis://10.0.0.5
                   (docs/signaling.md)
   --log json      log one JSON object per line (default: text)
+  --version       show tabraft's version
   --help          show this help
 
 The environment variables HOST, PORT and TURN_SECRET set defaults for --host, --port and --turn-secret.
@@ -111,7 +113,7 @@ SIGINT (Ctrl-C) and SIGTERM stop the server.
 Exit status: 0 the server was stopped; 1 it could not start; 2 an argument is invalid.`;
 }
 
-/** Calls `start` with the options, or prints the help, which lists `subcommands`. Reports invalid options. */
+/** Calls `start` with the options, or prints the version or the help, which lists `subcommands`. Reports invalid options. */
 export async function runCommand(command, start, subcommands = []) {
   let options;
   try {
@@ -122,13 +124,14 @@ export async function runCommand(command, start, subcommands = []) {
     return;
   }
   if (options.help) console.log(helpOf(command, subcommands));
+  else if (options.version) console.log(createRequire(import.meta.url)('tabraft/package.json').version);
   else await start(options);
 }
 
 /** Reads the options from the command line, or else from the environment. Throws if one is invalid. */
 export function readStartOptions(args, env) {
   const { help = false, https = false, host, port, origin = [], config = null, ...rest } = parse(args);
-  const { redis = null, log = 'text', serve: appDir = null, stun } = rest;
+  const { redis = null, log = 'text', serve: appDir = null, stun, version = false } = rest;
   // The URL may contain a password, so the message must not include it.
   if (redis !== null && !(/^rediss?:\/\/[^/]/.test(redis) && URL.canParse(redis)))
     throw new UsageError('--redis: expected an address such as redis://10.0.0.5:6379');
@@ -142,6 +145,7 @@ export function readStartOptions(args, env) {
   if (turnSecret === '') throw new UsageError('--turn-secret is "": expected the secret of the TURN servers');
   return {
     help,
+    version,
     https,
     host: host === undefined ? readHost('HOST', env.HOST || defaultHost) : readHost('--host', host),
     port: port === undefined ? readPort('PORT', env.PORT || undefined) : readPort('--port', port),
@@ -164,6 +168,7 @@ function parse(args) {
     args: args.map((arg, at) => (isBare(arg, at) ? `--stun=${STUN_PORT}` : arg)),
     options: {
       help: { type: 'boolean', short: 'h' },
+      version: { type: 'boolean', short: 'v' },
       https: { type: 'boolean' },
       host: { type: 'string' },
       port: { type: 'string' },

@@ -4,12 +4,14 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import own from '../../../package.json' with { type: 'json' };
 import { readStartOptions } from '../../../src/cli/common/start-options.mjs';
 import { reachOf, urlOf } from '../../../signaling/site/addresses.ts';
 import { runSource } from '../../e2e/support/command.ts';
 
 const DEFAULTS = {
   help: false,
+  version: false,
   https: false,
   host: null,
   port: 5173,
@@ -102,6 +104,10 @@ describe('the installed command', () => {
     expect([status, err]).toEqual([0, '']);
     expect(out).toMatch(/^Usage: npx tabraft \[OPTION\.\.\.\]\n/);
     expect(out).not.toContain('npm start');
+  });
+
+  test('--version prints the version of the package', async () => {
+    expect(await tabraft('--version')).toEqual({ status: 0, out: `${own.version}\n`, err: '' });
   });
 
   test('its help lists the subcommands', async () => {
