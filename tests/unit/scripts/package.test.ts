@@ -14,19 +14,23 @@ test('the package asks for the versions of Node that Vite, which builds it, acce
   expect(versions.filter(isSupportedNode)).toEqual(['20.19.0', '22.12.0', '23.0.0']);
 });
 
-test('npm installs the package beside React 17', async () => {
+// npm rejects a version outside a peer's range even if the peer is optional, and the app never imports its binding.
+test('npm installs the package alongside React 17, Vite 5 and Playwright 1.50', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tabraft-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const { version, peerDependencies, peerDependenciesMeta } = own;
+  const names = ['react', 'vite', '@playwright/test', 'tabraft'];
   for (const manifest of [
+    { name: 'vite', version: '5.4.0' },
+    { name: '@playwright/test', version: '1.50.0' },
     { name: 'react', version: '17.0.2' },
     { name: 'tabraft', version, peerDependencies, peerDependenciesMeta },
-    { name: 'app', dependencies: { react: 'file:../react', tabraft: 'file:../tabraft' } },
+    { name: 'app', dependencies: Object.fromEntries(names.map((name) => [name, `file:../${name}`])) },
   ]) {
-    await mkdir(join(folder, manifest.name));
+    await mkdir(join(folder, manifest.name), { recursive: true });
     await writeFile(join(folder, manifest.name, 'package.json'), JSON.stringify(manifest));
   }
   const command = 'npm install --dry-run --offline --install-links --no-audit --json';
   const { stdout } = await promisify(exec)(command, { cwd: join(folder, 'app') });
-  expect(stdout).toContain('"added": 2');
+  expect(stdout).toContain('"added": 4');
 });
