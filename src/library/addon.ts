@@ -8,6 +8,7 @@ export { SEAM, SEAM_ADDITIONS } from './seam/seam.ts';
 export type {
   ActionsHealth,
   CallerInvitation,
+  GuestCall,
   GuestSeam,
   InvitationAt,
   MemberSeam,

@@ -25,6 +25,7 @@ import type { OpenScope, ScopeOptions } from '../data/transactions/transaction-s
 import type { PendingWrites } from '../../tab/data/writes/pending-writes.ts';
 import type { ActionsDiagnosis } from '../status/diagnosis.ts';
 import type { PageLimits } from '../../tab/supervisor/page-limits.ts';
+import type { StoredError } from './action-protocol.ts';
 
 /**
  * The property of a cluster or a guest that holds its seam. Increment the number in the symbol's name after an
@@ -191,6 +192,17 @@ export interface MemberSeam extends CommonSeam {
   setHealth(health: ActionsHealth): void;
   /** Registers the function that supplies the `actions` part of `diagnose()`. */
   onDiagnose(diagnose: () => ActionsDiagnosis): void;
+  /** Set by the devtools while they are mounted. The executor calls it when a guest's action has failed. */
+  onGuestFailure?: ((call: GuestCall, error: StoredError) => void) | undefined;
+}
+
+/** An action that the executor has run for a guest. */
+export interface GuestCall {
+  /** Stays the same across retries. */
+  readonly id: string;
+  readonly action: string;
+  /** The guest's `self.id`. */
+  readonly guest: string;
 }
 
 /**

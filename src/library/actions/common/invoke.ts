@@ -16,7 +16,12 @@ const MAX_CHANGES = 4096;
  */
 export type InvokeResult =
   | { readonly kind: 'returned'; readonly value: unknown; readonly writes: readonly Write[] }
-  | { readonly kind: 'threw' | 'late'; readonly error: StoredError };
+  | {
+      readonly kind: 'threw' | 'late';
+      readonly error: StoredError;
+      /** The original error, if `error` hides it from a guest. It must not leave this tab. */
+      readonly privateError?: StoredError | undefined;
+    };
 
 export interface RunSetup {
   /** The source from which the action reads keys. */
@@ -41,6 +46,7 @@ export function invoke(
   const scope = openActionScope(context, invocation.action, source, facts, wait, watcher);
   return new Promise((resolve) => {
     let cancelLimit = clock.after(limitMs, onLimit);
+    let privateError: StoredError | undefined;
 
     function finish(result: InvokeResult): void {
       cancelLimit();
@@ -64,12 +70,14 @@ export function invoke(
       // The executor repeats a prediction or a void run, so their errors are discarded.
       if (facts.isPrediction || isVoid?.() === true || !isUnexpected(thrown)) throw thrown;
       logUnexpected(thrown, invocation.action);
-      const error: unknown = goesToGuest(facts) ? errorForGuest(thrown, invocation.action) : thrown;
+      if (!goesToGuest(facts)) throw thrown;
+      privateError = storedError(thrown);
+      const error: unknown = errorForGuest(thrown, invocation.action);
       throw error;
     }
 
     run(context, invocation, scope, rethrow).then(finish, (thrown: unknown) =>
-      finish({ kind: 'threw', error: storedError(thrown) }),
+      finish({ kind: 'threw', error: storedError(thrown), privateError }),
     );
   });
 }

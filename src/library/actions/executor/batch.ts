@@ -1,10 +1,12 @@
 import {
   RECEIPTS_PREFIX,
+  type GuestCall,
   type Instruction,
   type Invocation,
   type InvitationAt,
   type WriteOverlay,
   type ReadSet,
+  type StoredError,
   type Write,
 } from '../../addon.ts';
 import type { RunFacts } from '../common/action-scope.ts';
@@ -73,6 +75,7 @@ interface BatchCaller {
 interface ActionRun {
   readonly outcome: CallOutcome;
   readonly writes: readonly Write[];
+  readonly privateError?: StoredError | undefined;
 }
 
 /**
@@ -94,8 +97,10 @@ export class ActionBatch {
   readonly writes: Map<string, Write>;
   /** The number of each queue's last call in this batch. */
   readonly served = new Map<CallerQueue, number>();
+  /** The guests' calls in this batch, each with its original error if it has failed. */
+  readonly guestCalls = new Map<GuestCall, StoredError | undefined>();
   /** The queues whose call was discarded because storing its outcome would exceed the invitation's receipt quota. */
-  readonly rejected = new Set<CallerQueue>();
+  readonly rejected = new Map<CallerQueue, GuestCall>();
   /** An id for each call and timer in this batch. It stays the same across retries. */
   readonly runIds: string[] = [];
   /** The names of the actions that have started. */
@@ -193,7 +198,8 @@ export class ActionBatch {
     }
     const { clock } = this.context.seam;
     const startedAt = clock.now();
-    const run = await this.#attemptCall(`${receiptKeyOf(queue)} ${call.number}`, call.invocation, facts);
+    const id = `${receiptKeyOf(queue)} ${call.number}`;
+    const run = await this.#attemptCall(id, call.invocation, facts);
     if (run === null) {
       if (delaysTimer) this.executor.schedule.notePostponed(next, startedAt);
       return;
@@ -201,10 +207,11 @@ export class ActionBatch {
     this.executor.schedule.noteRun(next, delaysTimer ? startedAt : null);
 
     const { receipt } = caller;
+    const guestCall: GuestCall = { id, action: call.invocation.action, guest: facts.caller };
     const growth = receipt.growthBy(run.outcome, !this.served.has(queue));
     if (facts.invitation !== null && growth > 0 && !this.executor.quota.take(facts.invitation.id, growth)) {
       queue.rejected = call.number;
-      this.rejected.add(queue);
+      this.rejected.set(queue, guestCall);
       return;
     }
     for (const write of run.writes) this.#write(write);
@@ -214,6 +221,7 @@ export class ActionBatch {
     this.#chars += receipt.chars - charsBefore;
     queue.continueAfter(call.number);
     this.served.set(queue, call.number);
+    if (facts.invitation !== null) this.guestCalls.set(guestCall, run.privateError ?? run.outcome.error);
   }
 
   /** Runs a call, or fails it if it has blocked an earlier executor. Returns null if it must wait for a later batch. */
@@ -392,10 +400,8 @@ export class ActionBatch {
     if (size === null) return this.#dropTooLarge(invocation, conditionsBefore);
     this.#size = size;
     this.#measuredConditions = this.conditions.length;
-    return {
-      outcome: result.kind === 'returned' ? { value: result.value } : { error: result.error },
-      writes,
-    };
+    if (result.kind === 'returned') return { outcome: { value: result.value }, writes };
+    return { outcome: { error: result.error }, writes, privateError: result.privateError };
   }
 
   /**

@@ -220,7 +220,10 @@ export class Executor {
     const hasLateCall = await this.#lateCalls.findAny();
     stopWatching();
     this.#maxCommits = batch.state === 'needs-commits' ? 1 : context.seam.limits.commitsInFlight;
-    for (const queue of batch.rejected) this.#tellRejected(queue);
+    for (const [queue, call] of batch.rejected) {
+      this.#tellRejected(queue);
+      context.seam.onGuestFailure?.(call, failed('overloaded', NO_ROOM));
+    }
 
     if (!hasEnded || batch.isBroken || hasLateCall) this.#interrupt({ state: 'failed' });
     else if (batch.writes.size > 0) this.#commit(batch, fence);
@@ -244,7 +247,7 @@ export class Executor {
     }
   }
 
-  #commit({ conditions, writes, served, runIds }: ActionBatch, fence: Instruction): void {
+  #commit({ conditions, writes, served, runIds, guestCalls }: ActionBatch, fence: Instruction): void {
     const { seam } = this.context;
     const ownPage = seam.page();
     const instructions = [fence, ...conditions, ...writes.values()];
@@ -255,6 +258,8 @@ export class Executor {
         this.#lastCommit = { page: ownPage, revision };
         this.#lostRuns.noteCommitted(runIds);
         this.#releaseClaim();
+        // A failure is final only now, because a conflict would have run the action again.
+        for (const [call, error] of guestCalls) if (error !== undefined) seam.onGuestFailure?.(call, error);
       } else {
         if (this.#pipeline.state === 'healthy') this.#lostRuns.noteLost(runIds, null);
         this.#interrupt({ state: 'conflict', instructions, queues: [...served.keys()] });
@@ -265,6 +270,7 @@ export class Executor {
       this.#interrupt({ state: 'failed' });
       if (!isLasting(error)) return;
       this.#lostRuns.noteLost(runIds, error);
+      for (const call of guestCalls.keys()) seam.onGuestFailure?.(call, error);
       for (const [queue, last] of served)
         this.#respond(queue, queue.page, { last, error: storedError(error) });
     };
