@@ -3,14 +3,40 @@
 import type { AnyRoom } from '../library/guest.ts';
 import { TabFaults } from './faults/tab-faults.ts';
 import { UnthrottledClock } from './faults/unthrottled-clock.ts';
-import { Panel } from './panel/panel.ts';
+import type { Panel } from './panel/panel.ts';
+import { FailedCalls } from './room/failed-calls.ts';
 import { targetOf, type Target } from './room/target.ts';
+
+const LOAD_ADVICE =
+  "tabraft: the devtools could not load. If your Content Security Policy has a trusted-types directive, add lit-html 'allow-duplicates' to it during development.";
+
+let loadingPanel: Promise<typeof Panel | null> | null = null;
+
+/**
+ * Lit creates a Trusted Types policy when its module is evaluated, and throws if the page forbids that. With a static
+ * import, this would stop the app. The build keeps the panel in the same file, so nothing is fetched.
+ */
+async function loadPanel(): Promise<typeof Panel | null> {
+  try {
+    return (await import('./panel/panel.ts')).Panel;
+  } catch (error) {
+    // eslint-disable-next-line no-console -- there is no panel to show the error
+    console.error(LOAD_ADVICE, error);
+    return null;
+  }
+}
+
+interface Mount {
+  readonly failed: FailedCalls;
+  /** Null until the panel's module has loaded. */
+  panel: Panel | null;
+}
 
 /** The devtools of one room, which has at most one panel at a time. */
 class Devtools {
   readonly #clock: UnthrottledClock;
   readonly #faults: TabFaults;
-  #panel: Panel | null = null;
+  #mount: Mount | null = null;
 
   constructor(private readonly target: Target) {
     this.#clock = new UnthrottledClock(target.seam.clock);
@@ -19,19 +45,29 @@ class Devtools {
 
   mount(): () => void {
     this.#unmount();
-    const panel = new Panel(this.target, this.#faults);
-    this.#panel = panel;
+    const mount: Mount = { failed: new FailedCalls(this.target, () => mount.panel?.update()), panel: null };
+    this.#mount = mount;
+    void this.#addPanel(mount);
     this.target.room.addEventListener('change', this.#onChange);
     this.#onChange();
     return () => {
-      if (this.#panel === panel) this.#unmount();
+      if (this.#mount === mount) this.#unmount();
     };
   }
 
+  async #addPanel(mount: Mount): Promise<void> {
+    loadingPanel ??= loadPanel();
+    const LoadedPanel = await loadingPanel;
+    if (this.#mount !== mount) return;
+    if (LoadedPanel === null) this.#unmount();
+    else mount.panel = new LoadedPanel(this.target, this.#faults, mount.failed);
+  }
+
   #unmount(): void {
-    if (this.#panel === null) return;
-    this.#panel.remove();
-    this.#panel = null;
+    if (this.#mount === null) return;
+    this.#mount.panel?.remove();
+    this.#mount.failed.close();
+    this.#mount = null;
     this.target.room.removeEventListener('change', this.#onChange);
     this.#faults.heal();
     this.#clock.stopWorker();
@@ -39,7 +75,7 @@ class Devtools {
 
   readonly #onChange = (): void => {
     if (this.target.room.status.phase === 'closed') this.#unmount();
-    else this.#panel?.update();
+    else this.#mount?.panel?.update();
   };
 }
 

@@ -13,6 +13,22 @@ export interface ValueFormat {
 const NEEDS_ESCAPES = /[^\P{Cc}\n\t]/u;
 const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
 
+/** Indentation grows with the square of the depth, and a text area takes seconds to lay out megabytes of it. */
+const MAX_INDENTATION_CHARS = 100_000;
+
+/** Returns an upper bound on the line breaks and leading spaces that indenting would add to valid JSON. */
+function indentationCharsOf(json: string): number {
+  let depth = 0;
+  let chars = 0;
+  for (const char of json.replace(STRING_OR_SPACE, '')) {
+    if (char === '[' || char === '{') depth += 1;
+    else if (char === ']' || char === '}') depth -= 1;
+    else if (char !== ',') continue;
+    chars += 1 + 2 * depth;
+  }
+  return chars;
+}
+
 const TEXT: ValueFormat = { name: 'text', show: (stored) => stored, parse: (text) => text };
 
 const QUOTED: ValueFormat = {
@@ -31,6 +47,7 @@ const JSON_TEXT: ValueFormat = {
   show(stored) {
     try {
       const value: unknown = JSON.parse(stored);
+      if (indentationCharsOf(stored) > MAX_INDENTATION_CHARS) return stored;
       return JSON.stringify(value) === stored ? JSON.stringify(value, null, 2) : stored;
     } catch {
       return stored;

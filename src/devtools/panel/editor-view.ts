@@ -2,9 +2,10 @@ import { html, nothing, type TemplateResult } from 'lit';
 import { live } from 'lit/directives/live.js';
 import type { ItemView } from '../../library/addon.ts';
 import type { EditResult, KeyEditor } from '../keys/key-editor.ts';
+import type { ValueChecker } from '../keys/value-checker.ts';
 import { formatOf, labelOf } from '../keys/value-format.ts';
 import type { Target } from '../room/target.ts';
-import { button, notice, valueOf } from './parts.ts';
+import { button, notice, shortened, valueOf } from './parts.ts';
 
 /** What the user has to confirm. */
 type Question =
@@ -13,6 +14,7 @@ type Question =
 
 interface EditorOwner {
   readonly target: Target;
+  readonly checker: ValueChecker;
   readonly onChange: () => void;
   readonly onWritten: () => void;
   readonly onClose: () => void;
@@ -50,7 +52,7 @@ export class EditorView {
         .value=${live(editor.text)}
         @input=${(event: Event) => editor.edit(valueOf(event))}
       ></textarea>
-      <div role="status">${this.#result(editor.result)}${this.#conflict()}</div>
+      <div role="status">${this.#result(editor.result)}${this.#conflict()}${this.#problem()}</div>
       ${isMember ? this.#buttons() : nothing}
     </div>`;
   }
@@ -94,6 +96,13 @@ export class EditorView {
       case 'unknown':
         return notice('doubt', `The write may have happened, or may still happen. ${result.reason}`);
     }
+  }
+
+  #problem(): unknown {
+    const { current } = this.editor;
+    const problem = current === null ? null : this.owner.checker.problemOf(current);
+    if (problem === null) return nothing;
+    return notice('bad', `This tab’s codec or schema rejects the stored value (${shortened(problem)}).`);
   }
 
   #conflict(): unknown {

@@ -4,14 +4,16 @@ import { repeat } from 'lit/directives/repeat.js';
 import type { ItemView } from '../../library/addon.ts';
 import { KeyEditor } from '../keys/key-editor.ts';
 import { KeyList } from '../keys/key-list.ts';
+import { ValueChecker } from '../keys/value-checker.ts';
 import { labelOf, previewOf } from '../keys/value-format.ts';
 import type { Target } from '../room/target.ts';
 import { EditorView } from './editor-view.ts';
-import { button, moveFocus, notice, valueOf, type Section } from './parts.ts';
+import { button, mark, moveFocus, notice, valueOf, type Section } from './parts.ts';
 
 export class KeysSection implements Section {
   readonly title = 'Keys';
   readonly #list: KeyList;
+  readonly #checker: ValueChecker;
   #view: EditorView | null = null;
   /** The key of the row at which the Tab key enters the list. */
   #activeKey: string | null = null;
@@ -22,6 +24,7 @@ export class KeysSection implements Section {
     private readonly update: (focus?: string) => void,
   ) {
     this.#list = new KeyList(target, update);
+    this.#checker = new ValueChecker(target, update);
   }
 
   render(): TemplateResult {
@@ -61,6 +64,7 @@ export class KeysSection implements Section {
 
   close(): void {
     this.#list.close();
+    this.#checker.close();
     this.#view?.editor.close();
   }
 
@@ -97,6 +101,7 @@ export class KeysSection implements Section {
       >
         <code title=${labelOf(item.key)}>${labelOf(item.key)}</code>
         <code class="soft">${previewOf(this.target.codec, item.value)}</code>
+        ${this.#checker.problemOf(item) === null ? nothing : mark('error', 'Invalid', 'bad')}
       </button>`;
     return html`<div
       class="rows"
@@ -133,6 +138,7 @@ export class KeysSection implements Section {
     this.#leaveEditor(() => {
       this.#view = new EditorView(new KeyEditor(target, item, update), {
         target,
+        checker: this.#checker,
         onChange: update,
         onWritten: () => this.#list.refresh(),
         onClose: () => this.#closeEditor(),

@@ -4,10 +4,11 @@ import { icon } from '../../lab/common/look/icons.ts';
 import { hintStorage } from '../../library/inspect.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { TabFaults } from '../faults/tab-faults.ts';
-import { FailedCalls } from '../room/failed-calls.ts';
+import type { FailedCalls } from '../room/failed-calls.ts';
 import type { Target } from '../room/target.ts';
 import { KeysSection } from './keys-section.ts';
 import { describeFaults, networkSection } from './network-section.ts';
+import { Overlay } from './overlay.ts';
 import { mark, moveFocus, notice, type Section } from './parts.ts';
 import { ResetSection } from './reset-section.ts';
 import { DEFAULT_HEIGHT, resizeHandle } from './resize-handle.ts';
@@ -18,20 +19,13 @@ import {
   peersSection,
   timersSection,
 } from './room-sections.ts';
-import { createStyleSheet } from './styles.ts';
 
-const TAG = 'tabraft-devtools';
 const SELECTED_TAB = '[role="tab"][aria-selected="true"]';
 
-/**
- * The launcher button and the panel. It renders into a shadow root, but defines no custom element, which could be
- * defined only once per page.
- */
+/** The launcher button and the panel. */
 export class Panel {
-  readonly #host = document.createElement(TAG);
-  readonly #root = this.#host.attachShadow({ mode: 'open' });
+  readonly #overlay = new Overlay();
   readonly #storage = hintStorage('sessionStorage', () => undefined);
-  readonly #failed: FailedCalls;
   readonly #keys: KeysSection;
   readonly #errors: Section;
   readonly #sections: readonly Section[];
@@ -46,12 +40,11 @@ export class Panel {
   constructor(
     private readonly target: Target,
     private readonly faults: TabFaults,
+    private readonly failed: FailedCalls,
   ) {
     const { update } = this;
-    this.#root.adoptedStyleSheets = [createStyleSheet()];
-    this.#failed = new FailedCalls(target, update);
     this.#keys = new KeysSection(target, update);
-    this.#errors = failedCallsSection(this.#failed);
+    this.#errors = failedCallsSection(failed);
     const common = [this.#errors, networkSection(faults)];
     this.#sections =
       target.kind === 'guest'
@@ -64,16 +57,9 @@ export class Panel {
             ...common,
             new ResetSection(target, update),
           ];
-    const slot = freeSlot();
     const title = this.#storage.getItem(STORAGE_KEYS.devtoolsSection.key());
     this.#section = this.#sections.find((section) => section.title === title) ?? this.#keys;
-    this.#isOpen = title !== null && slot === 0;
-    this.#host.style.setProperty('--slot', String(slot));
-    // Typing in the panel must not trigger the app's keyboard shortcuts.
-    for (const type of ['keydown', 'keyup', 'keypress'])
-      this.#host.addEventListener(type, (event) => event.stopPropagation());
-    // Stay outside the body, whose children an app may replace.
-    document.documentElement.append(this.#host);
+    this.#isOpen = title !== null && this.#overlay.slot === 0;
     update();
   }
 
@@ -92,16 +78,15 @@ export class Panel {
     this.#isRemoved = true;
     this.#section.pause?.();
     this.#keys.close();
-    this.#failed.close();
-    this.#host.remove();
+    this.#overlay.remove();
   }
 
   #render(): void {
-    const root = this.#root;
+    const { root, container } = this.#overlay;
     const focused = root.activeElement;
     const find = (selector: string): HTMLElement | null => root.querySelector(selector);
-    this.#host.style.setProperty('--height', `${this.#isOpen ? this.#height : 0}dvh`);
-    render(this.#isOpen ? this.#panel() : this.#launcher(), root);
+    this.#overlay.setHeight(this.#isOpen ? this.#height : 0);
+    render(this.#isOpen ? this.#panel() : this.#launcher(), container);
     if (this.#nextFocus !== null || focused?.isConnected === false)
       (find(this.#nextFocus ?? '[data-takes-focus]') ?? find('[role="tabpanel"]'))?.focus();
     this.#nextFocus = null;
@@ -140,7 +125,7 @@ export class Panel {
   }
 
   #errorCount(): unknown {
-    const { length } = this.#failed.calls;
+    const { length } = this.failed.calls;
     return length === 0
       ? nothing
       : html`<span class="chip bad">${length}<span class="hidden-text"> failed</span></span>`;
@@ -188,20 +173,13 @@ export class Panel {
 
   readonly #close = (): void => this.#show(this.#section, false, '.launcher');
 
-  readonly #onKey = ({ key, isComposing, target }: KeyboardEvent): void => {
+  readonly #onKey = (event: KeyboardEvent): void => {
+    const { key, isComposing, target } = event;
     const clearsSearch =
       target instanceof HTMLInputElement && target.type === 'search' && target.value !== '';
-    if (key === 'Escape' && !isComposing && !clearsSearch && this.#section.dismiss?.() !== true)
-      this.#close();
+    if (key !== 'Escape' || isComposing || clearsSearch) return;
+    // The browser would also close the app's dialog.
+    event.preventDefault();
+    if (this.#section.dismiss?.() !== true) this.#close();
   };
-}
-
-/** Returns the lowest position that no other room's launcher has. */
-function freeSlot(): number {
-  const taken = [...document.querySelectorAll<HTMLElement>(TAG)].map(({ style }) =>
-    Number(style.getPropertyValue('--slot')),
-  );
-  let slot = 0;
-  while (taken.includes(slot)) slot += 1;
-  return slot;
 }

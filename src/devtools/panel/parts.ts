@@ -48,11 +48,15 @@ export function mark(name: IconName, text: string, tone?: Tone): TemplateResult 
   return html`<span class="mark ${tone ?? ''}">${icon(name)}${text}</span>`;
 }
 
-const MAX_CODE_CHARS = 500;
+const MAX_TEXT_CHARS = 500;
 const MAX_ROWS = 200;
 
+export function shortened(text: string): string {
+  return text.length > MAX_TEXT_CHARS ? `${text.slice(0, MAX_TEXT_CHARS)}…` : text;
+}
+
 export function code(text: string): TemplateResult {
-  return html`<code>${text.length > MAX_CODE_CHARS ? `${text.slice(0, MAX_CODE_CHARS)}…` : text}</code>`;
+  return html`<code>${shortened(text)}</code>`;
 }
 
 export function table(

@@ -154,7 +154,7 @@ export function failedCallsSection(failed: FailedCalls): Section {
   const render = (): TemplateResult => {
     const rows = failed.calls.map((call) => [
       new Date(call.at).toLocaleTimeString(),
-      code(call.call),
+      html`${code(call.call)}${call.guest === null ? nothing : html`<p class="soft">by ${code(call.guest)}</p>`}`,
       code(call.code),
       call.outcome === null
         ? '–'

@@ -2,13 +2,21 @@ import { css } from 'lit';
 import { controls } from '../../lab/common/look/controls.ts';
 
 const styles = css`
-  /* The host is as tall as the open panel, so that the end of the app's page can be scrolled above it. */
   :host {
+    display: contents !important;
+  }
+  /* The spacer is as tall as the open panel, so that the end of the app's page can be scrolled above it. */
+  :host(tabraft-devtools-spacer) {
     display: block !important;
     height: var(--height);
   }
+  [popover] {
+    all: initial;
+    display: block;
+  }
   @media print {
-    :host {
+    :host,
+    :host(tabraft-devtools-spacer) {
       display: none !important;
     }
   }
@@ -323,6 +331,7 @@ const styles = css`
   [role='option'] {
     display: grid;
     grid-template-columns: min(40%, 320px) 1fr;
+    grid-auto-flow: column;
     align-items: center;
     gap: 12px;
     width: 100%;

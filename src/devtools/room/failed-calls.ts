@@ -1,5 +1,5 @@
 import { messageOf } from '../../core/common/error-text.ts';
-import { ClusterError } from '../../library/addon.ts';
+import { ClusterError, type GuestCall, type StoredError } from '../../library/addon.ts';
 import type { Target } from './target.ts';
 
 const MAX_CALLS = 100;
@@ -30,6 +30,8 @@ export interface FailedCall {
   readonly at: number;
   /** The method with its key, prefix or name, such as `put("seat/1")`. */
   readonly call: string;
+  /** The id of the guest for which this tab executed the action, or null for this tab's own call. */
+  readonly guest: string | null;
   /** The error's code, or else its name. */
   readonly code: string;
   /** Null unless the error is a `ClusterError`. */
@@ -39,10 +41,15 @@ export interface FailedCall {
 
 type Method = (...args: unknown[]) => unknown;
 
-/** Records the app's calls that throw, by wrapping the room's methods until `close` is called. */
+/**
+ * Records the app's calls that throw, by wrapping the room's methods until `close` is called. While this tab is the
+ * executor, it also records guests' failed actions.
+ */
 export class FailedCalls {
   /** The most recent failures, newest first. */
   calls: readonly FailedCall[] = [];
+  /** The ids of the most recent guest calls. The executor can report a call again when it retries a batch. */
+  #guestCallIds: readonly string[] = [];
   readonly #restores: (() => void)[] = [];
 
   constructor(
@@ -50,7 +57,10 @@ export class FailedCalls {
     private readonly onChange: () => void,
   ) {
     for (const name of METHODS) this.#wrap(target.room, name, name);
-    if (target.kind === 'member') this.#wrap(target.room.locks, 'request', 'locks.request');
+    if (target.kind === 'member') {
+      this.#wrap(target.room.locks, 'request', 'locks.request');
+      target.seam.onGuestFailure = (call, error) => this.#onGuestFailure(call, error);
+    }
     target.seam.observeAction = (name, result) =>
       result.catch((error: unknown) => this.#fail('run', name, error));
   }
@@ -62,6 +72,7 @@ export class FailedCalls {
 
   close(): void {
     this.target.seam.observeAction = undefined;
+    if (this.target.kind === 'member') this.target.seam.onGuestFailure = undefined;
     for (const restore of this.#restores.splice(0)) restore();
   }
 
@@ -89,18 +100,37 @@ export class FailedCalls {
   }
 
   #fail(method: string, argument: unknown, error: unknown): never {
-    const { code, name } = Object(error) as { code?: unknown; name?: unknown };
-    const call: FailedCall = {
-      at: this.target.seam.clock.deviceNow(),
+    this.#record({
       call: `${method}(${subjectOf(argument)})`,
-      code: [code, name].find((each) => typeof each === 'string') ?? 'Error',
+      guest: null,
+      code: codeOf(error),
       outcome: error instanceof ClusterError ? error.outcome : null,
       message: messageOf(error),
-    };
-    this.calls = [call, ...this.calls].slice(0, MAX_CALLS);
-    this.onChange();
+    });
     throw error;
   }
+
+  #onGuestFailure({ id, action, guest }: GuestCall, error: StoredError): void {
+    if (this.#guestCallIds.includes(id)) return;
+    this.#guestCallIds = [id, ...this.#guestCallIds].slice(0, MAX_CALLS);
+    this.#record({
+      call: `run(${subjectOf(action)})`,
+      guest,
+      code: codeOf(error),
+      outcome: error.name === 'ClusterError' ? 'failed' : null,
+      message: error.message,
+    });
+  }
+
+  #record(call: Omit<FailedCall, 'at'>): void {
+    this.calls = [{ at: this.target.seam.clock.deviceNow(), ...call }, ...this.calls].slice(0, MAX_CALLS);
+    this.onChange();
+  }
+}
+
+function codeOf(error: unknown): string {
+  const { code, name } = Object(error) as { code?: unknown; name?: unknown };
+  return [code, name].find((each) => typeof each === 'string') ?? 'Error';
 }
 
 function subjectOf(argument: unknown): string {

@@ -2,6 +2,7 @@ import type { Page } from '@playwright/test';
 import axe from 'axe-core';
 import type * as AddOn from '../../../src/library/actions/index.ts';
 import type * as GuestLibrary from '../../../src/library/guest.ts';
+import type * as Library from '../../../src/library/index.ts';
 import { gather, test, type Driven } from '../support/app-site.ts';
 import { click, mount, plainPage } from '../support/devtools.ts';
 import { expect } from '../support/fixtures.ts';
@@ -145,6 +146,46 @@ test('each section of a member and of a guest shows its data, fits a phone and i
   await click(guest, 'Keys', 'tab');
   await expectUsable(guest, 'cannot read any keys');
   await expect(guest.getByRole('textbox')).toHaveCount(0);
+});
+
+test('the panel marks invalid keys, opens deep values, and lists a guest’s failed action', async ({
+  context,
+  site,
+}) => {
+  const page = await plainPage(context, site);
+  const guest = await page.evaluateHandle(async (lib) => {
+    const { openCluster } = (await import(`${lib}index.js`)) as typeof Library;
+    const { openGuest } = (await import(`${lib}guest.js`)) as typeof GuestLibrary;
+    const { withActions } = (await import(`${lib}actions.js`)) as typeof AddOn;
+    let isStrict = false;
+    const validate = (value: unknown) =>
+      isStrict && typeof value !== 'number' ? { issues: [{ message: 'expected a <number>' }] } : { value };
+    const options = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
+    const room = await openCluster({ ...options, schemas: { 'seat/': { '~standard': { validate } } } });
+    Object.assign(globalThis, { appCluster: room });
+    await room.put('deep', JSON.parse(`${'{"a":'.repeat(4000)}1${'}'.repeat(4000)}`) as object);
+    await room.put('seat/1', 1);
+    await room.put('seat/2', 'two '.repeat(60));
+    isStrict = true;
+    const app = { version: 1, actions: { book: () => Promise.reject(new TypeError('seat is undefined')) } };
+    withActions(room, app);
+    const invitation = await room.invite({ actions: ['book'] });
+    const actions = withActions(await openGuest({ ...options, invitation }), app);
+    return { book: () => actions.run('book').catch(() => undefined) };
+  }, '/lib/');
+  await mount(page);
+  await page.evaluate(axe.source);
+  await click(page, /tabraft/);
+  await expect(page.getByRole('option', { name: 'Invalid' })).toHaveText([/seat\/2/]);
+  await expectUsable(page, 'Invalid');
+  await click(page, /deep/, 'option');
+  await expect(page.getByRole('textbox')).toHaveValue(/^(\{"a":){4000}1\}{4000}$/);
+  await click(page, /Invalid/, 'option');
+  await expectUsable(page, 'expected a <number>');
+  await guest.evaluate(({ book }) => book());
+  await click(page, /Errors/, 'tab');
+  await expect(page.getByRole('row', { name: 'run("book")' })).toContainText('by guest');
+  await expectUsable(page, 'seat is undefined');
 });
 
 test('a hidden page delivers delayed messages even if its own timers are throttled', async ({

@@ -1,7 +1,8 @@
 import * as v from 'valibot';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { KeyEditor } from '../../../src/devtools/keys/key-editor.ts';
 import { KeyList } from '../../../src/devtools/keys/key-list.ts';
+import { ValueChecker } from '../../../src/devtools/keys/value-checker.ts';
 import { targetOf } from '../../../src/devtools/room/target.ts';
 import { VERSION_KEY } from '../../../src/library/addon.ts';
 import { visit } from '../../support/sim-guests.ts';
@@ -179,5 +180,30 @@ it(
     expect(await save('large', JSON.stringify('x'.repeat(2 ** 21)))).toBe('failed');
     expect(await save('seat', '{ "row": 1, "more": true }')).toBe('saved');
     expect((await editorOf(room, 'seat')).current?.value).toBe('{"row":1,"more":true}');
+  }),
+);
+
+it(
+  'a key is invalid while the current schemas reject its current value',
+  inTabs(async (tabs) => {
+    const room = await tabs.openTab().openCluster({ app: 'test', codec: 'json' });
+    await room.put('seat/1', '1');
+    await room.put('seat/2', 'two');
+    const target = targetOf(room);
+    const onChange = vi.fn();
+    const checker = new ValueChecker(target, onChange);
+    const list = listOf(room);
+    await keysIn(tabs, list);
+    const problems = () => list.items.map((item) => checker.problemOf(item));
+    expect(problems()).toEqual([null, null]);
+    target.seam.replaceSchemas({ 'seat/': v.pipe(v.string(), v.digits('not a number')) });
+    await tabs.until(() => onChange.mock.calls.length > 0);
+    expect(problems()).toEqual([null, 'value: not a number']);
+    await room.put('seat/2', '2');
+    expect(problems()).toEqual([null, null]);
+    checker.close();
+    target.seam.replaceSchemas({});
+    await room.get('seat/2');
+    expect(onChange).toHaveBeenCalledOnce();
   }),
 );

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { TabFaults } from '../../../src/devtools/faults/tab-faults.ts';
 import { FailedCalls } from '../../../src/devtools/room/failed-calls.ts';
 import { guestsIn } from '../../../src/devtools/room/peers.ts';
@@ -6,7 +6,7 @@ import { resetRoom } from '../../../src/devtools/room/reset.ts';
 import { targetOf, type MemberTarget } from '../../../src/devtools/room/target.ts';
 import { readTimers } from '../../../src/devtools/room/timers.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
-import { visit } from '../../support/sim-guests.ts';
+import { visit, visitWith } from '../../support/sim-guests.ts';
 import { inTabs } from '../../support/sim-tabs.ts';
 
 const actions = {
@@ -118,6 +118,51 @@ it(
       { call: 'live({ key: "" })', code: 'invalid' },
       { call: 'put("")', code: 'invalid', outcome: 'failed' },
     ]);
+  }),
+);
+
+it(
+  'the executor records a guest’s failed actions with the messages that it hides from the guest',
+  inTabs(async (tabs) => {
+    const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+    onTestFinished(() => logged.mockRestore());
+    const app = { version: 1, actions: { ...actions, hang: () => new Promise<void>(() => undefined) } };
+    const { cluster } = await openWith(tabs, app);
+    const { guest, run } = await visitWith(
+      tabs,
+      await cluster.invite({ actions: Object.keys(app.actions) }),
+      app,
+    );
+    const failed = new FailedCalls(targetOf(cluster), () => undefined);
+    await expect(run('refuse')).rejects.toThrow('A member’s console says why.');
+    await expect(run('hang')).rejects.toMatchObject({ code: 'timed-out' });
+    await run('add', 'count');
+    failed.close();
+    await expect(run('refuse')).rejects.toThrow();
+    expect(failed.calls).toMatchObject([
+      { call: 'run("hang")', guest: guest.self.id, code: 'timed-out', outcome: 'failed' },
+      { call: 'run("refuse")', guest: guest.self.id, code: 'RangeError', message: 'Sold out.' },
+    ]);
+  }),
+);
+
+it(
+  'a guest’s action that throws, but succeeds after a conflict, is not recorded',
+  inTabs(async (tabs) => {
+    let openDoor = (): unknown => undefined;
+    const enter = async (tx: Tx) => {
+      if (tx.isPrediction || (await tx.get('door'))?.value === 'open') return;
+      await openDoor();
+      throw new Error('Closed.');
+    };
+    const app = { version: 1, actions: { enter } };
+    const { cluster } = await openWith(tabs, app);
+    openDoor = () => cluster.put('door', 'open');
+    const { run } = await visitWith(tabs, await cluster.invite({ actions: ['enter'] }), app);
+    const failed = new FailedCalls(targetOf(cluster), () => undefined);
+    await run('enter');
+    expect(await cluster.get('door')).toMatchObject({ value: 'open' });
+    expect(failed.calls).toEqual([]);
   }),
 );
 

@@ -38,3 +38,17 @@ it.each([
 it('a preview shows only the first bytes of a large value', () => {
   expect(previewOf('bytes', BYTES.encode(new Uint8Array(1000).fill(255)))).toMatch(/^(ff ){149}ff…$/);
 });
+
+it.each([
+  ['deep arrays', '['.repeat(4000) + ']'.repeat(4000)],
+  ['deep objects', `${'{"a":'.repeat(1000)}1${'}'.repeat(1000)}`],
+  ['many elements', `[${'0,'.repeat(100_000)}0]`],
+  ['many nested elements', `${'['.repeat(50)}${'0,'.repeat(5000)}0${']'.repeat(50)}`],
+])('JSON with %s is not indented', (_name, stored) => {
+  expect(formatOf('json', stored).show(stored).length).toBe(stored.length);
+});
+
+it('brackets in a string do not prevent indentation', () => {
+  const value = { text: '"[{,'.repeat(4000) };
+  expect(formatOf('json', '').show(JSON.stringify(value))).toBe(JSON.stringify(value, null, 2));
+});
