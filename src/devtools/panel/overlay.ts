@@ -7,16 +7,17 @@ const SPACER_TAG = 'tabraft-devtools-spacer';
 const PLACEMENT_INTERVAL_MS = 200;
 
 /**
- * Input in the panel must not trigger the app's shortcuts, or close its dialog. Pointer moves and releases still bubble,
- * so that a drag in the app can end over the panel.
+ * Input in the panel must not trigger the app's shortcuts, or close its dialog.
  */
 const PRIVATE_EVENTS: readonly string[] = [
   'keydown keyup keypress',
   'beforeinput input compositionstart compositionupdate compositionend',
-  'copy cut paste dragstart dragover drop',
+  'copy cut paste dragstart dragenter dragover dragleave drop',
   'pointerdown mousedown touchstart click auxclick dblclick contextmenu wheel',
   'focusin focusout',
 ].flatMap((group) => group.split(' '));
+/** These are private only if the press began in the panel, so that a drag in the app can end over it. */
+const RELEASE_EVENTS: readonly string[] = ['pointerup', 'mouseup', 'touchend'];
 
 /**
  * Keeps the panel above the app's page, isolated from its styles and event handlers. It uses shadow roots, but defines
@@ -33,8 +34,9 @@ export class Overlay {
   readonly #spacer = document.createElement(SPACER_TAG);
   readonly root: ShadowRoot = this.#host.attachShadow({ mode: 'open' });
   readonly #interval = setInterval(() => this.#place(), PLACEMENT_INTERVAL_MS);
-  /** The control that last got the focus, or null if that was one of the app's. */
+  /** The control that last got the focus, or null if the user has turned to the app since. */
   #lastFocused: Element | null = null;
+  #isPressInside = false;
 
   constructor() {
     const sheet = createStyleSheet();
@@ -45,6 +47,11 @@ export class Overlay {
     this.#setProperty('--slot', String(this.slot));
     for (const type of PRIVATE_EVENTS)
       this.#host.addEventListener(type, (event) => event.stopPropagation(), { passive: true });
+    for (const type of RELEASE_EVENTS)
+      this.#host.addEventListener(type, (event) => {
+        if (this.#isPressInside) event.stopPropagation();
+      });
+    document.addEventListener('pointerdown', this.#onPress, true);
     for (const scope of [document, this.root]) scope.addEventListener('focusin', this.#onFocus, true);
     // Stay outside the body, whose children an app may replace.
     document.documentElement.append(this.#spacer);
@@ -58,6 +65,7 @@ export class Overlay {
   remove(): void {
     clearInterval(this.#interval);
     document.removeEventListener('focusin', this.#onFocus, true);
+    document.removeEventListener('pointerdown', this.#onPress, true);
     this.#host.remove();
     this.#spacer.remove();
   }
@@ -84,6 +92,11 @@ export class Overlay {
     const stack = this.root.elementsFromPoint(box.x + box.width / 2, box.y + box.height / 2);
     return stack.find((element) => element === modal || this.container.contains(element)) === modal;
   }
+
+  readonly #onPress = (event: Event): void => {
+    this.#isPressInside = event.composedPath().includes(this.#host);
+    if (!this.#isPressInside) this.#lastFocused = null;
+  };
 
   readonly #onFocus = (): void => {
     this.#lastFocused = this.root.activeElement;

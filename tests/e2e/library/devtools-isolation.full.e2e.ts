@@ -57,11 +57,35 @@ for (const place of ['document', 'shadow root'] as const) {
   });
 }
 
+test('the panel does not take the focus back after a click on the app’s background', async ({
+  context,
+  site,
+}) => {
+  const [{ page }] = await gather([await plainPage(context, site)]);
+  await mount(page);
+  await click(page, /tabraft/);
+  await page.getByRole('searchbox').focus();
+  await page.mouse.click(5, 5);
+  await page.locator('tabraft-devtools').evaluate((host) => host.remove());
+  await expect(page.getByRole('searchbox')).toBeVisible();
+  await expect(page.getByRole('searchbox')).not.toBeFocused();
+});
+
 test('editing in the panel does not reach the app’s listeners', async ({ context, site }) => {
   const [{ page }] = await gather([await plainPage(context, site)]);
   const seen = await page.evaluateHandle(() => {
     const types: string[] = [];
-    for (const type of ['copy', 'cut', 'paste', 'beforeinput', 'input', 'keydown', 'mousedown', 'click'])
+    for (const type of [
+      'copy',
+      'cut',
+      'paste',
+      'beforeinput',
+      'input',
+      'keydown',
+      'mousedown',
+      'mouseup',
+      'click',
+    ])
       document.addEventListener(type, () => types.push(type));
     return types;
   });
