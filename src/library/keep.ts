@@ -9,3 +9,4 @@ export { SEAM, type MemberSeam } from './seam/seam.ts';
 export { SILENT_NODE } from './status/diagnosis.ts';
 export { redact } from './status/logger.ts';
 export { lastSuccessor, type CatalogEntry } from '../tab/supervisor/platform.ts';
+export { NEWER_GUEST } from './status/problem.ts';

@@ -1,4 +1,5 @@
 import type { Diagnosis, Phase } from '../../library/index.ts';
+import { NEWER_GUEST } from '../../library/keep.ts';
 import { redact } from '../../library/keep.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { RoomActions } from './page/page-actions.ts';
@@ -89,7 +90,9 @@ export function stateOf(diagnosis: Diagnosis, roomActions: RoomActions = 'none')
   const isLoading = roomActions === 'some' ? actions?.highestVersion === null : roomActions === 'unknown';
   if (isLoading) return { state: 'starting', message: null };
   const outdated = outdatedMessage(diagnosis);
-  return outdated === null ? { state: 'ready', message } : { state: 'outdated', message: outdated };
+  if (outdated !== null) return { state: 'outdated', message: outdated };
+  // The keeper checks a guest's report itself, so its operator has nothing to do.
+  return { state: 'ready', message: message === NEWER_GUEST ? null : message };
 }
 
 /**

@@ -28,8 +28,8 @@ const PERMISSION = {
     'The browser is blocking access to the local network, which this tab may need to reach the others. Allow it in the site’s settings.',
 };
 const OUTDATED = 'This page runs an older version of the app and cannot run actions.';
-const NEWER_GUEST =
-  'A guest reports a newer version of the app and cannot run actions. Reload this page, unless you just did.';
+export const NEWER_GUEST =
+  'A guest reports a newer version of the app and cannot run actions. Reload this page once. Close all tabs of this site if that does not update it.';
 const FORK_CAUSES = {
   'started-anew': 'A tab has started anew',
   'copied-browser': 'A browser was restored or copied',

@@ -98,9 +98,8 @@ export class Users {
     }
     if (advice === 'ask-owner') return this.owner.stepFor(page);
     if (advice === 'reload') return () => this.site.reload(page);
-    // A newer guest calls for the site's current version, which a reload behind a service worker would not load.
     // The other messages ask the user to check the network, which only fault injection controls here.
-    const closesTabs = /Close all tabs|A guest reports a newer version/.test(statusOf(page).message ?? '');
+    const closesTabs = statusOf(page).message?.includes('Close all tabs') === true;
     return advice === 'follow-message' && closesTabs ? () => this.site.reopen(page) : null;
   }
 

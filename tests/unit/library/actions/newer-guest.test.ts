@@ -1,4 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
+import { stateOf } from '../../../../src/cli/keeper/room-state.ts';
 import { withActions } from '../../../../src/library/actions/index.ts';
 import { NEWER_GUEST_TOPIC } from '../../../../src/library/addon.ts';
 import { Topics } from '../../../../src/tab/supervisor/topics.ts';
@@ -95,5 +96,17 @@ it(
     expect(statuses()).toMatchObject([TOLD, TOLD]);
     await tabs.sleep(10_000);
     expect(statuses()).toMatchObject([QUIET, QUIET]);
+  }),
+);
+
+it(
+  'the keeper command does not ask its operator to reload',
+  inTabs(async (tabs) => {
+    const { cluster } = await tabs.open(tabs.openTab(), true);
+    withActions(cluster, { version: 1, actions: {} });
+    await visitWith(tabs, await cluster.invite({ actions: ['add'] }), NEW);
+    await tabs.sleep(5000);
+    expect(cluster.status).toMatchObject(TOLD);
+    expect(stateOf(await cluster.diagnose(), 'some')).toEqual({ state: 'ready', message: null });
   }),
 );
