@@ -90,7 +90,8 @@ test('a page load keeps a narrowed link as it is, and does not revive a revoked 
 
 test('a code moves a guest’s answer to another device, once', async ({ otherBrowser, site }) => {
   const url = `${site.url}recipes.html`;
-  const link = await invite(await open(await otherBrowser(), url));
+  const host = await open(await otherBrowser(), url);
+  const link = await invite(host);
   const phone = await open(await otherBrowser(), url + link);
   const laptop = await open(await otherBrowser(), url + link);
   await attempt(phone, 'answer', 'yes');
@@ -100,6 +101,8 @@ test('a code moves a guest’s answer to another device, once', async ({ otherBr
   for (const wrong of [replaced, code.split('.')[0], '', null, [code]])
     expect(await attempt(laptop, 'redeemCode', wrong)).toBe('This code is not valid.');
   expect(await attempt(phone, 'redeemCode', code)).toBe('This device already has an answer.');
+  const withOtherLink = await open(laptop.context(), url + (await invite(host)));
+  expect(await attempt(withOtherLink, 'redeemCode', code)).toBe('This code is not valid.');
 
   expect(await attempt(laptop, 'redeemCode', code)).toBe('ok');
   await expect(laptop.locator('output')).toHaveText('yes');
@@ -130,5 +133,5 @@ test('guests see plain texts during a deploy, and the host is asked to reload', 
 
   await host.evaluate((revoked) => appCluster.revoke(revoked), link);
   await expect(next.locator('p')).toContainText('no longer valid');
-  expect(await attempt(next, 'answer', 'no')).toBe('Your link does not allow this.');
+  expect(await attempt(next, 'answer', 'no')).toBe('Your link does not allow this, or is no longer valid.');
 });
