@@ -22,8 +22,8 @@ type Stage =
 
 /**
  * Suspects a guest's member long before its stream times out. A slow call alone proves nothing, because it may wait
- * for the whole room, so only an unanswered ping counts. The member gets twice its slowest recent response time, so
- * that the guests of an overloaded member do not all keep dialling the others.
+ * for the whole room, so only an unanswered ping counts. The member gets up to twice its slowest recent response
+ * time, so that the guests of an overloaded member do not all keep dialling the others.
  */
 export class ResponseMonitor {
   #stage: Stage = { name: 'heard' };
@@ -67,7 +67,8 @@ export class ResponseMonitor {
   onHeard(): void {
     if (this.#stage.name === 'heard') return;
     const at = this.deps.clock.now();
-    const ms = Math.min(2 * (at - this.#pingedAt), PATIENCE_MS.max);
+    // The patience at most doubles, because one long gap may have been the guest's own outage.
+    const ms = Math.min(2 * (at - this.#pingedAt), 2 * this.#patienceMs, PATIENCE_MS.max);
     if (this.#awaitsPong && ms > this.#patienceMs) this.#peak = { ms, at };
     this.#enter({ name: 'heard' });
   }

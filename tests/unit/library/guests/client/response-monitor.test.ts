@@ -39,16 +39,17 @@ it.each<[string, number, Step[], string[]]>([
   [
     'allows twice the slowest response',
     0,
-    ['onPing', 800, 'onHeard', 'onPing', 'onHeard', 'onPing'],
-    ['500 overdue', '800 back', '2400 overdue'],
+    ['onPing', 400, 'onHeard', 'onPing', 'onHeard', 'onPing'],
+    ['1200 overdue'],
   ],
   [
-    'allows at most six seconds',
+    'only doubles its patience after one long gap',
     0,
     ['onPing', 5000, 'onHeard', 'onPing'],
-    ['500 overdue', '5000 back', '11000 overdue'],
+    ['500 overdue', '5000 back', '6000 overdue'],
   ],
   ['learns nothing from a response without a ping', 0, ['onCall', 'onHeard', 'onPing'], ['500 overdue']],
+  ['allows at most six seconds', 6000, ['onPing', 5000, 'onHeard', 'onPing'], ['11000 overdue']],
   ['is silent once it is stopped', 0, ['onCall', 'stopTimer'], []],
 ])('the response monitor %s', (_, firstPatienceMs, steps, expected) =>
   inTabs(async (tabs) => {
