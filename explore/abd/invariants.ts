@@ -2,7 +2,7 @@ import { operationsOf, type RegisterEvent } from '../../src/instruments/check/hi
 import { checkOperations } from '../../src/instruments/check/linearizability.ts';
 import { majorityOf, type Epoch } from '../../src/core/abd/epochs.ts';
 import type { RegisterOperation, RegisterResult } from '../../src/core/abd/interface.ts';
-import { compareTags, type StoredRegisters, type Tag } from '../../src/core/abd/register.ts';
+import { compareTags, type Found, type StoredRegisters } from '../../src/core/abd/register.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { Violation } from '../search/model.ts';
 
@@ -15,8 +15,8 @@ export type Fact =
 export interface History {
   readonly calls: Pick<RegisterEvent, 'process' | 'type' | 'f' | 'key' | 'value'>[];
   readonly epochs: Epoch[];
-  /** The highest tag in any result. */
-  latest: Tag | null;
+  /** The result with the highest tag. */
+  latest: Found | null;
 }
 
 const EVENT_TYPES = { ok: 'ok', failed: 'fail', unknown: 'info' } as const;
@@ -47,7 +47,7 @@ function recordReply(history: History, process: string, result: RegisterResult):
   const { value, tag } = result.outcome === 'ok' ? result : { value: null, tag: null };
   for (const call of calls.filter((each) => each.process === process))
     calls.push({ ...call, type: EVENT_TYPES[result.outcome], value });
-  if (tag !== null && (latest === null || compareTags(tag, latest) > 0)) history.latest = tag;
+  if (tag !== null && (latest === null || compareTags(tag, latest.tag) > 0)) history.latest = { tag, value };
   const parsed = operationsOf(
     calls.map(({ process, type, f, key, value }, index) => ({
       process,
@@ -60,8 +60,13 @@ function recordReply(history: History, process: string, result: RegisterResult):
     })),
   );
   if (!parsed.ok) throw new Violation('truthful results', parsed.reason);
-  if (checkOperations(parsed.operations, { timeLimitMs: Infinity, now: () => 0 }).verdict !== 'linearizable')
-    throw new Violation('linearizability', 'no order of the reads and writes explains their results');
+  if (checkOperations(parsed.operations, { timeLimitMs: Infinity, now: () => 0 }).verdict === 'linearizable')
+    return;
+  const last = result.outcome === 'ok' ? `the value ${String(value)}` : `"${result.outcome}"`;
+  throw new Violation(
+    'linearizability',
+    `no order of the reads and writes explains their results, of which the last is ${last}`,
+  );
 }
 
 /** In every epoch, each majority that would respond must include the latest acknowledged value, or a later one. */
@@ -74,10 +79,13 @@ export function checkDurability(
     const stale = replicas.filter((id) => {
       const { state, registers } = diskOf(id);
       const serves = state.ready === number && state.sealed < number;
-      return serves && registers.every(({ tag }) => compareTags(tag, latest) < 0);
+      return serves && registers.every(({ tag }) => compareTags(tag, latest.tag) < 0);
     });
     if (stale.length < majorityOf(replicas)) continue;
     const read = `a read from ${stale.join(' and ')} in epoch ${number}`;
-    throw new Violation('durability', `if all nodes crashed now, ${read} would miss an acknowledged value`);
+    throw new Violation(
+      'durability',
+      `if all nodes crashed now, ${read} would miss an acknowledged value (${String(latest.value)})`,
+    );
   }
 }

@@ -1,14 +1,6 @@
 import { NO_REGISTERS } from '../../src/core/abd/register.ts';
 import type { Mutant } from '../../src/sim/common/mutant.ts';
-import {
-  describeInbox,
-  otherSubsets,
-  sentence,
-  type Model,
-  type OperationKind,
-  type Output,
-  type Topology,
-} from '../search/model.ts';
+import { otherSubsets, type Model, type OperationKind, type Output, type Topology } from '../search/model.ts';
 import {
   inputOf,
   LOG,
@@ -21,7 +13,7 @@ import {
 } from './driver.ts';
 import { heal } from './heal.ts';
 import { checkDurability, record, type Fact, type History } from './invariants.ts';
-import { describeEvent, describeFact } from './narrate.ts';
+import { narrate } from './narrate.ts';
 
 type AbdNode = ReplicaNode | LogNode;
 
@@ -69,12 +61,7 @@ export function abdModel(
     run,
     record,
     checkDisks: (disks, history) => checkDurability((id) => disks[members.indexOf(id)] ?? disk, history),
-    narrate: (node, event) => {
-      const queued = (): number => ('inbox' in node && event.kind !== 'crash' ? node.inbox.length : 0);
-      const before = queued();
-      const results = run(node, event).facts.flatMap(describeFact);
-      return sentence(event.at, describeEvent(event), [...describeInbox(before, queued()), ...results]);
-    },
+    narrate: (node, event) => narrate(node, event, run),
     labelOf,
     isReliable: (event) => event.kind !== 'message' || event.from === LOG || event.at === LOG,
     heal,

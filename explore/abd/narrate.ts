@@ -1,10 +1,49 @@
 import type { RegisterMessage } from '../../src/core/abd/message.ts';
 import type { Found } from '../../src/core/abd/register.ts';
-import { wordsOf } from '../search/model.ts';
-import { inputOf, type AbdEvent } from './driver.ts';
+import { describeInbox, sentence, wordsOf, type Output } from '../search/model.ts';
+import { inputOf, type AbdEvent, type LogNode, type ReplicaNode } from './driver.ts';
 import type { Fact } from './invariants.ts';
 
-export function describeEvent(event: AbdEvent): string {
+/** Runs the event, and describes it together with its consequences for the node. */
+export function narrate(
+  node: ReplicaNode | LogNode,
+  event: AbdEvent,
+  run: (node: ReplicaNode | LogNode, event: AbdEvent) => Output<AbdEvent, Fact>,
+): string {
+  if ('epochs' in node)
+    return sentence(event.at, describeEvent(event), run(node, event).facts.flatMap(describeFact));
+  const cause = event.kind === 'disk' ? describeWrite(node) : describeEvent(event);
+  const queued = node.inbox.length;
+  const unstored = node.writes.flatMap(({ registers }) => registers);
+  const storing = secondPhases(node);
+  const { facts } = run(node, event);
+  const results =
+    event.kind === 'crash'
+      ? unstored.map((register) => `loses ${describeValue(register)}`)
+      : describeInbox(queued, node.inbox.length);
+  for (const [request, text] of secondPhases(node)) if (!storing.has(request)) results.push(text);
+  return sentence(event.at, cause, [...results, ...facts.flatMap(describeFact)]);
+}
+
+/** By request, what each call in its second phase stores. */
+function secondPhases({ image }: ReplicaNode): Map<number, string> {
+  const phases = new Map<number, string>();
+  for (const { request, operation, stored } of image?.operations.underWay ?? []) {
+    const verb = operation.kind === 'read' ? 'write back' : 'write';
+    if (stored !== null) phases.set(request, `starts to ${verb} ${describeValue(stored)}`);
+  }
+  return phases;
+}
+
+function describeWrite({ disk, writes: [write] }: ReplicaNode): string {
+  const { ready, sealed } = write?.state ?? disk.state;
+  const parts = write?.registers.map(describeValue) ?? [];
+  if (sealed !== disk.state.sealed) parts.push(`its seal of epoch ${sealed}`);
+  if (ready !== disk.state.ready) parts.push(`its readiness for epoch ${ready}`);
+  return `stores ${parts.join(' and ') || 'its state'} on disk`;
+}
+
+function describeEvent(event: AbdEvent): string {
   const input = inputOf(event);
   switch (input?.type) {
     case 'request':
@@ -25,11 +64,11 @@ export function describeEvent(event: AbdEvent): string {
     case 'expire':
       return 'reaches the deadline of a call';
     default:
-      return event.kind === 'crash' ? 'crashes and restarts' : 'completes a write to its disk';
+      return 'crashes and restarts';
   }
 }
 
-export function describeFact(fact: Fact): string[] {
+function describeFact(fact: Fact): string[] {
   if (fact.kind === 'epoch') return [`starts epoch ${fact.epoch.number}`];
   if (fact.kind !== 'replied') return [];
   const { result } = fact;

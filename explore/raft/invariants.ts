@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { messageOf } from '../../src/core/common/error-text.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import type { InitialState } from '../../src/core/raft/interface.ts';
 import type { LogEntry } from '../../src/core/raft/log-entry.ts';
@@ -106,11 +107,17 @@ function recordElection({ committed, leaders }: History, { at, term, log }: Fact
       });
 }
 
-/** `restarted` has each node as it would start from its disk. */
+/** `restarted` has each node as it would start from its disk. The checks run the nodes' rules, which may throw. */
 export function checkRestart(restarted: readonly Raft[], history: History): void {
-  for (const [at, raft] of restarted.entries()) {
-    for (const other of restarted.slice(at + 1)) checkLogMatching(raft, other);
-    checkDurability(raft, restarted, history);
+  try {
+    for (const [at, raft] of restarted.entries()) {
+      for (const other of restarted.slice(at + 1)) checkLogMatching(raft, other);
+      checkDurability(raft, restarted, history);
+    }
+  } catch (error) {
+    if (error instanceof Violation) throw error;
+    const detail = `if all nodes crashed now, an election would stop with the error "${messageOf(error)}"`;
+    throw new Violation('assertions', detail);
   }
 }
 

@@ -47,7 +47,17 @@ export function narrate(
     const kind = calls.get(fact.request)?.operation.kind ?? 'call';
     results.push(`answers the ${NOUNS[kind] ?? kind} with "${fact.result.outcome}"`);
   }
+  if (event.kind === 'action' && event.action.type === 'tick') results.push(...describeSent(events));
   return sentence(event.at, cause, results);
+}
+
+/** A tick's messages show which timer has fired. */
+function describeSent(events: readonly NodeEvent[]): string[] {
+  const messages = events.filter((event) => event.kind === 'message').map(({ message }) => message);
+  return [...new Set(messages.map(({ type }) => type))].map((type) => {
+    const receivers = new Set(messages.filter((each) => each.type === type).map(({ to }) => to));
+    return `sends its ${wordsOf(type)} to ${[...receivers].join(', ')}`;
+  });
 }
 
 function isRemoved({ index, term }: LogEntry, { log }: Raft): boolean {

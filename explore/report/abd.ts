@@ -4,7 +4,7 @@ import type { AbdEvent, LogNode, ReplicaNode } from '../abd/driver.ts';
 import type { Fact } from '../abd/invariants.ts';
 import { describeMessage, describeValue } from '../abd/narrate.ts';
 import { withNames } from '../search/model.ts';
-import type { MessageEvent, Observer } from './observer.ts';
+import { drawable, type MessageEvent, type Observer } from './observer.ts';
 
 type AbdNode = ReplicaNode | LogNode;
 
@@ -88,7 +88,7 @@ function respondersIn(answers: ReadonlyMap<string, unknown>): string[] {
 }
 
 function taggedOf({ tag, value }: Found): NonNullable<AbdMember['register']> {
-  return { value, counter: tag.counter, writer: withNames(tag.writer) };
+  return { value, counter: drawable(tag.counter), writer: withNames(tag.writer) };
 }
 
 function describeDisk({ registers: [register], state: { ready, sealed } }: StoredRegisters): string {

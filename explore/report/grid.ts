@@ -7,14 +7,8 @@ const LEGEND = '(t2: an entry of term 2, *: committed, (t2): not on disk, -: in 
 export function finalState(recording: Recording): string {
   const members = membersAfter(recording, recording.steps.length);
   const servers = members.filter((member) => member.algorithm === 'raft');
-  // A liveness violation happens later than the last step, so this state is not the final one.
-  const isFinal = recording.violation.invariant !== 'liveness';
   if (servers.length === 0)
-    return [
-      isFinal ? 'Final disks:' : 'Disks after the last step:',
-      '',
-      ...members.map(({ name, disk }) => `  ${name}  ${disk}`),
-    ].join('\n');
+    return ['Final disks:', '', ...members.map(({ name, disk }) => `  ${name}  ${disk}`)].join('\n');
   const lastIndex = Math.max(...servers.map(({ first, log }) => first + log.length - 1));
   const indexes = Array.from({ length: lastIndex }, (_, at) => at + 1);
   const rows = servers.map((server) => [
@@ -22,7 +16,7 @@ export function finalState(recording: Recording): string {
     ...indexes.map((index) => cellOf(server, index)),
     `${wordsOf(server.role)} in term ${server.term}`,
   ]);
-  const heading = `${isFinal ? 'Final logs' : 'Logs after the last step'} ${LEGEND}`;
+  const heading = `Final logs ${LEGEND}`;
   return [heading, '', ...aligned([['index', ...indexes.map(String)], ...rows])].join('\n');
 }
 

@@ -1,11 +1,17 @@
-import type {
-  RecordedCall,
-  RecordedMember,
-  RecordedMessage,
+import {
+  MAX_NUMBER,
+  type RecordedCall,
+  type RecordedMember,
+  type RecordedMessage,
 } from '../../src/lab/counterexample/recording.ts';
 import type { Event, StoringNode } from '../search/model.ts';
 
 export type MessageEvent<E = Event> = Extract<E, { kind: 'message' }>;
+
+/** A wrong rule can produce any number, such as -1 or NaN. Returns the nearest one that the lab can draw. */
+export function drawable(number: number): number {
+  return Math.min(MAX_NUMBER, Math.max(0, Math.floor(number) || 0));
+}
 
 /** Translates one protocol's nodes, messages and facts for the report. An instance follows one run. */
 export interface Observer<Node = StoringNode, E = Event, Fact = unknown> {

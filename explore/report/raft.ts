@@ -9,7 +9,7 @@ import type { NodeEvent, RaftNode } from '../raft/driver.ts';
 import { requestOf, type Fact } from '../raft/invariants.ts';
 import { describeMessage } from '../raft/narrate.ts';
 import { withNames } from '../search/model.ts';
-import type { MessageEvent, Observer } from './observer.ts';
+import { drawable, type MessageEvent, type Observer } from './observer.ts';
 
 /** The model's writes have no content, so the report numbers them: the first one stores 1, the second 2. */
 export class RaftObserver implements Observer<RaftNode, NodeEvent, Fact> {
@@ -49,12 +49,12 @@ export class RaftObserver implements Observer<RaftNode, NodeEvent, Fact> {
       voters: { current: [...current], outgoing: outgoing && [...outgoing] },
       progress: Array.from(raft.leadership?.progress ?? [], ([member, { matchIndex, nextIndex }]) => ({
         name: withNames(member),
-        matchIndex,
-        nextIndex,
+        matchIndex: drawable(matchIndex),
+        nextIndex: drawable(nextIndex),
       })),
       first: log.firstIndex,
       log: entries.map((entry) => ({ term: entry.term, content: this.#contentOf(entry) })),
-      commitIndex,
+      commitIndex: drawable(commitIndex),
       durableIndex: (entries.find((entry) => !isStored(entry, disk))?.index ?? log.lastIndex + 1) - 1,
       value: this.#valueAt(raft, raft.appliedIndex),
     };
@@ -113,7 +113,8 @@ function describeDisk({ hardState, snapshot, entries }: InitialState): string {
 }
 
 function factsOf(message: RaftMessage): RecordedMessage['facts'] {
-  if ('granted' in message) return { granted: message.granted };
+  // A wrong rule may not return a boolean.
+  if ('granted' in message) return { granted: Boolean(message.granted as unknown) };
   if (message.type !== 'appendRequest') return {};
-  return { term: message.term, prevIndex: message.prevIndex, entries: message.entries.length };
+  return { term: message.term, prevIndex: drawable(message.prevIndex), entries: message.entries.length };
 }

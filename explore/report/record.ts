@@ -3,7 +3,9 @@ import type { Recording, RecordedMessage } from '../../src/lab/counterexample/re
 import type { Protocol } from '../explore.ts';
 import type { Replay } from '../search/counterexample.ts';
 import { Violation, withNames, type Event, type Model, type StoringNode } from '../search/model.ts';
+import { EndlessExchange, MAX_CHAIN } from '../search/transitions.ts';
 import { AbdObserver } from './abd.ts';
+import { condense } from './condense.ts';
 import type { MessageEvent, Observer } from './observer.ts';
 import { RaftObserver } from './raft.ts';
 
@@ -20,12 +22,17 @@ export function record(
   const run = replay.start === null ? failedSetup(model) : { ...replay, start: replay.start };
   const observer = (protocol === 'abd' ? new AbdObserver() : new RaftObserver()) as Observer;
   const members = run.start.flatMap((node) => observer.memberOf(node) ?? []);
-  const sent: { readonly event: MessageEvent; readonly message: RecordedMessage }[] = [];
+  const faultsEnd = replay.start === null ? 0 : (replay.healsAfter ?? Infinity);
+  const messages: RecordedMessage[] = [];
+  let sent: { readonly event: MessageEvent; readonly message: RecordedMessage }[] = [];
   const steps = run.events.map((event, at) => {
     const step = at + 1;
+    // When the faults end, the messages in flight are lost. Later ones arrive only once.
+    if (at === faultsEnd) sent = sent.filter((each) => model.isReliable(each.event));
     const copies = sent.filter((each) => isDeepStrictEqual(each.event, event));
     const received = copies.find(({ message }) => message.receivedAt.length === 0) ?? copies.at(-1);
     received?.message.receivedAt.push(step);
+    if (at >= faultsEnd) sent = sent.filter((each) => each !== received);
     const node = nodeOf(model, run.start, event);
     const { events, facts } = model.run(node, event);
     observer.onStep(step, node, event, facts);
@@ -33,18 +40,20 @@ export function record(
       const route = { from: withNames(each.from), to: withNames(each.at) };
       const message = { ...route, ...observer.messageOf(node, each), sentAt: step, receivedAt: [] };
       sent.push({ event: each, message });
+      messages.push(message);
     }
     return { text: run.lines[at] ?? '', member: observer.memberOf(node) };
   });
   const named = members
     .map(({ name }) => name)
     .filter((name) => violation.message.split(/\W/).includes(name));
-  const last = steps.at(-1)?.member?.name;
-  return {
+  const isStuck = violation.invariant === 'liveness';
+  const last = isStuck ? undefined : steps.at(-1)?.member?.name;
+  const recording = {
     start,
     members,
     steps,
-    messages: sent.map(({ message }) => message),
+    messages,
     calls: observer.calls,
     violation: {
       invariant: violation.invariant,
@@ -54,6 +63,7 @@ export function record(
       term: violation.about.term ?? null,
     },
   };
+  return isStuck ? condense(recording, run.events, Math.min(faultsEnd, steps.length)) : recording;
 }
 
 /** The steps of a setup that violates an invariant, up to that violation. */
@@ -75,6 +85,7 @@ function failedSetup(model: Model): Run {
         lines.push(line.replace('crashes and restarts', 'starts'));
         const output = model.run(nodeOf(model, nodes, event), event);
         queue.push(...output.events);
+        if (queue.length > MAX_CHAIN) throw new EndlessExchange();
         for (const fact of output.facts) model.record(history, fact);
         const disks = nodes.map(({ disk }) => disk);
         model.checkDisks(disks, history);

@@ -19,8 +19,8 @@ export function reportOf(model: Model, bounds: Pick<Bounds, 'protocol' | 'member
   const start = describeStart(bounds, replay.start !== null);
   if (violation === null) return { text: numbered(start, replay.lines), invitation: null };
   const recording = record(model, bounds.protocol, start, replay, violation);
-  const last = recording.steps.at(-1);
-  if (last !== undefined && violation.invariant === 'liveness') last.text += ` ${HEALING}`;
+  const lastFault = recording.steps[(replay.healsAfter ?? 0) - 1];
+  if (lastFault !== undefined) lastFault.text += ` ${HEALING}`;
   const lines = recording.steps.map(({ text }) => text);
   const verdict = `Violation of "${violation.invariant}": ${violation.message}.`;
   return {

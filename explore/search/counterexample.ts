@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { Cluster } from '../walk/cluster.ts';
+import { Cluster, violationOf } from '../walk/cluster.ts';
 import { Violation, type Event, type OperationKind, type StoringNode } from './model.ts';
 import { eventOf, Scheduler, UNRESTRICTED, type Step } from './scheduler.ts';
 import { search } from './search.ts';
@@ -43,6 +43,8 @@ export interface Replay {
   /** The nodes before the first step. Null if the setup already violates an invariant. */
   readonly start: readonly StoringNode[] | null;
   readonly violation: Violation | null;
+  /** If the violation happens while the cluster heals, the steps include those of healing, which follow this many others. */
+  readonly healsAfter?: number;
 }
 
 /** Runs the steps. If all of them happen without a violation, the cluster must then recover. */
@@ -72,8 +74,16 @@ export function replay(
       );
       if (lines.length === at) break;
     }
-    if (lines.length === codes.length) new Cluster(transitions.model).restore(operations, events).heal();
-    return { lines, events, start, violation: null };
+    if (lines.length < codes.length) return { lines, events, start, violation: null };
+    const cluster = new Cluster(transitions.model).restore(operations, events);
+    const violation = violationOf(() => cluster.heal());
+    if (violation === null) return { lines, events, start, violation };
+    const narrated = new Cluster(transitions.model).restore(operations, events);
+    for (const { event } of cluster.moves.slice(codes.length)) {
+      lines.push(transitions.model.narrate(narrated.nodeOf(event), event));
+      events.push(event);
+    }
+    return { lines, events, start, violation, healsAfter: codes.length };
   } catch (error) {
     if (!(error instanceof Violation)) throw error;
     return { lines, events, start, violation: error };

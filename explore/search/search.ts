@@ -1,7 +1,8 @@
+import { Cluster, violationOf } from '../walk/cluster.ts';
 import { Fingerprints, Integers } from './compact.ts';
 import { Violation } from './model.ts';
-import type { Scheduler, Step } from './scheduler.ts';
-import { Unsearchable, type State } from './transitions.ts';
+import { eventOf, type Scheduler, type Step } from './scheduler.ts';
+import { EndlessExchange, type State } from './transitions.ts';
 
 export type SearchResult = { readonly states: number } & (
   | { readonly verdict: 'passed' }
@@ -13,6 +14,8 @@ export type SearchResult = { readonly states: number } & (
 export type Limit = (states: number) => string | null;
 
 const STATES_PER_LIMIT_CHECK = 4096;
+/** An endless exchange begins well within this many steps of a search. */
+const MAX_STEPS_BEFORE_LOOP = 100;
 
 /** Visits every reachable state, breadth first. */
 export function search(scheduler: Scheduler, limit: Limit): SearchResult {
@@ -43,15 +46,36 @@ export function search(scheduler: Scheduler, limit: Limit): SearchResult {
     }
     return { verdict: 'passed', states: seen.size };
   } catch (error) {
-    if (error instanceof Unsearchable)
-      return { verdict: 'unfinished', reason: error.message, states: seen.size };
     if (!(error instanceof Violation)) throw error;
     const last = [...scheduler.trail];
     const path: number[] = [];
     for (let at = parent; at > 0; at = parents.at(at)) path.unshift(ordinals.at(at));
     const steps = [...stepsAlong(scheduler, path), ...last];
-    return { verdict: 'violated', invariant: error.invariant, steps, states: seen.size };
+    const states = seen.size;
+    if (!(error instanceof EndlessExchange) || states === 0)
+      return { verdict: 'violated', invariant: error.invariant, steps, states };
+    const stuck = firstStuck(scheduler, steps.slice(0, MAX_STEPS_BEFORE_LOOP));
+    if (stuck === null) return { verdict: 'unfinished', reason: error.message, states };
+    return { verdict: 'violated', ...stuck, states };
   }
+}
+
+/**
+ * The shortest prefix of the steps from which the cluster does not recover. There may be none, because an exchange that
+ * seems endless can depend on a slow channel.
+ */
+function firstStuck(
+  { transitions, operations }: Scheduler,
+  steps: readonly Step[],
+): { invariant: string; steps: Step[] } | null {
+  const events = steps.map((step) => transitions.events.row(eventOf(step)).event);
+  for (let length = 1; length <= steps.length; length += 1) {
+    const violation = violationOf(() =>
+      new Cluster(transitions.model).restore(operations, events.slice(0, length)).heal(),
+    );
+    if (violation !== null) return { invariant: violation.invariant, steps: steps.slice(0, length) };
+  }
+  return null;
 }
 
 function stepsAlong(scheduler: Scheduler, path: readonly number[]): Step[] {

@@ -1,6 +1,13 @@
 import { Fingerprints } from './compact.ts';
 import { Freezer, Table, type Frozen } from './frozen.ts';
-import { channelOf, type Event, type Model, type OperationKind, type StoringNode } from './model.ts';
+import {
+  channelOf,
+  Violation,
+  type Event,
+  type Model,
+  type OperationKind,
+  type StoringNode,
+} from './model.ts';
 
 /** A cluster's state as ids: the history, the counts of used operations, each node, and the sorted backlog of events. */
 export type State = number[];
@@ -11,8 +18,11 @@ const NODES = 2;
 /** One event leads to far fewer others, unless a bug causes a loop. */
 export const MAX_CHAIN = 2000;
 
-/** The core has a liveness bug that prevents a verdict. */
-export class Unsearchable extends Error {}
+export class EndlessExchange extends Violation {
+  constructor() {
+    super('liveness', 'the nodes exchange messages without end');
+  }
+}
 
 interface NodeRow {
   readonly frozen: Frozen<StoringNode>;
@@ -68,7 +78,7 @@ export class Transitions {
       for (const next of queue) this.apply(state, next, queue);
     }
     if (model.hasStarted(this.#histories.row(state[HISTORY]).frozen.thaw())) return state;
-    throw new Unsearchable('the cluster commits nothing, even without faults');
+    throw new Violation('liveness', 'the cluster commits nothing, even without faults');
   }
 
   choices(state: State, node: number, kind: OperationKind, request: number): readonly number[] {
@@ -90,7 +100,7 @@ export class Transitions {
     const { node: after, events, facts, changesDisk } = row.transitions.get(id) ?? this.#compute(row, id);
     state[NODES + node] = after;
     for (const each of events) queue.push(each);
-    if (queue.length > MAX_CHAIN) throw new Unsearchable('the nodes exchange messages without end');
+    if (queue.length > MAX_CHAIN) throw new EndlessExchange();
     if (event.kind === 'crash') this.#dropWrites(state, event);
     const history = state[HISTORY];
     if (facts !== null) state[HISTORY] = this.#recorded(state, facts);

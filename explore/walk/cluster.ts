@@ -10,7 +10,7 @@ import {
   type OperationKind,
   type StoringNode,
 } from '../search/model.ts';
-import { MAX_CHAIN } from '../search/transitions.ts';
+import { EndlessExchange, MAX_CHAIN } from '../search/transitions.ts';
 
 /** One step of a walk. */
 export interface Move {
@@ -108,7 +108,7 @@ export class Cluster implements HealingCluster<StoringNode, Event> {
 
   settle(isLost?: (event: Event) => boolean): void {
     for (let count = 0; this.backlog[0] !== undefined; count += 1) {
-      if (count === MAX_CHAIN) throw new Violation('liveness', 'the nodes exchange messages without end');
+      if (count === MAX_CHAIN) throw new EndlessExchange();
       if (isLost?.(this.backlog[0].event) === true) this.backlog.shift();
       else this.deliver(this.backlog[0]);
     }

@@ -3,7 +3,7 @@ import type { Mutant } from '../../src/sim/common/mutant.ts';
 import { operationsIn, transitionsOf, type Bounds } from '../explore.ts';
 import { OPERATIONS, type OperationKind } from '../search/model.ts';
 import { Scheduler, UNRESTRICTED, type Step } from '../search/scheduler.ts';
-import { search, type Limit } from '../search/search.ts';
+import type { Limit } from '../search/search.ts';
 import type { Transitions } from '../search/transitions.ts';
 import { Cluster, violationOf, type Move } from './cluster.ts';
 import { shrink } from './shrink.ts';
@@ -28,9 +28,9 @@ export type WalksOutcome = { readonly walks: number; readonly stepsMade: number 
 /** Walks until an invariant is violated. `limit` is called with the number of walks so far. */
 export function runWalks(plan: Walks, mutant: Mutant | null = null, limit: Limit = () => null): WalksOutcome {
   const transitions = transitionsOf(plan, mutant);
-  const start = search(new Scheduler(transitions, [], UNRESTRICTED), () => null);
-  if (start.verdict === 'unfinished') return { ...start, walks: 0, stepsMade: 0 };
-  if (start.verdict === 'violated') return { ...start, walks: 0, stepsMade: 0, moves: [] };
+  const inSetup = violationOf(() => transitions.start());
+  if (inSetup !== null)
+    return { verdict: 'violated', invariant: inSetup.invariant, walks: 0, stepsMade: 0, moves: [] };
   const kinds = kindsOf(plan);
   let stepsMade = 0;
   for (let walks = 0; walks < plan.count; walks += 1) {
@@ -46,7 +46,7 @@ export function runWalks(plan: Walks, mutant: Mutant | null = null, limit: Limit
     stepsMade += cluster.moves.length;
     if (violation === null) continue;
     const { invariant } = violation;
-    // The steps of healing belong to the counterexample only if one of them was unsafe.
+    // A replay heals by itself, so it needs the steps of healing only if one of them was unsafe.
     const moves = invariant === 'liveness' ? cluster.moves.slice(0, walked) : cluster.moves;
     return { verdict: 'violated', invariant, moves, walks: walks + 1, stepsMade };
   }

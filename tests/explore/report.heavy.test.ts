@@ -1,23 +1,14 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { transitionsOf } from '../../explore/explore.ts';
 import { finalState } from '../../explore/report/grid.ts';
 import { invitationTo } from '../../explore/report/link.ts';
 import { Cluster } from '../../explore/walk/cluster.ts';
-import { recordingIn } from '../../src/lab/counterexample/link.ts';
 import { MAX_STEPS, membersAfter, type Recording } from '../../src/lab/counterexample/recording.ts';
 import { temporaryFolder } from '../exercise/support.ts';
 import { server, TWO_STEPS } from '../unit/lab/counterexample/support.ts';
-import { command } from './support.ts';
-
-async function linkedIn(text: string): Promise<Recording> {
-  const [file] = /^file:\S+/m.exec(text) ?? [];
-  const source = file === undefined ? text : readFileSync(fileURLToPath(file), 'utf8');
-  const recording = await recordingIn(/#counterexample=[\w-]+/.exec(source)?.[0] ?? '');
-  return typeof recording === 'string' ? expect.fail(`${recording}: ${text}`) : recording;
-}
+import { command, linkedIn } from './support.ts';
 
 it('the link has the printed steps, with their messages, calls and disks', async () => {
   const { output } = command('--members 1+2 --operations change,write --mutant commit-during-hand-over');
@@ -77,6 +68,27 @@ it('a duplicated ABD message arrives twice', async () => {
   expect(phases.at(-1)).toMatchObject({ kind: 'write', storing: { counter: 1 } });
   expect(phases.at(-1)?.queried).toEqual(['A', 'B']);
   expect(output).toMatch(/Final disks:[^]*B {2}value \d+ with tag 1·A, ready for epoch 1\n/);
+});
+
+it('ABD’s steps and violation name the values', () => {
+  const { output } = command(
+    '--members 1+1 --operations write,change --slow all --mutant abd-early-handover',
+  );
+  expect(output.match(/(?<=^ +\d+\. ).*/gm)?.slice(-3)).toEqual([
+    'B stores its readiness for epoch 2 on disk.',
+    'B is asked to write 11. It starts to write value 11 with tag 1·B.',
+    'B stores value 11 with tag 1·B on disk. It tells its client "ok" with the value 11.',
+  ]);
+  expect(output).toContain('would miss an acknowledged value (11).');
+});
+
+it('an ABD replica that crashes names the value that it loses', () => {
+  const cluster = new Cluster(transitionsOf({ protocol: 'abd', members: '1' }, null).model);
+  const node = cluster.nodes[0] ?? expect.fail();
+  cluster.perform(node, 'write');
+  expect(cluster.model.narrate(node, cluster.choices(node, 'crash')[0] ?? expect.fail())).toBe(
+    'A crashes and restarts. It loses value 11 with tag 1·A.',
+  );
 });
 
 it('a violation while the cluster starts has steps too', async () => {

@@ -114,7 +114,7 @@ it('a bug that depends on the order of member ids is found', () => {
 it.each<[string, Partial<Rules>]>([
   ['the cluster commits nothing, even without faults', { mayCommit: () => false }],
   ['the nodes exchange messages without end', { nextIndexAfterRejection: (_, rejected) => rejected + 1 }],
-])('a search does not pass if %s', (reason, rules) => {
+])('a search reports a liveness violation if %s', (reason, rules) => {
   const mutant = { name: 'stuck', breaks: 'liveness', bug: reason, rules: () => rules };
   const bounds = {
     protocol: 'lab',
@@ -123,7 +123,7 @@ it.each<[string, Partial<Rules>]>([
     slow: 1,
     isOrdered: false,
   } as const;
-  expect(explore(bounds, mutant)).toMatchObject({ verdict: 'unfinished', reason });
+  expect(explore(bounds, mutant)).toMatchObject({ verdict: 'violated', invariant: 'liveness' });
 });
 
 it('values freeze to the same object exactly if they are equal, and thaw unchanged', () => {

@@ -53,16 +53,11 @@ describe('a failed walk', () => {
     const { status, output } = command(`--walks 500 ${flags}`);
     expect(status).toBe(1);
     expect(output).toContain(`Violation of "${invariant}"`);
-    expect(stepsOf(output).length).toBeLessThanOrEqual(maxSteps);
+    const [beforeHealing = ''] = output.split('and the faults end.');
+    expect(stepsOf(beforeHealing).length).toBeLessThanOrEqual(maxSteps);
     const again = command(replayOf(output));
     expect([again.status, stepsOf(again.output)]).toEqual([1, stepsOf(output)]);
     expect(again.output).toContain(`Violation of "${invariant}"`);
-  });
-
-  it('says what happens between its last step and a liveness violation', () => {
-    const { output } = command('--walks 500 --protocol room --members 3 --mutant pre-vote-deadlock');
-    expect(stepsOf(output).at(-1)).toMatch(/\. Then any messages in flight are lost, and the faults end\.$/);
-    expect(output).toContain('\nLogs after the last step (');
   });
 
   it('names its seed, and its steps pass once the bug is fixed', () => {
@@ -136,7 +131,7 @@ describe('walks', () => {
       walks: 3,
     });
     const stuck = mutantOf({ rules: () => ({ mayCommit: () => false }) });
-    expect(runWalks(plan, stuck)).toMatchObject({ verdict: 'unfinished', walks: 0 });
+    expect(runWalks(plan, stuck)).toMatchObject({ verdict: 'violated', invariant: 'liveness', walks: 0 });
     const { status, output } = command('--walks 100000 --time-limit 1ms');
     expect([status, output]).toEqual([3, expect.stringContaining('of 100000: the time limit is reached')]);
   });

@@ -9,7 +9,7 @@ export const MAX_STEPS = 5000;
 const MAX_MEMBERS = 9;
 const MAX_MESSAGES = 50_000;
 /** Bounds terms and indexes too, because the stage loops over indexes. */
-const MAX_NUMBER = 100_000;
+export const MAX_NUMBER = 100_000;
 
 const Count = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(MAX_NUMBER));
 const Word = v.pipe(v.string(), v.maxLength(40));
