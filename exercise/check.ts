@@ -8,6 +8,8 @@ import type { Search, Task } from './tasks/task.ts';
 
 export type Print = (text: string) => void;
 
+type Mistake = Extract<Grade, { report: string }> & { readonly task: Task };
+
 const LABELS: Record<Grade['kind'], string> = {
   correct: 'ok',
   blank: 'to do',
@@ -38,10 +40,7 @@ export async function check(file: string, stages: readonly Stage[], print: Print
 
   const mistake = grades.find((each) => 'report' in each);
   if (mistake !== undefined) {
-    const run = mistake.kind === 'unsafe' ? unsafeRun(program, mistake.task) : null;
-    print(run?.call ?? mistake.report);
-    if (run !== null) print(`\nThe explorer found this run with your rule:\n\n${run.report}`);
-    else if (mistake.kind !== 'broken') print(`\n${describeClaims(file, mistake.task)}`);
+    explain(file, program, mistake, print);
     return false;
   }
   const next = grades.find(({ kind }) => kind === 'blank')?.task;
@@ -60,20 +59,30 @@ export async function check(file: string, stages: readonly Stage[], print: Print
   return true;
 }
 
+function explain(file: string, program: Program, mistake: Mistake, print: Print): void {
+  const { kind, task } = mistake;
+  // A broken rule has not passed its other calls, and one of them could end this process. So its report comes first.
+  if (kind === 'broken') print(mistake.report);
+  const run = mistake.canRun ? failingRun(program, mistake) : null;
+  if (kind !== 'broken') print(run?.call ?? mistake.report);
+  if (run !== null) print(`\nThe explorer found this run with your rule:\n\n${run.report}`);
+  if (kind === 'broken' || (kind === 'unsafe' && run !== null)) return;
+  const claims = failedClaims(file, task).slice(0, MAX_CLAIMS);
+  if (claims.length > 0) print(['\nThese tests in tests/paper fail with your rule:', ...claims].join('\n  '));
+  else if (run === null)
+    print('\nThe short test runs do not reach this mistake, so work from the call above.');
+}
+
 /**
  * Shows what the mistake does to a cluster whose other rules are the built-in ones. A rule can have several mistakes, so
  * `call` reports a wrong call from this very run.
  */
-function unsafeRun(program: Program, task: Task): { call: string | null; report: string } | null {
-  const finding = findWithCalls(load(program.code), task);
+function failingRun(
+  program: Program,
+  { kind, task }: Mistake,
+): { call: string | null; report: string } | null {
+  const finding = findWithCalls(load(program.code), task.name, kind === 'unsafe' ? task.searches : 'walks');
   if (finding.verdict !== 'violated') return null;
   const inRun = grade(program, task, finding.calls);
-  return { call: inRun.kind === 'unsafe' ? inRun.report : null, report: finding.report };
-}
-
-function describeClaims(file: string, task: Task): string {
-  const claims = failedClaims(file, task).slice(0, MAX_CLAIMS);
-  if (claims.length === 0)
-    return 'The short test runs do not reach this mistake, so work from the call above.';
-  return ['These tests in tests/paper fail with your rule:', ...claims].join('\n  ');
+  return { call: 'report' in inRun ? inRun.report : null, report: finding.report };
 }

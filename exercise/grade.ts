@@ -6,7 +6,12 @@ import type { Task } from './tasks/task.ts';
 export type Grade =
   | { readonly kind: 'correct' | 'blank' }
   /** A broken rule is missing, throws, never returns, or returns the wrong type. */
-  | { readonly kind: 'unsafe' | 'stalls' | 'broken'; readonly report: string };
+  | {
+      readonly kind: 'unsafe' | 'stalls' | 'broken';
+      readonly report: string;
+      /** False if the rule is missing, or might never return. */
+      readonly canRun: boolean;
+    };
 
 /** Calls the rule with all the cases, and reports the first instance of its most serious problem. */
 export function grade(program: Program, task: Task, cases = task.cases): Grade {
@@ -16,20 +21,27 @@ export function grade(program: Program, task: Task, cases = task.cases): Grade {
     return {
       kind: 'broken',
       report: `Your file must contain "export function ${name}". See exercise/template.txt.`,
+      canRun: false,
     };
   if (results[0]?.kind === 'threw' && results[0].text === 'Error: TODO') return { kind: 'blank' };
+  const last = results.at(-1) ?? ENDLESS;
+  const canRun = last.kind === 'threw' || (last.kind === 'returned' && results.length === cases.length);
   let worst: Grade = { kind: 'correct' };
   for (const [at, args] of cases.entries()) {
     const result = results[at] ?? ENDLESS;
     const call = (): string => describeCall(program, task, args, result);
-    if (result.kind !== 'returned') return { kind: 'broken', report: call() };
+    if (result.kind !== 'returned') return { kind: 'broken', report: call(), canRun };
     if (!returns.matches(result.value))
-      return { kind: 'broken', report: `${call()}\n\nIt must return ${returns.description}.` };
+      return { kind: 'broken', report: `${call()}\n\nIt must return ${returns.description}.`, canRun };
     const kind = task.judge(result.value, args);
     if (kind === 'correct' || kind === worst.kind || worst.kind === 'unsafe') continue;
     const property: string = kind === 'unsafe' ? task.safety : `liveness: ${task.liveness}`;
     const explanation = task.explain(result.value, args);
-    worst = { kind, report: `${call()}\n\n${explanation}\nThis violates ${property}. See ${section}.` };
+    worst = {
+      kind,
+      report: `${call()}\n\n${explanation}\nThis violates ${property}. See ${section}.`,
+      canRun,
+    };
   }
   return worst;
 }

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { linkedIn } from '../explore/support.ts';
 import { filledIn, TEMPLATE, UNUSUAL } from './answers.ts';
 import { command, fileWith, temporaryFolder } from './support.ts';
 
@@ -40,7 +41,17 @@ test('a rule that passes its calls but fails in a cluster does not pass', async 
   const hasVoteToGive = `candidate.length === 1 && ${UNUSUAL.hasVoteToGive}`;
   const { status, output } = await check(filledIn({ ...UNUSUAL, hasVoteToGive }), 'elections');
   expect(output).toContain('the cluster commits nothing');
+  expect((await linkedIn(output)).violation.invariant).toBe('liveness');
   expect(status).toBe(1);
+});
+
+test('a rule that throws gets its call, and then a run', async () => {
+  const { output } = await check(filledIn({ mayServeReads: "throw new Error('oops');" }), 'reads');
+  expect(output.match(/threw Error: oops|The explorer found|tests\/paper/g)).toEqual([
+    'threw Error: oops',
+    'The explorer found',
+  ]);
+  expect((await linkedIn(output)).violation.detail).toContain('stops with the error "oops"');
 });
 
 test('a file that cannot be loaded is reported with the line', async () => {

@@ -5,6 +5,7 @@ import { findCounterexample } from '../../exercise/evidence/counterexample.ts';
 import { rulesOf, type RuleName } from '../../exercise/solution/adapter.ts';
 import { compile, load } from '../../exercise/solution/file.ts';
 import { TASKS } from '../../exercise/tasks/stages.ts';
+import { linkedIn } from '../explore/support.ts';
 import { filledIn, MORE_UNSAFE, REFUSALS, TEMPLATE, UNSAFE, UNUSUAL } from './answers.ts';
 import { command, fileWith, taskOf } from './support.ts';
 
@@ -29,14 +30,23 @@ test('the counterexample of Figure 8 says which entry a follower rejects', async
   ]);
 });
 
-test.each([...MORE_UNSAFE, ...REFUSALS])('%s is explained as %s', async (name, body, evidence) => {
+test.each(MORE_UNSAFE)('%s is explained as %s', async (name, body, evidence) => {
   expect((await reportOn(name, body)).at(-1)).toContain(evidence);
+});
+
+test.each(REFUSALS)('%s gets a run and the failing paper tests as %s', async (name, body, evidence) => {
+  const texts = await reportOn(name, body);
+  expect(texts.at(-1)).toContain(evidence);
+  // A cluster that rejects every change violates no invariant.
+  if (name === 'mayChangeConfiguration') expect(texts.join()).not.toContain('The explorer found');
+  else expect((await linkedIn(texts.join('\n'))).violation.invariant).toBe('liveness');
 });
 
 test.each(TASKS)('the searches and paper tests of $name pass with a correct rule', async (task) => {
   const file = fileWith(filledIn(UNUSUAL));
   const rules = rulesOf(load((await compile(file)).code), [task.name]);
   expect(findCounterexample(rules, task.searches)).toHaveProperty('verdict', 'passed');
+  expect(findCounterexample(rules, 'walks')).toHaveProperty('verdict', 'passed');
   expect(failedClaims(file, task)).toEqual([]);
 });
 

@@ -7,7 +7,10 @@ import { TASKS } from '../../exercise/tasks/stages.ts';
 import { filledIn, REFUSALS, TEMPLATE, UNSAFE } from './answers.ts';
 import { fileWith, taskOf } from './support.ts';
 
-async function gradeOf(name: RuleName, body: string): Promise<{ kind: string; report?: string }> {
+async function gradeOf(
+  name: RuleName,
+  body: string,
+): Promise<{ kind: string; report?: string; canRun?: boolean }> {
   return grade(await compile(fileWith(filledIn({ [name]: body }))), taskOf(name));
 }
 
@@ -55,7 +58,8 @@ test.each([
     /votedFor = 'A'[^]*endless loop/,
   ],
 ])('%s is reported with its call', async (_, body, expected) => {
-  const { kind, report } = await gradeOf('hasVoteToGive', body);
+  const { kind, report, canRun } = await gradeOf('hasVoteToGive', body);
+  expect(canRun).toBe(!body.includes('while'));
   expect(kind).toBe('broken');
   expect(report).toMatch(expected);
 });
