@@ -42,6 +42,17 @@ test.each(REFUSALS)('%s gets a run and the failing paper tests as %s', async (na
   else expect((await linkedIn(texts.join('\n'))).violation.invariant).toBe('liveness');
 });
 
+test('a search that passes does not hide an unfinished one', () => {
+  const finding = findCounterexample({}, [
+    { members: '5', operations: ['campaign', 'write'], slow: Infinity },
+    { members: '1', operations: ['write'], slow: 1 },
+  ]);
+  expect(finding).toEqual({
+    verdict: 'unfinished',
+    report: 'The search stopped because there are too many states.',
+  });
+});
+
 test.each(TASKS)('the searches and paper tests of $name pass with a correct rule', async (task) => {
   const file = fileWith(filledIn(UNUSUAL));
   const rules = rulesOf(load((await compile(file)).code), [task.name]);

@@ -88,6 +88,7 @@ test.each<[RuleName, string, string]>([
   ['mayCommit', 'entryTerm === currentTerm', 'would decrease from 10 to 4'],
   ['commitIndexAfterAppend', 'Math.max(commitIndex, leaderCommit)', 'Entry 4 is not known to match'],
   ['commitIndexAfterAppend', 'Math.max(commitIndex, lastMatched)', 'The leader has not committed entry 4'],
+  ['electorates', '[[]]', 'would not be enough, although that is a majority of both'],
   ['electorates', '[newVoters]', 'is not a majority of the old voters'],
   ['mayChangeConfiguration', 'committedTerm === currentTerm', 'at index 4, is not committed yet'],
 ])('%s as %s is explained by its call', async (name, body, explanation) => {

@@ -39,7 +39,9 @@ it('a rule that throws only in the check of the disks gets a link', async () => 
 
 describe('a liveness counterexample', () => {
   it('shows each of Raft’s attempts to recover once', async () => {
-    const { output } = command('--walks 1 --seed 33 --protocol room --members 3 --mutant pre-vote-deadlock');
+    const { output } = command(
+      '--protocol room --operations campaign --mutant pre-vote-deadlock --replay eadbee.528ee1',
+    );
     const { steps, messages } = await linkedIn(output);
     expect(steps.map(({ text }) => text)).toEqual([
       'C is told to start an election. It is now a candidate in term 3 and votes for itself.',

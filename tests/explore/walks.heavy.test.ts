@@ -1,15 +1,24 @@
+import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { LOG } from '../../explore/abd/driver.ts';
+import type { History } from '../../explore/abd/invariants.ts';
 import { transitionsOf, type Protocol } from '../../explore/explore.ts';
 import { parseOptions } from '../../explore/options.ts';
 import { WALKS } from '../../explore/plans.ts';
 import type { RaftNode } from '../../explore/raft/driver.ts';
 import { walkFlags } from '../../explore/run.ts';
-import { idOf, withNames, type Event, type OperationKind } from '../../explore/search/model.ts';
+import {
+  idOf,
+  Violation,
+  withNames,
+  type Event,
+  type Model,
+  type OperationKind,
+} from '../../explore/search/model.ts';
 import { Cluster, violationOf } from '../../explore/walk/cluster.ts';
 import { shrink } from '../../explore/walk/shrink.ts';
 import { Walker } from '../../explore/walk/walker.ts';
-import { kindsOf, runWalks } from '../../explore/walk/walks.ts';
+import { kindsOf, runWalks, scenarioOf } from '../../explore/walk/walks.ts';
 import type { Rules } from '../../src/core/raft/rules.ts';
 import type { Mutant } from '../../src/sim/common/mutant.ts';
 import { findWorldMutant } from '../../src/sim/mutants/world-mutants.ts';
@@ -84,6 +93,35 @@ describe('a failed walk', () => {
     },
   );
 
+  it('keeps the right one of several similar messages while it shrinks', () => {
+    const { act, cluster } = start('abd', '2');
+    for (const kind of ['timeout', 'write', 'write', 'write'] as const) act('A', kind);
+    const second = cluster.backlog.filter(({ label }) => label === 'registerQuery')[1] ?? expect.fail();
+    cluster.deliver(second);
+    const model: Model = {
+      ...cluster.model,
+      run: (node, event) =>
+        isDeepStrictEqual(event, second.event)
+          ? { events: [], facts: ['second'] }
+          : cluster.model.run(node, event),
+      record(history, fact) {
+        if (fact !== 'second') cluster.model.record(history, fact);
+        else if ((history as History).calls.length === 3)
+          throw new Violation('test', 'the second of three arrives');
+      },
+    };
+    expect(shrink(model, cluster.moves, 'test')).toEqual(cluster.moves.slice(1));
+  });
+
+  it('keeps a duplicate as a step that leaves its message in flight', () => {
+    const { act, cluster } = start('abd', '2');
+    act('A', 'write');
+    cluster.duplicate(cluster.backlog.find(({ event }) => event.kind === 'message') ?? expect.fail());
+    const transitions = transitionsOf({ protocol: 'abd', members: '2' }, null);
+    const { steps } = scenarioOf(transitions, { moves: cluster.moves, invariant: 'test' });
+    expect(steps.map((step) => step < 0)).toEqual([false, true]);
+  });
+
   it('is reported even if the cluster fails while it starts', () => {
     const { status, output } = command('--walks 1 --members 1 --mutant own-write-not-awaited');
     expect(status).toBe(1);
@@ -102,6 +140,11 @@ describe('walks', () => {
       return cluster.moves;
     });
     expect(new Set(walks.flat().flatMap(({ operation }) => operation ?? []))).toEqual(new Set(kinds));
+    // Many bugs show only if some other operation does not interfere.
+    for (const kind of kinds) {
+      const without = walks.filter((moves) => moves.every(({ operation }) => operation !== kind));
+      expect(without.length, kind).toBeGreaterThanOrEqual(8);
+    }
     // An operation may follow the last message at once.
     expect(Math.max(...walks.map(({ length }) => length))).toBeLessThanOrEqual(101);
     expect(walks.filter(({ length }) => length >= 100).length).toBeGreaterThan(20);
