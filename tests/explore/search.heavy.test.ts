@@ -192,7 +192,7 @@ describe('the invariants reject', () => {
 });
 
 it('a stale ABD replica violates durability only until it seals its epoch', () => {
-  const latest = { counter: 1, writer: id('B'), operation: 1 };
+  const latest = { tag: { counter: 1, writer: id('B'), operation: 1 }, value: '7' };
   const history = {
     calls: [],
     epochs: [{ number: 1, replicas: [id('A')], ready: [id('A')], previous: null }],
@@ -200,7 +200,7 @@ it('a stale ABD replica violates durability only until it seals its epoch', () =
   };
   const check = (sealed: number) =>
     checkDurability(() => ({ state: { ready: 1, sealed }, registers: [] }), history);
-  expect(() => check(0)).toThrow('would miss an acknowledged value');
+  expect(() => check(0)).toThrow('would miss an acknowledged value (7)');
   expect(() => check(1)).not.toThrow();
 });
 
