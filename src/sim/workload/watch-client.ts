@@ -2,6 +2,9 @@ import type { KeyChange, Shared } from '../../library/index.ts';
 import type { App } from './app.ts';
 import { describeKeys } from './oracle.ts';
 
+/** The size of a room's history, as the manual states it. */
+const HISTORY_CHARS = 262_144;
+
 const describe = (changes: readonly KeyChange<string>[]): string =>
   changes.map(({ revision, key, previous, value }) => `${revision}:${key}:${previous}>${value}`).join(' ');
 
@@ -123,6 +126,11 @@ export class WatchClient {
     const { historyChanges = Infinity } = referee.limits;
     const skipped = referee.oracle.between('', delivered + 1, revision);
     if (hasResumed?.() === true && skipped.length > historyChanges) return;
+    const skippedChars = skipped.reduce(
+      (sum, { key, value, previous }) => sum + key.length + (value?.length ?? 0) + (previous?.length ?? 0),
+      0,
+    );
+    if (isFromThePast && skippedChars > HISTORY_CHARS) return;
     const isHistoryShort = hasBulk || historyChanges < Infinity;
     const isExcused = isHistoryShort && (isFromThePast || !referee.isCalmSince(this.#startedAt));
     referee.check(isExcused, 'watch', `${name} kept up, but missed changes`);
