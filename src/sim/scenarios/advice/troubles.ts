@@ -59,7 +59,8 @@ export class Troubles {
       'started anew offline',
       'unused successor',
     ];
-    if (room.keepers.length > 0) possible.push('keeper lost');
+    // Someone else must be left to get the advice.
+    if (room.keepers.length > 0 && room.people.length > 1) possible.push('keeper lost');
     if (this.#profile !== null) possible.push('browser restored', 'browser copied');
     if (this.#backup !== null) possible.push('backup restored', 'backup restored');
     if (site.version !== null) possible.push('deploy', 'rollback');
