@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { ConfigurationChange } from '../../../../src/core/raft/message.ts';
 import { command, CoreCluster, id, nameOf } from '../../../support/core-cluster.ts';
 
@@ -42,4 +42,41 @@ it.each([
 
 it('a leader that keeps its vote can change the voters while they lag', () => {
   expect(changeWhileLagging('ABC', 'BC', { kind: 'demote', id: id('C') })?.outcome).toBe('ok');
+});
+
+it('a leader refuses to replace a voter with a learner that has fallen silent', () => {
+  const cluster = CoreCluster.ledByA('ABC', 'L');
+  cluster.isolate('L');
+  cluster.tick(30);
+  const request = cluster.request('A', {
+    kind: 'change',
+    changes: [{ kind: 'demote', id: id('C') }, PROMOTE_L],
+  });
+  expect(cluster.node('A').replies.get(request)).toMatchObject({
+    reason: 'The configuration did not change: the learner to promote has not caught up yet.',
+  });
+});
+
+it('outside a room, a leader gives up its vote without waiting for the log', () => {
+  const cluster = CoreCluster.ledByA('ABC', '');
+  Object.assign(cluster.raft('A').options, { driverAdmitsWrites: true });
+  cluster.request('A', command(1));
+  const request = cluster.request('A', { kind: 'change', changes: [DEMOTE_A] });
+  cluster.settle();
+  expect(cluster.node('A').replies.get(request)?.outcome).toBe('ok');
+});
+
+it('a write whose entry was lost passes admission again when its server leads again', () => {
+  const cluster = CoreCluster.ledByA('ABC', '');
+  Object.assign(cluster.raft('A').options, { driverAdmitsWrites: true });
+  const inputs = vi.spyOn(cluster, 'input');
+  cluster.isolate('A');
+  const request = cluster.request('A', { kind: 'command', command: Uint8Array.of(1), repeatable: true });
+  cluster.tick(60);
+  cluster.isLost = ({ type }) => type === 'forwardRequest';
+  cluster.tick(10);
+  cluster.elect('A');
+  cluster.tick(60);
+  expect(cluster.node('A').replies.get(request)?.outcome).toBe('ok');
+  expect(inputs.mock.calls.filter(([, input]) => input?.type === 'admitted')).toHaveLength(2);
 });

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { LeaderOperation } from '../../../../../src/core/raft/message.ts';
 import { Roster } from '../../../../../src/library/worker/voters/roster.ts';
 import { VotePlacer } from '../../../../../src/library/worker/voters/vote-placer.ts';
@@ -33,6 +33,19 @@ async function eagerPlacer(tabs: SimTabs) {
 }
 
 describe('the placer of votes', () => {
+  it(
+    'plans only every 100 ms while it has no step to take',
+    inTabs(async (tabs) => {
+      const { placer, clock } = await eagerPlacer(tabs);
+      const plan = vi.spyOn(placer, 'plan').mockReturnValue(null);
+      for (let turn = 0; turn < 25; turn += 1) {
+        placer.onTurn();
+        clock.advance(10);
+      }
+      expect(plan).toHaveBeenCalledTimes(3);
+    }),
+  );
+
   it(
     'requests one step at a time, and pauses after one that has failed',
     inTabs(async (tabs) => {
