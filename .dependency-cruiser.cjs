@@ -205,7 +205,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^(src|bench|exercise|explore|mutate|scripts)/',
-        pathNot: ['^src/(tab|library|lab)/', '^src/sim/scenarios/[a-z]+/(action-|mesh-)?mutants\\.ts$'],
+        pathNot: ['^src/(tab|library|lab)/', '^src/sim/scenarios/[a-z]+/(action-|mesh-|move-)?mutants\\.ts$'],
       },
       to: {
         path: '^src/(tab|library)/',

@@ -29,11 +29,8 @@ export function viewScopeOf<V>(data: ReadableData<V>, given: LiveOptions): ViewS
   if (problem !== null) throw invalid(`live: ${problem}`);
   const { predict = false, key, replaces, ...options }: GivenOptions = given;
   if (typeof predict !== 'boolean') throw invalid('predict: expected true or false');
-  if (
-    replaces !== undefined &&
-    (typeof replaces?.getSnapshot !== 'function' || typeof replaces.close !== 'function')
-  )
-    throw invalid('replaces: expected a view or undefined');
+  const isView = typeof replaces?.getSnapshot === 'function' && typeof replaces.close === 'function';
+  if (replaces !== undefined && !isView) throw invalid('replaces: expected a view or undefined');
   const rangeOption = RANGE_OPTIONS.find((name) => options[name] !== undefined);
   if (rangeOption === undefined)
     return { scope: data.scopeOf({ key, prefix: options.prefix } as LiveScope), range: null };

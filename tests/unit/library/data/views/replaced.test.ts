@@ -4,6 +4,8 @@ import { codeBlocksOf } from '../../../../../scripts/testing/code-blocks.mjs';
 import { createRandom, nextInteger } from '../../../../../src/core/common/random.ts';
 import { withActions } from '../../../../../src/library/actions/index.ts';
 import type { Entry, LiveOptions, LiveView } from '../../../../../src/library/index.ts';
+import { startView } from '../../../../../src/library/data/views/view-start.ts';
+import { guestDataOf } from '../../../../../src/sim/workload/tab-parts.ts';
 import { play } from '../../../../support/play-block.ts';
 import { openWith, type Tx } from '../../../../support/sim-actions.ts';
 import { visit } from '../../../../support/sim-guests.ts';
@@ -38,7 +40,7 @@ async function setUp(tabs: SimTabs) {
     await tabs.sleep(2000);
     return view;
   };
-  return { host, link, member, guestTab, guestActions, live, load };
+  return { host, link, member, guest, guestTab, guestActions, live, load };
 }
 
 describe.each(KINDS)('a replacing view of %s', (kind) => {
@@ -126,6 +128,37 @@ describe.each(GUEST_KINDS)('a replacing view of %s', (kind) => {
   );
 
   it(
+    'accepts a confirmed state that is older than the kept entries, as after a rollback',
+    inTabs(async (tabs) => {
+      const { guest, load } = await setUp(tabs);
+      const ahead = startView(guestDataOf(guest), { prefix });
+      ahead.publish({ loaded: true, pending: true, revision: 1e9 });
+      const view = await load(kind, {
+        prefix,
+        predict: true,
+        replaces: { ...ahead, close: () => undefined },
+      });
+      expect(frameOf(view.getSnapshot())).toBe('loaded 1 2 3');
+      expect(view.getSnapshot()).toHaveProperty('pending', false);
+    }),
+  );
+
+  it(
+    'shows the cache of its range after an offline reload',
+    inTabs(async (tabs) => {
+      const { link, guest, guestTab, load } = await setUp(tabs);
+      await load(kind, { prefix, replaces: await load(kind, { prefix, limit: 1 }) });
+      await guest.close();
+      guestTab.browser.isOffline = true;
+      const { guest: reloaded } = await visit(tabs, link, guestTab, { cache: true });
+      const live = (options: LiveOptions) =>
+        kind === 'a guest' ? reloaded.live(options) : withActions(reloaded, ACTIONS).live(options);
+      const view = live({ prefix, replaces: live({ prefix, limit: 1 }) });
+      expect(frameOf(view.getSnapshot())).toBe('stale 1 2 3');
+    }),
+  );
+
+  it(
     'opens at the limit of views',
     inTabs(async (tabs) => {
       const { live, load } = await setUp(tabs);
@@ -164,7 +197,10 @@ it(
     expect(frameOf(view.getSnapshot())).toBe('stale 7 1');
     expect(view.getSnapshot().pending).toBe(true);
     expect(await outcome).toBe('rejected');
-    expect(frameOf(view.getSnapshot())).toBe('stale 1 2');
+    const reverted = view.getSnapshot();
+    expect(frameOf(reverted)).toBe('stale 1 2');
+    await guestActions.run('set', 'elsewhere', 7).catch(() => undefined);
+    expect(view.getSnapshot()).toBe(reverted);
     guestTab.browser.isOffline = false;
     await tabs.until(() => view.getSnapshot().entries.length === 50);
   }),

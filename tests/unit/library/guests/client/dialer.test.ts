@@ -9,12 +9,14 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number,
   const start = clock.now();
   const dials: { rank: number; second: number }[] = [];
   const members = ranks.map((rank) => ({ id: String(rank), isLocal: false }));
+  const wires: Wire[] = [];
   const unused = [...ranks];
   const open = ({ id }: { id: string }) => {
     const wire = {
       send: (text: string) => text === 'p' && clock.soon(() => wire.onText('q')),
       close: () => undefined,
     } as unknown as Wire;
+    wires.push(wire);
     const count = dials.push({ rank: Number(id), second: Math.round((clock.now() - start) / 1000) });
     if (count === welcomed) clock.after(1, () => wire.onText('.{"type":"welcome"}'));
     clock.after(holdMs(count), () => wire.onClose());
@@ -32,7 +34,7 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number,
     onLockedOut: () => undefined,
     onChange: () => undefined,
   });
-  return { dialer, dials, members };
+  return { dialer, dials, members, wires };
 }
 
 it(
@@ -132,6 +134,37 @@ it(
     await tabs.sleep(2000);
     expect(dialer.hasFreshAttempt).toBe(false);
     expect(dials).toHaveLength(2);
+    dialer.close();
+  }),
+);
+
+it(
+  'a guest closes its connection to an overdue member after a move, even if messages are still queued',
+  inTabs(async (tabs) => {
+    const { dialer, wires } = dial(tabs, [0.1, 0.5], () => 600_000, 1);
+    await tabs.sleep(100);
+    const former = dialer.stream ?? expect.unreachable();
+    former.wire.send = () => undefined;
+    former.send('x'.repeat(200_000));
+    dialer.onCall();
+    await tabs.sleep(800);
+    wires[1]?.onText('.{"type":"welcome"}');
+    await tabs.sleep(10);
+    expect(former.isClosed).toBe(true);
+    dialer.close();
+  }),
+);
+
+it(
+  'a ping to another member does not make the serving one overdue',
+  inTabs(async (tabs) => {
+    // The best member fails at once, and never admits the guest when it is dialled again.
+    const { dialer, dials } = dial(tabs, [0.1, 0.5, 0.9], (count) => (count === 1 ? 100 : 600_000), 2);
+    for (let second = 0; second < 40; second += 1) {
+      await tabs.sleep(second === 0 ? 900 : 1000);
+      dialer.stream?.wire.onText('p');
+    }
+    expect(dials.map(({ rank }) => rank)).toEqual([0.1, 0.5, 0.1]);
     dialer.close();
   }),
 );
