@@ -18,7 +18,7 @@ const seam = (name, users, comment) => ({
   name: `seam-${name}`,
   comment,
   severity: 'error',
-  from: { path: '^(src|bench|exercise|explore|mutate|scripts)/', pathNot: users },
+  from: { path: '^(src|tools|scripts)/', pathNot: users },
   to: { path: `^src/library/${name}\\.ts$` },
 });
 
@@ -204,7 +204,7 @@ module.exports = {
         'Code on top of the library uses its entries, its seams and its worker. Only mutants reach inside.',
       severity: 'error',
       from: {
-        path: '^(src|bench|exercise|explore|mutate|scripts)/',
+        path: '^(src|tools|scripts)/',
         pathNot: ['^src/(tab|library|lab)/', '^src/sim/scenarios/[a-z]+/(action-|mesh-|move-)?mutants\\.ts$'],
       },
       to: {
@@ -269,7 +269,7 @@ module.exports = {
     {
       name: 'no-tests-in-production',
       severity: 'error',
-      from: { path: '^(src|signaling|bench|exercise|explore|mutate|scripts)/' },
+      from: { path: '^(src|signaling|tools|scripts)/' },
       to: { path: '^tests/', dependencyTypesNot: ['npm'] },
     },
     {
@@ -277,7 +277,7 @@ module.exports = {
       comment: 'The benchmarks, the exercise, the explorer and mutation testing exist only in a checkout.',
       severity: 'error',
       from: { path: '^(src|signaling|scripts)/' },
-      to: { path: '^(bench|exercise|explore|mutate)/' },
+      to: { path: '^tools/' },
     },
     {
       name: 'scripts-are-not-shipped',
@@ -303,7 +303,7 @@ module.exports = {
   ],
   options: {
     // These files import packages that only their own package file installs.
-    exclude: { path: '^bench/peers/products/' },
+    exclude: { path: '^tools/bench/peers/products/' },
     doNotFollow: { path: 'node_modules' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.json' },

@@ -27,7 +27,7 @@ export default tseslint.config(
       'my-raft/',
       '**/node_modules/',
       'examples/*/dist/',
-      'types/',
+      'src/core/text-encoding.d.ts',
       'test-results/',
       'playwright-report/',
       'tests/fixtures/*/node.js',
@@ -96,7 +96,7 @@ export default tseslint.config(
     files: [
       'signaling/**/*.ts',
       '{src/cli/commands,scripts/tools}/**/*.ts',
-      '{bench,exercise,explore,mutate,mutate/coverage}/main.ts',
+      'tools/{bench,exercise,explore,mutate,mutate/coverage}/main.ts',
       'scripts/screenshots/main.ts',
       '{scripts,src/cli/common}/**/*.mjs',
     ],

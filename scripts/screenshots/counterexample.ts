@@ -11,7 +11,7 @@ const SCENARIO = '--protocol room --members 3 --operations campaign,campaign --s
 /** Returns what `npm run explore` prints after the README's edit, which lets a node vote twice. */
 export function exploreDoubleVoting(): string {
   const edit = `data:text/javascript,${encodeURIComponent(EDIT)}`;
-  const args = ['--import', 'tsx', '--import', edit, 'explore/main.ts', ...SCENARIO.split(' ')];
+  const args = ['--import', 'tsx', '--import', edit, 'tools/explore/main.ts', ...SCENARIO.split(' ')];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, {
     cwd: ROOT,
     encoding: 'utf8',

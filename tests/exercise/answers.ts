@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { RuleName } from '../../exercise/solution/adapter.ts';
+import type { RuleName } from '../../tools/exercise/solution/adapter.ts';
 
-export const TEMPLATE = readFileSync(join(import.meta.dirname, '../../exercise/template.txt'), 'utf8');
+export const TEMPLATE = readFileSync(join(import.meta.dirname, '../../tools/exercise/template.txt'), 'utf8');
 
 /** Fills in the template as a student does. A body without a semicolon is an expression to return. */
 export function filledIn(bodies: Partial<Record<RuleName, string>>): string {

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { check } from '../../exercise/check.ts';
-import { failedClaims } from '../../exercise/evidence/claims.ts';
-import { findCounterexample } from '../../exercise/evidence/counterexample.ts';
-import { rulesOf, type RuleName } from '../../exercise/solution/adapter.ts';
-import { compile, load } from '../../exercise/solution/file.ts';
-import { TASKS } from '../../exercise/tasks/stages.ts';
+import { check } from '../../tools/exercise/check.ts';
+import { failedClaims } from '../../tools/exercise/evidence/claims.ts';
+import { findCounterexample } from '../../tools/exercise/evidence/counterexample.ts';
+import { rulesOf, type RuleName } from '../../tools/exercise/solution/adapter.ts';
+import { compile, load } from '../../tools/exercise/solution/file.ts';
+import { TASKS } from '../../tools/exercise/tasks/stages.ts';
 import { linkedIn } from '../explore/support.ts';
 import { filledIn, MORE_UNSAFE, REFUSALS, TEMPLATE, UNSAFE, UNUSUAL } from './answers.ts';
 import { command, fileWith, taskOf } from './support.ts';

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { grade } from '../../exercise/grade.ts';
-import type { RuleName } from '../../exercise/solution/adapter.ts';
-import { callRule } from '../../exercise/solution/calls.ts';
-import { compile, load } from '../../exercise/solution/file.ts';
-import { TASKS } from '../../exercise/tasks/stages.ts';
+import { grade } from '../../tools/exercise/grade.ts';
+import type { RuleName } from '../../tools/exercise/solution/adapter.ts';
+import { callRule } from '../../tools/exercise/solution/calls.ts';
+import { compile, load } from '../../tools/exercise/solution/file.ts';
+import { TASKS } from '../../tools/exercise/tasks/stages.ts';
 import { filledIn, REFUSALS, TEMPLATE, UNSAFE } from './answers.ts';
 import { fileWith, taskOf } from './support.ts';
 

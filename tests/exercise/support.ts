@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { run } from '../../exercise/command.ts';
-import type { RuleName } from '../../exercise/solution/adapter.ts';
-import { TASKS } from '../../exercise/tasks/stages.ts';
-import type { Task } from '../../exercise/tasks/task.ts';
+import { run } from '../../tools/exercise/command.ts';
+import type { RuleName } from '../../tools/exercise/solution/adapter.ts';
+import { TASKS } from '../../tools/exercise/tasks/stages.ts';
+import type { Task } from '../../tools/exercise/tasks/task.ts';
 
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'tabraft exercise '));

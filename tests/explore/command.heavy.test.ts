@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { parseOptions } from '../../explore/options.ts';
-import { DEEP, GATE } from '../../explore/plans.ts';
-import { flagsOf } from '../../explore/run.ts';
+import { parseOptions } from '../../tools/explore/options.ts';
+import { DEEP, GATE } from '../../tools/explore/plans.ts';
+import { flagsOf } from '../../tools/explore/run.ts';
 import { command, spawnCommand } from './support.ts';
 
 const LOST_WRITE = '--mutant commit-during-hand-over';

@@ -1,5 +1,5 @@
-import { GATE, WALKS } from '../../explore/plans.ts';
-import { flagsOf, walkFlags } from '../../explore/run.ts';
+import { GATE, WALKS } from '../../tools/explore/plans.ts';
+import { flagsOf, walkFlags } from '../../tools/explore/run.ts';
 import { testPlan } from './support.ts';
 
 // The full tier makes the rest of the walks.

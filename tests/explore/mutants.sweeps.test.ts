@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { explore, scenariosOf } from '../../explore/explore.ts';
-import { CORE_MUTANTS } from '../../explore/options.ts';
-import { DEEP, DEEP_WALKS_FACTOR, GATE, OUT_OF_REACH, WALKS } from '../../explore/plans.ts';
-import { runWalks } from '../../explore/walk/walks.ts';
+import { explore, scenariosOf } from '../../tools/explore/explore.ts';
+import { CORE_MUTANTS } from '../../tools/explore/options.ts';
+import { DEEP, DEEP_WALKS_FACTOR, GATE, OUT_OF_REACH, WALKS } from '../../tools/explore/plans.ts';
+import { runWalks } from '../../tools/explore/walk/walks.ts';
 import { findWorldMutant } from '../../src/sim/mutants/world-mutants.ts';
 
 // Each row names one of the scenarios that the plan generates, only to save the time of searching the others.

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { transitionsOf } from '../../explore/explore.ts';
-import { finalState } from '../../explore/report/grid.ts';
-import { invitationTo } from '../../explore/report/link.ts';
-import { Cluster } from '../../explore/walk/cluster.ts';
+import { transitionsOf } from '../../tools/explore/explore.ts';
+import { finalState } from '../../tools/explore/report/grid.ts';
+import { invitationTo } from '../../tools/explore/report/link.ts';
+import { Cluster } from '../../tools/explore/walk/cluster.ts';
 import { MAX_STEPS, membersAfter, type Recording } from '../../src/lab/counterexample/recording.ts';
 import { temporaryFolder } from '../exercise/support.ts';
 import { server, TWO_STEPS } from '../unit/lab/counterexample/support.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { condense, MAX_FAULTLESS_STEPS } from '../../explore/report/condense.ts';
-import { idOf, type Event } from '../../explore/search/model.ts';
+import { condense, MAX_FAULTLESS_STEPS } from '../../tools/explore/report/condense.ts';
+import { idOf, type Event } from '../../tools/explore/search/model.ts';
 import type { Rules } from '../../src/core/raft/rules.ts';
 import { membersAfter } from '../../src/lab/counterexample/recording.ts';
 import { server, TWO_STEPS } from '../unit/lab/counterexample/support.ts';

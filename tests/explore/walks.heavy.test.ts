@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { LOG } from '../../explore/abd/driver.ts';
-import type { History } from '../../explore/abd/invariants.ts';
-import { transitionsOf, type Protocol } from '../../explore/explore.ts';
-import { parseOptions } from '../../explore/options.ts';
-import { WALKS } from '../../explore/plans.ts';
-import type { RaftNode } from '../../explore/raft/driver.ts';
-import { walkFlags } from '../../explore/run.ts';
+import { LOG } from '../../tools/explore/abd/driver.ts';
+import type { History } from '../../tools/explore/abd/invariants.ts';
+import { transitionsOf, type Protocol } from '../../tools/explore/explore.ts';
+import { parseOptions } from '../../tools/explore/options.ts';
+import { WALKS } from '../../tools/explore/plans.ts';
+import type { RaftNode } from '../../tools/explore/raft/driver.ts';
+import { walkFlags } from '../../tools/explore/run.ts';
 import {
   idOf,
   Violation,
@@ -14,11 +14,11 @@ import {
   type Event,
   type Model,
   type OperationKind,
-} from '../../explore/search/model.ts';
-import { Cluster, violationOf } from '../../explore/walk/cluster.ts';
-import { shrink } from '../../explore/walk/shrink.ts';
-import { Walker } from '../../explore/walk/walker.ts';
-import { kindsOf, runWalks, scenarioOf } from '../../explore/walk/walks.ts';
+} from '../../tools/explore/search/model.ts';
+import { Cluster, violationOf } from '../../tools/explore/walk/cluster.ts';
+import { shrink } from '../../tools/explore/walk/shrink.ts';
+import { Walker } from '../../tools/explore/walk/walker.ts';
+import { kindsOf, runWalks, scenarioOf } from '../../tools/explore/walk/walks.ts';
 import type { Rules } from '../../src/core/raft/rules.ts';
 import type { Mutant } from '../../src/sim/common/mutant.ts';
 import { findWorldMutant } from '../../src/sim/mutants/world-mutants.ts';

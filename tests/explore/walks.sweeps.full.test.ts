@@ -1,5 +1,5 @@
-import { DEEP_WALKS_FACTOR, WALKS } from '../../explore/plans.ts';
-import { walkFlags } from '../../explore/run.ts';
+import { DEEP_WALKS_FACTOR, WALKS } from '../../tools/explore/plans.ts';
+import { walkFlags } from '../../tools/explore/run.ts';
 import { spawnCommand, testPlan } from './support.ts';
 
 testPlan(

@@ -6,7 +6,7 @@ import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
 import { brokenLinks } from '../support/links.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const FOLDERS = ['bench', 'docs', 'exercise', 'explore', 'mutate', 'scripts', 'signaling', 'src', 'tests'];
+const FOLDERS = ['docs', 'scripts', 'signaling', 'src', 'tests', 'tools'];
 const PATHS = [
   ...readdirSync(ROOT),
   ...FOLDERS.flatMap((folder) =>

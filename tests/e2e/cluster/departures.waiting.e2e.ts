@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
-import { forceTurn } from '../../../bench/force-turn.ts';
+import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { AppTab, gather, IN_ONE_BROWSER, test, type Driven } from '../support/app-site.ts';
 import { expect, MAIN } from '../support/fixtures.ts';
 import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';

@@ -1,4 +1,4 @@
-import { forceTurn } from '../../../bench/force-turn.ts';
+import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { createTurnCredentials } from '../../../signaling/index.ts';
 import { startTurnServer, TURN_SERVER, turnRecipe } from '../../support/turn-server.ts';
 import { gather, test } from '../support/app-site.ts';

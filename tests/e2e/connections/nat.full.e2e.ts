@@ -10,7 +10,7 @@ import { firefoxPath, startFirefox } from '../support/firefox.ts';
 import { expect } from '../support/fixtures.ts';
 import { Internet, missingForInternet, SERVER_ADDRESS, type Place } from '../support/internet.ts';
 import { LAUNCH } from '../support/launch.ts';
-import type { Namespace } from '../../../bench/namespace.ts';
+import type { Namespace } from '../../../tools/bench/namespace.ts';
 import { isOwnNetwork, repeatInOwnNetwork } from '../support/own-network.ts';
 
 // Three people, A, B and C, open an app that sets no option for connections. Their browsers are behind real NAT routers.

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from '@playwright/test';
-import { forceTurn } from '../../../bench/force-turn.ts';
+import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { RealBrowser } from '../../../src/cli/drive/browser.ts';
 import { addActions, expectChannelAmong } from '../support/app-rules.ts';
 import { gather, test, type AppTab, type Driven } from '../support/app-site.ts';

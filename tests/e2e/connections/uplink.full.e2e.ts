@@ -1,6 +1,6 @@
 import { expect, test } from '@playwright/test';
-import { findMissing, runHandOver, runTransfer } from '../../../bench/uplink/sandbox.ts';
-import { IMPORT, payloadBytesOf } from '../../../bench/uplink/workloads.ts';
+import { findMissing, runHandOver, runTransfer } from '../../../tools/bench/uplink/sandbox.ts';
+import { IMPORT, payloadBytesOf } from '../../../tools/bench/uplink/workloads.ts';
 
 // These tests need root, so they cannot be a part of `npm test`, which CI runs as an ordinary user.
 test('a 1 MB import over real DSL packets disrupts no member', async () => {

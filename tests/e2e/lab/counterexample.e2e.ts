@@ -3,7 +3,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import type { Page } from '@playwright/test';
 import axe from 'axe-core';
-import { invitationTo } from '../../../explore/report/link.ts';
+import { invitationTo } from '../../../tools/explore/report/link.ts';
 import { exploreDoubleVoting } from '../../../scripts/screenshots/counterexample.ts';
 import { filledIn } from '../../exercise/answers.ts';
 import { fragmentOf, TWO_STEPS } from '../../unit/lab/counterexample/support.ts';
@@ -69,7 +69,7 @@ test('the link for the README’s edit steps to two leaders, and back', async ({
 test('the link for Figure 8 steps by keyboard to two different entries 4', async ({ page }) => {
   const file = test.info().outputPath('rules.ts');
   await writeFile(file, filledIn({ mayCommit: 'index > commitIndex' }));
-  await watch(page, outputOf('exercise/main.ts', 'commits', '--file', file), () =>
+  await watch(page, outputOf('tools/exercise/main.ts', 'commits', '--file', file), () =>
     page.keyboard.press('ArrowRight'),
   );
   await expect(narration(page)).toContainText('C could be elected without the committed entry 4 of term 2');
@@ -88,7 +88,7 @@ test('the link for Figure 8 steps by keyboard to two different entries 4', async
 
 test('the link for an ABD bug shows the registers', async ({ page }) => {
   const flags = '--members 1+1 --operations write,change --slow all --mutant abd-early-handover';
-  await watch(page, outputOf('explore/main.ts', ...flags.split(' ')), () =>
+  await watch(page, outputOf('tools/explore/main.ts', ...flags.split(' ')), () =>
     page.keyboard.press('ArrowRight'),
   );
   await expect(card(page, 'B')).toHaveAccessibleName(/x is \d+, with tag 1·B/);

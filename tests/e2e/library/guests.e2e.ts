@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
-import { forceTurn } from '../../../bench/force-turn.ts';
+import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { createSignalingServer } from '../../../signaling/index.ts';
 import type * as AddOn from '../../../src/library/actions/index.ts';
 import type * as GuestLibrary from '../../../src/library/guest.ts';

@@ -4,7 +4,7 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Page } from '@playwright/test';
-import { forceTurn } from '../../../bench/force-turn.ts';
+import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
 import { expect, test } from '../support/fixtures.ts';

@@ -19,7 +19,7 @@ export interface CommandResult {
 
 /** The source file of `npm run NAME`. */
 function entryOf(name: string): string {
-  if (['bench', 'mutate'].includes(name)) return `${name}/main.ts`;
+  if (['bench', 'mutate'].includes(name)) return `tools/${name}/main.ts`;
   return ['client', 'monitor'].includes(name) ? `scripts/tools/${name}.ts` : `src/cli/commands/${name}.ts`;
 }
 

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { Namespace } from '../../../bench/namespace.ts';
+import { Namespace } from '../../../tools/bench/namespace.ts';
 import { ip } from './own-network.ts';
 
 /** The address of the server, which is this process. The range is reserved for documentation. */

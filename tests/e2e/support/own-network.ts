@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { type Browser, chromium } from '@playwright/test';
 import { expect, test } from './fixtures.ts';
 import { LAUNCH } from './launch.ts';
-import { Namespace } from '../../../bench/namespace.ts';
+import { Namespace } from '../../../tools/bench/namespace.ts';
 
 /** Set in a run that may change the network: nothing else runs in it. */
 const OWN_NETWORK = 'TABRAFT_OWN_NETWORK';

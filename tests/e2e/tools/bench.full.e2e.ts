@@ -4,7 +4,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@playwright/test';
-import type { Results } from '../../../bench/report.ts';
+import type { Results } from '../../../tools/bench/report.ts';
 import { runCommand } from '../support/command.ts';
 import { ROOT } from '../support/fixtures.ts';
 
@@ -49,7 +49,7 @@ test('npm run bench measures commits, watches and locks in real tabs, beside the
 test('npm run bench leaves nothing behind when it is interrupted', async () => {
   const temporary = await mkdtemp(join(tmpdir(), 'tabraft-interrupted-'));
   try {
-    const child = spawn(process.execPath, ['--import', 'tsx', 'bench/main.ts', '--quick', 'members'], {
+    const child = spawn(process.execPath, ['--import', 'tsx', 'tools/bench/main.ts', '--quick', 'members'], {
       cwd: ROOT,
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, TMPDIR: temporary },

@@ -8,7 +8,7 @@ test.afterEach(endAll);
 async function serveTabs(source: string): ReturnType<typeof start> {
   const file = test.info().outputPath('my rules.ts');
   await writeFile(file, source);
-  const args = ['--import', 'tsx', 'exercise/main.ts', 'tabs', '--file', file, '--port', '0'];
+  const args = ['--import', 'tsx', 'tools/exercise/main.ts', 'tabs', '--file', file, '--port', '0'];
   return start(ROOT, [process.execPath, ...args], LOCAL_URL, 120_000);
 }
 

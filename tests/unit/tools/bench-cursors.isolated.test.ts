@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { openCursors } from '../../../bench/app/cursors.ts';
+import { openCursors } from '../../../tools/bench/app/cursors.ts';
 import type { Cluster } from '../../../src/library/index.ts';
 
 test('a value that arrives after its run does not count in the next run', async () => {

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import { NotFormedError } from '../../../bench/app-tabs.ts';
-import { ElectionCounter } from '../../../bench/app/elections.ts';
-import type { Testbed } from '../../../bench/testbed.ts';
-import { badNetwork } from '../../../bench/network.ts';
+import { NotFormedError } from '../../../tools/bench/app-tabs.ts';
+import { ElectionCounter } from '../../../tools/bench/app/elections.ts';
+import type { Testbed } from '../../../tools/bench/testbed.ts';
+import { badNetwork } from '../../../tools/bench/network.ts';
 
 it('a follower loses its leader once, however long it has none', () => {
   const counter = new ElectionCounter();

@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { version } from '../../../../package.json';
-import { against, inPairs } from '../../../../bench/against.ts';
-import { interleave, rowOf, type Row } from '../../../../bench/benchmark.ts';
-import { BENCHMARKS } from '../../../../bench/catalog.ts';
-import { keys } from '../../../../bench/keys.ts';
-import type { Testbed } from '../../../../bench/testbed.ts';
-import { comparisonRow, Samples } from '../../../../bench/peers/comparison.ts';
-import { findMissingPeers, PRODUCTS } from '../../../../bench/peers/installation.ts';
+import { against, inPairs } from '../../../../tools/bench/against.ts';
+import { interleave, rowOf, type Row } from '../../../../tools/bench/benchmark.ts';
+import { BENCHMARKS } from '../../../../tools/bench/catalog.ts';
+import { keys } from '../../../../tools/bench/keys.ts';
+import type { Testbed } from '../../../../tools/bench/testbed.ts';
+import { comparisonRow, Samples } from '../../../../tools/bench/peers/comparison.ts';
+import { findMissingPeers, PRODUCTS } from '../../../../tools/bench/peers/installation.ts';
 import {
   comparisonOf,
   savedResultsOf,
@@ -17,8 +17,8 @@ import {
   tableOf,
   withFormerFields,
   type Results,
-} from '../../../../bench/report.ts';
-import { readSaved, save } from '../../../../bench/save.ts';
+} from '../../../../tools/bench/report.ts';
+import { readSaved, save } from '../../../../tools/bench/save.ts';
 import { COMMAND_LIMIT_MS, runCommand, type CommandResult } from '../../../e2e/support/command.ts';
 
 const LIMIT = { timeout: COMMAND_LIMIT_MS };
@@ -231,7 +231,7 @@ describe('the packages of the peers', () => {
     writeFileSync(join(directory, 'package.json'), '{"dependencies": {"a": "1.0.0", "b": "2.0.0"}}');
     install('b', '1.0.0');
     expect(findMissingPeers(directory)).toBe(
-      'These packages are not installed: a 1.0.0, b 2.0.0. Run: npm ci --prefix bench/peers/products',
+      'These packages are not installed: a 1.0.0, b 2.0.0. Run: npm ci --prefix tools/bench/peers/products',
     );
     install('a', '1.0.0');
     install('b', '2.0.0');

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../../../package.json';
-import { HEADLINE_BENCHMARKS } from '../../../../bench/headlines.ts';
-import { withHeadlines, withSummary } from '../../../../bench/pages.ts';
-import { readSaved } from '../../../../bench/save.ts';
+import { HEADLINE_BENCHMARKS } from '../../../../tools/bench/headlines.ts';
+import { withHeadlines, withSummary } from '../../../../tools/bench/pages.ts';
+import { readSaved } from '../../../../tools/bench/save.ts';
 
 // A release needs these: run `npm run bench -- --headlines --save` after raising the version.
 describe('the performance page', () => {

@@ -9,7 +9,7 @@ import {
   type CheckOptions,
   type CheckFailure,
 } from '../../../../src/instruments/check/linearizability.ts';
-import { drawHistory } from '../../../../bench/history.ts';
+import { drawHistory } from '../../../../tools/bench/history.ts';
 import {
   faultOf,
   isLinearizableByBruteForce,

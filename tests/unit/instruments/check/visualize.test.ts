@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { operationsOf, type HistoryEvent } from '../../../../src/instruments/check/history/history.ts';
 import { checkOperations } from '../../../../src/instruments/check/linearizability.ts';
 import { renderHtml } from '../../../../src/instruments/check/visualize.ts';
-import { drawHistory } from '../../../../bench/history.ts';
+import { drawHistory } from '../../../../tools/bench/history.ts';
 import { linearizableHistory, mutated } from '../../../support/brute-force.ts';
 
 function page(file: string, events: readonly HistoryEvent[]): string {

@@ -12,14 +12,14 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { expect, it, onTestFinished } from 'vitest';
-import { AREAS } from '../../../../mutate/areas.ts';
-import { typeCheckOf } from '../../../../mutate/compiler.ts';
-import { applyEdit, editsOf, shuffled } from '../../../../mutate/edits.ts';
-import { runLimited } from '../../../../mutate/limited-process.ts';
-import { PROBE, withProbes } from '../../../../mutate/probes.ts';
-import { Sources } from '../../../../mutate/sources.ts';
-import { planOf } from '../../../../mutate/suites.ts';
-import { Trials } from '../../../../mutate/trial.ts';
+import { AREAS } from '../../../../tools/mutate/areas.ts';
+import { typeCheckOf } from '../../../../tools/mutate/compiler.ts';
+import { applyEdit, editsOf, shuffled } from '../../../../tools/mutate/edits.ts';
+import { runLimited } from '../../../../tools/mutate/limited-process.ts';
+import { PROBE, withProbes } from '../../../../tools/mutate/probes.ts';
+import { Sources } from '../../../../tools/mutate/sources.ts';
+import { planOf } from '../../../../tools/mutate/suites.ts';
+import { Trials } from '../../../../tools/mutate/trial.ts';
 
 it.each([
   ['if (a < b) f();', ['if (true) f();', 'if (false) f();', 'if (a <= b) f();']],
@@ -63,7 +63,7 @@ it.each([
 });
 
 it('a run without any edit is no success', () => {
-  const args = ['--import', 'tsx', 'mutate/main.ts', 'src/instruments/check/history/event-error.ts'];
+  const args = ['--import', 'tsx', 'tools/mutate/main.ts', 'src/instruments/check/history/event-error.ts'];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   expect(stderr).toContain('There are no edits to make');
   expect(status).toBe(2);

@@ -1,8 +1,0 @@
-// Puts one of the student's rules in place of the built-in one before the paper tests load.
-
-import { RULES } from '../../src/core/raft/rules.ts';
-import { rulesOf, type RuleName } from '../solution/adapter.ts';
-import { compile, load } from '../solution/file.ts';
-
-const { code } = await compile(process.env['EXERCISE_FILE'] ?? '');
-Object.assign(RULES, rulesOf(load(code), [process.env['EXERCISE_RULE'] as RuleName]));

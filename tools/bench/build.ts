@@ -1,0 +1,77 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { build } from 'vite';
+import { ROOT } from '../../scripts/setup/setup.mjs';
+import tabraft from '../../src/library/bindings/vite.ts';
+import { ENTRY_PATHS } from './earlier.ts';
+
+const HERE = join(ROOT, 'tools/bench');
+
+/** Undefined: the sources in `root` are too old to have this entry. */
+function findEntry(root: string, paths: readonly string[]): string | undefined {
+  return paths.map((path) => join(root, path)).find((file) => existsSync(file));
+}
+
+/** Builds the page from the sources in `root`, because dist/ may be older. */
+export async function buildProduct(root: string, outDir: string): Promise<void> {
+  await build({ root, logLevel: 'error', build: { outDir, emptyOutDir: true, sourcemap: false } });
+}
+
+/**
+ * `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. `newcomer`: an app that only joins and writes.
+ * `kept`: an app for `tabraft keep`. `uplink`: an app that transfers megabytes.
+ */
+export type BenchPage = 'baseline' | 'app' | 'kept' | 'newcomer' | 'newcomer without hints' | 'uplink';
+
+/** The page is always this checkout's. It gets the library from the sources in `root`. */
+export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
+  const alias = Object.values(ENTRY_PATHS).flatMap((paths) => {
+    const replacement = findEntry(root, paths);
+    return replacement === undefined ? [] : { find: `../../../${paths[0]}`, replacement };
+  });
+  await build({
+    root: join(HERE, page.replace(' without hints', '')),
+    plugins: page === 'newcomer' ? [await pluginOf(root)] : [],
+    configFile: false,
+    logLevel: 'error',
+    resolve: { alias },
+    // An earlier library may lack calls that only other benchmarks use.
+    build: {
+      outDir,
+      emptyOutDir: true,
+      target: 'es2022',
+      rolldownOptions: { shimMissingExports: root !== ROOT },
+    },
+    worker: { format: 'es' },
+  });
+}
+
+/** The Vite plugin of the sources in `root`. */
+export async function pluginOf(root: string): Promise<ReturnType<typeof tabraft>> {
+  if (root === ROOT) return tabraft();
+  const file = findEntry(root, ENTRY_PATHS.vite);
+  if (file === undefined) throw new Error('The commit to compare with has no Vite plugin.');
+  const url = pathToFileURL(file).href;
+  return ((await import(url)) as { default: typeof tabraft }).default();
+}
+
+/** Builds the script that a page runs during a measurement, and returns its text. */
+export async function buildLoad(): Promise<string> {
+  const built = await build({
+    root: join(HERE, 'load'),
+    configFile: false,
+    logLevel: 'error',
+    build: {
+      write: false,
+      target: 'es2022',
+      lib: { entry: 'page.ts', formats: ['iife'], name: 'benchScript' },
+    },
+  });
+  const outputs = (Array.isArray(built) ? built : [built]).flatMap((one) =>
+    'output' in one ? one.output : [],
+  );
+  const chunk = outputs.find((output) => output.type === 'chunk');
+  if (chunk === undefined) throw new Error('Vite has made no script of page.ts.');
+  return chunk.code;
+}
