@@ -15,7 +15,7 @@ export type {
   WorkerFailure,
 } from '../tab/supervisor/platform.ts';
 export type { RoomPlatform } from './common/room-platform.ts';
-export { PAGE_LIMITS, type PageLimits } from '../tab/supervisor/page-limits.ts';
+export { PAGE_LIMITS, type PageLimits } from './contract/page-limits.ts';
 export type { MeshWeb } from '../tab/webrtc/mesh-web.ts';
 export type { WebCrypto } from '../tab/net/web.ts';
 

@@ -1,6 +1,6 @@
 import { RANGE_VERSION } from '../../src/core/common/cluster-version.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
-import { MARKS } from '../../src/core/kv/reserved.ts';
+import { MARKS } from '../../src/library/contract/room-keys.ts';
 import type { LogEntry, Payload } from '../../src/core/raft/log-entry.ts';
 import { createRaft } from '../../src/core/raft/state.ts';
 import { encodeEnvelope } from '../../src/core/session/envelope.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { GUEST_KEYS_KEY, keyPairIn } from '../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, keyPairIn } from '../../library/contract/room-keys.ts';
 import { decodeText } from '../../shared/text/decode.ts';
 import { roomOfBackup, type RoomBackups } from '../keeper/backups.ts';
 import { LINE_END } from '../keeper/links.ts';

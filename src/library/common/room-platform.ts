@@ -1,8 +1,10 @@
+import type { PageLimits } from '../contract/page-limits.ts';
 import type { RollbackStore } from '../rollbacks/rollbacks.ts';
 import type { Platform } from '../../tab/supervisor/platform.ts';
 
 /** Extends `Platform` with the browser services that the library needs. */
 export interface RoomPlatform extends Platform {
+  readonly limits: PageLimits;
   /** The names of the Web Locks that this site's pages and workers hold. */
   heldLocks(): Promise<readonly string[]>;
   roomIdOf(secret: string): Promise<string>;

@@ -1,4 +1,4 @@
-import { INVITATIONS_PREFIX } from '../../core/kv/reserved.ts';
+import { INVITATIONS_PREFIX } from '../contract/room-keys.ts';
 import { STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 

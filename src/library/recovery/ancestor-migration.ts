@@ -1,5 +1,5 @@
 import { RANGE_VERSION } from '../../core/common/cluster-version.ts';
-import { ANCESTORS_KEY } from '../../core/kv/reserved.ts';
+import { ANCESTORS_KEY } from '../contract/room-keys.ts';
 import { parseAncestors } from '../contract/ancestors.ts';
 import { REVISION_GAP } from '../contract/fingerprint.ts';
 import type { DataCalls } from '../../tab/data/calls/data-calls.ts';

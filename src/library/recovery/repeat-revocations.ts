@@ -1,6 +1,6 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../core/kv/range.ts';
-import { GUEST_KEYS_KEY, INVITATIONS_PREFIX } from '../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, INVITATIONS_PREFIX } from '../contract/room-keys.ts';
 import { byKey, type ItemView } from '../../node/contract/item-view.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { commonIndex } from '../contract/fingerprint.ts';

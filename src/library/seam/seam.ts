@@ -24,7 +24,7 @@ import type { ReadSet } from '../data/transactions/read-set.ts';
 import type { OpenScope, ScopeOptions } from '../data/transactions/transaction-scope.ts';
 import type { PendingWrites } from '../../tab/data/writes/pending-writes.ts';
 import type { ActionsDiagnosis } from '../status/diagnosis.ts';
-import type { PageLimits } from '../../tab/supervisor/page-limits.ts';
+import type { PageLimits } from '../contract/page-limits.ts';
 import type { StoredError } from './action-protocol.ts';
 
 /**

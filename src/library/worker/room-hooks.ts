@@ -1,6 +1,6 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
-import { ANCESTORS_KEY } from '../../core/kv/reserved.ts';
+import { ANCESTORS_KEY } from '../contract/room-keys.ts';
 import type { Message } from '../../core/message.ts';
 import type { NodeStatus, SeenWrite } from '../../node/contract/contract.ts';
 import { isSkipped, parseAncestors } from '../contract/ancestors.ts';

@@ -1,5 +1,5 @@
 import { assert } from '../../core/common/assert.ts';
-import { ANCESTORS_KEY, GUEST_KEYS_KEY } from '../../core/kv/reserved.ts';
+import { ANCESTORS_KEY, GUEST_KEYS_KEY } from '../contract/room-keys.ts';
 import { PROFILES } from '../../core/raft/profiles.ts';
 import type { Rules } from '../../core/raft/rules.ts';
 import type { Raft } from '../../core/raft/state.ts';

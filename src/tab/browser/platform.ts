@@ -1,7 +1,7 @@
 import { pageClock } from './page-clock.ts';
 import { Mesh } from '../mesh/mesh.ts';
 import { createSecret, deriveKeys } from '../net/secret.ts';
-import { PAGE_LIMITS } from '../supervisor/page-limits.ts';
+import { TAB_LIMITS } from '../supervisor/tab-limits.ts';
 import type { NodeWorker, Platform } from '../supervisor/platform.ts';
 import { ClusterCatalog } from './catalog.ts';
 import { hintStorage } from './hint-storage.ts';
@@ -17,7 +17,7 @@ export function browserPlatform(
   const web = browserMeshWeb();
   return {
     clock: pageClock,
-    limits: PAGE_LIMITS,
+    limits: TAB_LIMITS,
     createChannel: () => new MessageChannel(),
     startWorker,
     openSocket: (url) => web.openSocket(url),

@@ -5,13 +5,13 @@ import type { Mesh, MeshHandlers, MeshOptions } from '../mesh/mesh.ts';
 import type { LinkHost } from '../mesh/remote/remote-context.ts';
 import type { ClusterKeys } from '../net/secret.ts';
 import type { Web } from '../net/web.ts';
-import type { PageLimits } from './page-limits.ts';
 import type { StopAdvice } from './stop-advice.ts';
+import type { TabLimits } from './tab-limits.ts';
 
 /** Everything that the page side needs from its environment. The browser is one platform, and the simulator another. */
 export interface Platform {
   readonly clock: DeviceClock;
-  readonly limits: PageLimits;
+  readonly limits: TabLimits;
   createChannel(): MessageChannel;
   /** Starts a node's worker. Throws if the worker cannot be created. */
   startWorker(): NodeWorker;

@@ -1,5 +1,6 @@
 import { EXECUTOR_KEY } from '../../library/addon.ts';
-import { ANCESTORS_KEY, RESERVED } from '../../core/kv/reserved.ts';
+import { RESERVED } from '../../core/kv/reserved.ts';
+import { ANCESTORS_KEY } from '../../library/contract/room-keys.ts';
 import { DIGEST, type Answer, type Call, type CallReport, type InitialItem } from '../contract/contract.ts';
 
 /** The time of a page's report. `order` counts all reports, and keeps those of one page in order. */

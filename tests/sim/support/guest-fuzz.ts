@@ -1,4 +1,5 @@
-import { GUEST_KEYS_KEY, GUESTS, RESERVED } from '../../../src/core/kv/reserved.ts';
+import { GUESTS, RESERVED } from '../../../src/core/kv/reserved.ts';
+import { GUEST_KEYS_KEY } from '../../../src/library/contract/room-keys.ts';
 import { RECEIPTS_PREFIX } from '../../../src/library/seam/action-protocol.ts';
 import { MAX_WIRE_CHARS } from '../../../src/library/guests/network/network.ts';
 import {

@@ -5,7 +5,7 @@
  */
 
 import type { Instruction } from '../../../core/kv/instruction.ts';
-import { INVITATIONS_PREFIX } from '../../../core/kv/reserved.ts';
+import { INVITATIONS_PREFIX } from '../../contract/room-keys.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import type { InvitationTerms } from '../../api/types.ts';
 import type { DatedTerms } from '../../contract/invitation-updates.ts';

@@ -1,6 +1,7 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { GUEST_KEYS_KEY, GUESTS, keyPairIn, ORIGIN_KEY } from '../../../core/kv/reserved.ts';
+import { GUESTS } from '../../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, keyPairIn, ORIGIN_KEY } from '../../contract/room-keys.ts';
 import type { NodeNotice } from '../../../node/contract/contract.ts';
 import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
 import { ClusterError } from '../../../tab/api/cluster-error.ts';
@@ -10,7 +11,7 @@ import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 import { KnownRevocations } from '../../member/known-revocations.ts';
 import { KnownUpdates } from '../../member/known-updates.ts';
 import type { RoomTab } from '../../member/room-tab.ts';
-import type { PageLimits } from '../../../tab/supervisor/page-limits.ts';
+import type { PageLimits } from '../../contract/page-limits.ts';
 import type { MemberInspection } from '../../seam/inspection.ts';
 import type { InvitationAt } from '../../seam/seam.ts';
 import type { GuestsDiagnosis } from '../../status/diagnosis.ts';

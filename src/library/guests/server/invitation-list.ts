@@ -1,5 +1,6 @@
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
-import { GUEST_KEYS_KEY, GUESTS } from '../../../core/kv/reserved.ts';
+import { GUESTS } from '../../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY } from '../../contract/room-keys.ts';
 import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
 import { linkOf } from '../../api/guest-link.ts';
 import type { Invitation, InvitationsSnapshot, InvitationsView } from '../../api/types.ts';

@@ -2,7 +2,8 @@ import { deadlineOf, timeoutUntil, type Timeout } from '../../../shared/base/dea
 import { checkValue } from '../../../shared/base/text-checks.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
-import { GUEST_KEYS_KEY, GUESTS, HIDES_KEYS, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
+import { GUESTS, HIDES_KEYS } from '../../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, NAMES_PREFIX } from '../../contract/room-keys.ts';
 import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
 import { badInvitation, ClusterError, invalid } from '../../../tab/api/cluster-error.ts';
 import type { ReadOptions } from '../../../tab/api/types.ts';

@@ -1,7 +1,7 @@
 import { sleep } from '../../../shared/base/clock.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
-import { NAMES_PREFIX } from '../../../core/kv/reserved.ts';
+import { NAMES_PREFIX } from '../../contract/room-keys.ts';
 import { unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
 import type { Mirror } from '../../data/views/mirror.ts';
 import type { SharedData } from '../../../tab/data/writes/shared-data.ts';

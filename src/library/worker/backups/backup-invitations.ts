@@ -1,4 +1,4 @@
-import { GUEST_KEYS_KEY, INVITATIONS_PREFIX, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, INVITATIONS_PREFIX, NAMES_PREFIX } from '../../contract/room-keys.ts';
 import { crc32 } from '../../../core/raft/checksum.ts';
 import { checkTerms } from '../../contract/invitation-terms.ts';
 import { isNewer, narrowedBy, type DatedTerms } from '../../contract/invitation-updates.ts';

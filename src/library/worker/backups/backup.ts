@@ -1,6 +1,7 @@
 import { encodeTransaction } from '../../../core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../core/kv/machine.ts';
-import { ANCESTORS_KEY, GUESTS, ORIGIN_KEY, RESERVED, TRANSIENT } from '../../../core/kv/reserved.ts';
+import { GUESTS, RESERVED, TRANSIENT } from '../../../core/kv/reserved.ts';
+import { ANCESTORS_KEY, ORIGIN_KEY } from '../../contract/room-keys.ts';
 import { CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
 import { crc32 } from '../../../core/raft/checksum.ts';
 import { MAX_STATE_BYTES } from '../../../core/raft/log-entry.ts';

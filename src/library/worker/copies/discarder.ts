@@ -1,5 +1,5 @@
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
-import { INVITATIONS_PREFIX } from '../../../core/kv/reserved.ts';
+import { INVITATIONS_PREFIX } from '../../contract/room-keys.ts';
 import type { DiscardResult, DiscardTerms } from '../../contract/discard-terms.ts';
 import { hasOwnWrites, isBehind } from '../../contract/fingerprint.ts';
 import { writeBackup } from '../backups/backup.ts';

@@ -1,6 +1,7 @@
 import { toBase64Url } from '../../../shared/base/base64url.ts';
 import type { KeyValueMachine } from '../../../core/kv/machine.ts';
-import { ANCESTORS_KEY, isUserData } from '../../../core/kv/reserved.ts';
+import { isUserData } from '../../../core/kv/reserved.ts';
+import { ANCESTORS_KEY } from '../../contract/room-keys.ts';
 import { parseAncestors } from '../../contract/ancestors.ts';
 import { REVISION_GAP, type Fingerprint, type LeaderSpan } from '../../contract/fingerprint.ts';
 import type { RoomWorkerPlatform } from '../platform/platform.ts';

@@ -1,7 +1,8 @@
 import { RANGE_VERSION } from '../../../core/common/cluster-version.ts';
 import { encodeTransaction } from '../../../core/kv/instruction.ts';
 import type { KeyValueMachine } from '../../../core/kv/machine.ts';
-import { ANCESTORS_KEY, TRANSIENT } from '../../../core/kv/reserved.ts';
+import { TRANSIENT } from '../../../core/kv/reserved.ts';
+import { ANCESTORS_KEY } from '../../contract/room-keys.ts';
 import { crc32 } from '../../../core/raft/checksum.ts';
 import { parseAncestors } from '../../contract/ancestors.ts';
 import { REVISION_GAP } from '../../contract/fingerprint.ts';

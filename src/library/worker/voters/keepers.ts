@@ -2,7 +2,7 @@ import { RANGE_VERSION } from '../../../core/common/cluster-version.ts';
 import type { MemberId } from '../../../core/common/ids.ts';
 import { encodeTransaction } from '../../../core/kv/instruction.ts';
 import type { KeyValueMachine } from '../../../core/kv/machine.ts';
-import { KEEPERS_KEY } from '../../../core/kv/reserved.ts';
+import { KEEPERS_KEY } from '../../contract/room-keys.ts';
 import { versionInForce } from '../../../core/raft/cluster-versions.ts';
 import { allMembers, voters } from '../../../core/raft/configuration.ts';
 import type { ConfigurationChange } from '../../../core/raft/message.ts';

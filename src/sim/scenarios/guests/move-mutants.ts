@@ -1,4 +1,4 @@
-import { INVITATIONS_PREFIX } from '../../../core/kv/reserved.ts';
+import { INVITATIONS_PREFIX } from '../../../library/contract/room-keys.ts';
 import { MessageStream } from '../../../library/guests/protocol/message-stream.ts';
 import type { GuestRequest, WatchRequest } from '../../../library/guests/protocol/messages.ts';
 import { SharedData } from '../../../tab/data/writes/shared-data.ts';

@@ -1,7 +1,7 @@
 import type { Rights } from '../../../library/index.ts';
 import { SharedData } from '../../../tab/data/writes/shared-data.ts';
 import { invitationKeyOf } from '../../../library/guests/protocol/grants.ts';
-import { INVITATIONS_PREFIX, NAMES_PREFIX } from '../../../core/kv/reserved.ts';
+import { INVITATIONS_PREFIX, NAMES_PREFIX } from '../../../library/contract/room-keys.ts';
 import { Confirmer } from '../../../library/guests/server/session/confirmer.ts';
 import { CallRouter } from '../../../library/guests/server/call-router.ts';
 import { ChannelGate } from '../../../library/guests/server/channel-gate.ts';

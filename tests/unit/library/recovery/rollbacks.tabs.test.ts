@@ -2,7 +2,7 @@ import { assert, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Cluster } from '../../../../src/library/index.ts';
 import { StandIns } from '../../../../src/library/member/stand-ins.ts';
 import { ReplicaSweep } from '../../../../src/library/recovery/replica-sweep.ts';
-import { ANCESTORS_KEY } from '../../../../src/core/kv/reserved.ts';
+import { ANCESTORS_KEY } from '../../../../src/library/contract/room-keys.ts';
 import { newerVersion } from '../../../../src/node/storage/common/errors.ts';
 import { UNREADABLE_MUTANT } from '../../../support/interrupted/mutants.ts';
 import { visit } from '../../../support/sim-guests.ts';

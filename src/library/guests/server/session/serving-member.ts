@@ -1,6 +1,6 @@
 import type { SharedData } from '../../../../tab/data/writes/shared-data.ts';
 import type { CallRequest } from '../../../seam/action-protocol.ts';
-import type { PageLimits } from '../../../../tab/supervisor/page-limits.ts';
+import type { PageLimits } from '../../../contract/page-limits.ts';
 import type { SharedClock } from '../../../topics/shared-clock.ts';
 import type { Topics } from '../../../../tab/supervisor/topics.ts';
 import type { SessionGrant } from '../../protocol/grants.ts';

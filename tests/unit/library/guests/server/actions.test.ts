@@ -1,7 +1,8 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import * as v from 'valibot';
 import { withActions } from '../../../../../src/library/actions/index.ts';
-import { GUEST_KEYS_KEY, GUESTS } from '../../../../../src/core/kv/reserved.ts';
+import { GUESTS } from '../../../../../src/core/kv/reserved.ts';
+import { GUEST_KEYS_KEY } from '../../../../../src/library/contract/room-keys.ts';
 import { partsOf } from '../../../../../src/sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
 import { visit, visitWith } from '../../../../support/sim-guests.ts';

@@ -7,7 +7,7 @@ import {
   INVITATIONS_PREFIX,
   NAMES_PREFIX,
   ORIGIN_KEY,
-} from '../../../../../src/core/kv/reserved.ts';
+} from '../../../../../src/library/contract/room-keys.ts';
 import { checksumOfInvitations } from '../../../../../src/library/worker/backups/backup-invitations.ts';
 import { readBackup } from '../../../../../src/library/worker/backups/backup.ts';
 import { stateOfBootstrap } from '../../../../../src/library/worker/copies/replica-state.ts';

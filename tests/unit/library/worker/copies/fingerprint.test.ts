@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CLUSTER_VERSION } from '../../../../../src/core/common/cluster-version.ts';
 import { encodeTransaction, type Instruction } from '../../../../../src/core/kv/instruction.ts';
-import { ANCESTORS_KEY, MARKS } from '../../../../../src/core/kv/reserved.ts';
+import { ANCESTORS_KEY, MARKS } from '../../../../../src/library/contract/room-keys.ts';
 import { encodeEnvelope } from '../../../../../src/core/session/envelope.ts';
 import { parseAncestors } from '../../../../../src/library/contract/ancestors.ts';
 import { hasOwnWrites, isBehind } from '../../../../../src/library/contract/fingerprint.ts';

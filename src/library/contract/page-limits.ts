@@ -1,8 +1,11 @@
+import { TAB_LIMITS } from '../../tab/supervisor/tab-limits.ts';
+
 /**
  * The page's limits, as used in browsers. The simulator substitutes smaller random values, so that short runs also
  * reach the limits (docs/decisions/testing.md).
  */
 export const PAGE_LIMITS = {
+  ...TAB_LIMITS,
   /** The maximum number of pending actions per tab. Guests have an additional, lower limit. */
   pendingCalls: 1024,
   /** The limit on the arguments of action calls in flight, in characters. Further calls wait before they are sent. */
@@ -32,11 +35,6 @@ export const PAGE_LIMITS = {
   guestTabs: 256,
   /** A member stops reading a guest's requests while this many are queued. */
   guestRequests: 64,
-  /**
-   * If the cluster's data is larger than this, a page waits briefly for WebRTC before it uses the relay. The relay can
-   * transfer smaller data in the time that WebRTC takes to connect.
-   */
-  largeStateBytes: 1_000_000,
 };
 
 export type PageLimits = Readonly<typeof PAGE_LIMITS>;
