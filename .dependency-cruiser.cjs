@@ -22,6 +22,15 @@ const seam = (name, users, comment) => ({
   to: { path: `^src/library/${name}\\.ts$` },
 });
 
+/** An entry must not reach these modules through any chain of imports, because its bundle would include them. */
+const unreachable = (name, entries, to, comment) => ({
+  name: `${name}-reaches`,
+  comment,
+  severity: 'error',
+  from: { path: entries },
+  to: { ...to, reachable: true },
+});
+
 /**
  * The children of each folder, from the bottom up. A child imports only the children before it, and no file of its parent.
  * A folder `texts` counts as one, because translations fix the paths within it.
@@ -191,6 +200,24 @@ module.exports = {
       ],
       'It runs in an app’s page, so it takes only the fault proxy and the lab’s look.',
     ),
+    unreachable(
+      'lab',
+      '^src/lab/(main|node/worker|consistency/test-worker)\\.ts$',
+      { path: '^src/library/', pathNot: '^src/library/(contract/|worker/voters/placement\\.ts$)' },
+      'Vite would emit the room’s worker. The node simulator needs only the rules that place a room’s voters.',
+    ),
+    unreachable(
+      'library',
+      '^src/library/(index|guest|worker/worker)\\.ts$',
+      { path: '^src/(instruments|sim|test-kits|lab|devtools|cli)/' },
+      'An app ships it.',
+    ),
+    unreachable(
+      'devtools',
+      '^src/devtools/index\\.ts$',
+      { path: '^src/(sim|test-kits|cli)/' },
+      'It runs in an app’s page.',
+    ),
     {
       name: 'only-workers-open-replicas',
       comment: 'A page only finds and deletes the OPFS files of a room.',
@@ -209,7 +236,7 @@ module.exports = {
       },
       to: {
         path: '^src/(tab|library)/',
-        pathNot: ['^src/library/[a-z]+\\.ts$', '^src/library/(contract|rollbacks|worker)/', ADD_ONS],
+        pathNot: ['^src/tab/index\\.ts$', '^src/library/[a-z]+\\.ts$', '^src/library/(contract|rollbacks|worker)/', ADD_ONS],
       },
     },
     seam(

@@ -32,17 +32,13 @@ export { deriveKeys, roomIdOf } from '../tab/net/secret.ts';
 export type { AppSetup } from './app/app-cluster.ts';
 export type { MemberParts } from './app/member-seam.ts';
 export { originalName } from '../tab/data/locks/lock-arguments.ts';
+export type { SharedData } from '../tab/data/writes/shared-data.ts';
 export type { GuestData } from './guests/client/guest-data.ts';
 export type { TopicMessage } from '../tab/mesh/messages/messages.ts';
 export { TEST_HOOK, type TestHook } from './open/test-hook.ts';
 export { TAB_PARTS } from './seam/common-seam.ts';
 export { CLOCK_TOPIC } from './topics/shared-clock.ts';
 export type { Topics } from '../tab/supervisor/topics.ts';
-
-// The page's data layer, for simulating locks and watches directly on nodes, without a mesh
-export { TEXT } from '../tab/api/codec.ts';
-export { SharedData } from '../tab/data/writes/shared-data.ts';
-export { OperationCalls } from '../tab/supervisor/operation-calls.ts';
 
 // For simulating a guest that violates the protocol
 export { parseGuestLink } from './api/guest-link.ts';

@@ -1,6 +1,7 @@
 /**
  * The page-side exports for the lab, which opens a tab with its own configuration and worker, and sends its own
- * messages between pages (docs/decisions/library.md). The package does not export this module.
+ * messages between pages (docs/decisions/library.md). The node simulator, which the lab includes, uses them too. The
+ * package does not export this module.
  */
 
 // Opening a tab
@@ -14,11 +15,11 @@ export type { NodeWorker, PageMesh } from './supervisor/platform.ts';
 // The node in the worker
 export type { PageMessages } from './supervisor/connections.ts';
 export { NodeHandle, type HandleOptions } from './supervisor/node-handle.ts';
-export { ENDED, NodeGone, nullIfGone, SILENT, WORKER_GRACE_MS } from './supervisor/operation-calls.ts';
+export { ENDED, NodeGone, nullIfGone, OperationCalls, SILENT, WORKER_GRACE_MS } from './supervisor/operation-calls.ts';
 export { phaseOf, whyNotStartAnew } from './supervisor/phase.ts';
 
 // Keys and locks
-export { ClusterError } from './api/cluster-error.ts';
+export { ClusterError, type ErrorCode } from './api/cluster-error.ts';
 export type * from './api/types.ts';
 export { TEXT } from './api/codec.ts';
 export { consistencyOf, timeoutOf } from './data/calls/call-options.ts';

@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import { Recorder } from '../../instruments/check/history/recorder.ts';
-import type { Lock } from '../../library/index.ts';
+import type { Lock } from '../../tab/index.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import { nextTask } from '../../node/storage/common/tasks.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';

@@ -1,5 +1,4 @@
-import { OperationCalls, SharedData, TEXT } from '../../library/platform.ts';
-import { ClusterError, type ErrorCode, type Shared } from '../../library/index.ts';
+import { ClusterError, OperationCalls, SharedData, TEXT, type ErrorCode, type Shared } from '../../tab/index.ts';
 import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { NodeOperations } from '../../node/operations/node-operations.ts';
 import { serveOperations } from '../../node/operations/operation-port.ts';

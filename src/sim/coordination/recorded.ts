@@ -1,6 +1,6 @@
 import type { RecordedAnswer, RecordedRequest, Recorder } from '../../instruments/check/history/recorder.ts';
 import type { RequestedChange } from '../../instruments/check/history/store-request.ts';
-import { ClusterError, type Change, type Shared, type Transaction } from '../../library/index.ts';
+import { ClusterError, type Change, type Shared, type Transaction } from '../../tab/index.ts';
 import type { NodePage } from './page.ts';
 
 /** Adds a page's reads and writes to the history. Reads must not overlap. Writes may, so each call gets a new recorder. */

@@ -46,14 +46,12 @@ import type { DurationRange, VirtualTime } from './device/virtual-time.ts';
 import { createCipher } from './web/cipher.ts';
 import type { SimLinks } from './web/links.ts';
 
-export type PlatformLimits = PageLimits & WorkerLimits;
-
 export interface SimTabOptions {
   readonly config: NodeConfig;
   /** The delay of each message between page and worker. */
   readonly portMs: DurationRange;
   /** Overrides for the platform limits that a real browser uses. */
-  readonly limits?: Partial<PlatformLimits>;
+  readonly limits?: Partial<PageLimits & WorkerLimits>;
   /** Called for each node that starts. */
   readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string, browser: SimBrowser) => void;
   /** The tabs treat each other as servers, as those of release 0.1.0 do: no goodbyes, stand-ins or placement. */

@@ -1,4 +1,4 @@
-import { ClusterError, type ErrorCode, type Shared } from '../../library/index.ts';
+import { ClusterError, type ErrorCode, type Shared } from '../../tab/index.ts';
 import { nextFraction } from '../../core/common/random.ts';
 import type { TransferProgress } from '../../shared/base/deadline.ts';
 import type { Thread } from '../platform/device/thread.ts';

@@ -1,11 +1,12 @@
 import type { NodeConfig } from '../../shared/config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../core/common/random.ts';
 import { hasSeries } from '../common/schedule.ts';
-import type { PlatformLimits } from '../platform/tab.ts';
+import type { PageLimits } from '../../library/contract/page-limits.ts';
+import type { WorkerLimits } from '../../node/platform/worker-limits.ts';
 
 /** The limits of the platform, and two that a node's configuration has. */
 export type DrawnLimits = Partial<
-  Record<keyof PlatformLimits | 'removeLearnerMs' | 'pendingRequests', number>
+  Record<keyof PageLimits | keyof WorkerLimits | 'removeLearnerMs' | 'pendingRequests', number>
 >;
 
 /** The share of the seeds that lower a limit, and the range of its value there. */

@@ -1,4 +1,4 @@
-import { ClusterError, type Change, type TransactionResult } from '../../library/index.ts';
+import { ClusterError, type Change, type TransactionResult } from '../../tab/index.ts';
 import type { App } from './app.ts';
 import { describeKeys, type Version } from './oracle.ts';
 

@@ -1,4 +1,4 @@
-import { ClusterError, type Lock, type LockOptions } from '../../library/index.ts';
+import { ClusterError, type Lock, type LockOptions } from '../../tab/index.ts';
 import type { App } from './app.ts';
 import { STOLEN, type Tokens } from './tokens.ts';
 

@@ -1,4 +1,4 @@
-import type { Entry } from '../../library/index.ts';
+import type { Entry } from '../../tab/index.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { Item } from '../../core/kv/item.ts';
 import { createState, type Replica } from '../../node/replica/replica.ts';

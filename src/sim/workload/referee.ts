@@ -1,4 +1,4 @@
-import type { Entry } from '../../library/index.ts';
+import type { Entry } from '../../tab/index.ts';
 import type { Replica } from '../../node/replica/replica.ts';
 import { TraceHash } from '../../instruments/trace/events/hash.ts';
 import { INVARIANTS } from '../common/invariant-names.ts';

@@ -1,4 +1,4 @@
-import type { Lock } from '../../library/index.ts';
+import type { Lock } from '../../tab/index.ts';
 
 /**
  * The only lock that is ever stolen. It is exempt from the single-holder check, because the new holder may get it

@@ -1,4 +1,4 @@
-import type { KeyChange, Shared } from '../../library/index.ts';
+import type { KeyChange, Shared } from '../../tab/index.ts';
 import type { App } from './app.ts';
 import { describeKeys } from './oracle.ts';
 
