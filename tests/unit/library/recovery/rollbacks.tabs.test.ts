@@ -264,10 +264,16 @@ it.each([0, 20, 100, 300])('two sides that join each other %i ms apart do not sw
   inTabs(async (tabs) => {
     const { ada, bob } = await fork(tabs);
     const swapped = [bob, ada].map(({ cluster }) => cluster.invitation);
-    await Promise.allSettled(
+    const joins = await Promise.allSettled(
       [ada, bob].map(({ cluster }, at) => tabs.sleep(at * gapMs).then(() => cluster.joinOtherSide(DROP))),
     );
     expect([ada, bob].map(({ cluster }) => cluster.invitation)).not.toEqual(swapped);
+    const rejected = joins.filter((join) => join.status === 'rejected');
+    for (const { reason } of rejected) expect(reason).toMatchObject({ code: 'no-leader', outcome: 'failed' });
+    // Simultaneous joins each stop the node that the other needs, so one side must try again.
+    expect(rejected).toHaveLength(gapMs === 0 ? 2 : 1);
+    if (gapMs === 0) await ada.cluster.joinOtherSide(DROP);
+    expect(ada.cluster.invitation).toBe(bob.cluster.invitation);
     for (const { cluster } of [ada, bob]) await cluster.put('after', '1');
   })(),
 );
