@@ -1,7 +1,7 @@
 import { ClusterError } from '../../../library/index.ts';
 import { AFTERMATH_MS } from '../../workload/referee.ts';
 import { startBystanders } from './bystander.ts';
-import type { Episode, UplinkRoom } from './room.ts';
+import type { Episode, UplinkMember, UplinkRoom } from './room.ts';
 import { checkRows, drawRows, type Rows } from './transfers.ts';
 import { Turmoil } from './turmoil.ts';
 
@@ -25,7 +25,7 @@ async function playDeparture(room: UplinkRoom): Promise<Rows> {
   const { leader } = room;
   const rows = drawRows(room, room.network.options.config.limits.valueBytes, room.copies);
   room.limitUplinks();
-  await leader.cluster.transact({ then: rows });
+  await writeRows(room, leader, rows);
   await room.depart(leader);
   await checkRows(room, rows);
   return rows;
@@ -40,9 +40,9 @@ async function playSlowdown(room: UplinkRoom): Promise<Rows> {
   const rows = Array.from({ length: 32 }, (_, at) => ({ put: `row/${at}`, value: room.noise(VALUE_BYTES) }));
   for (const bystander of bystanders) bystander.expectsCalm = false;
   uplink.limit = { ...room.line, mbps: 50 };
-  const writing = leader.cluster
-    .transact({ then: rows })
-    .catch((error: unknown) => referee.check(false, 'works', `the transfer: ${String(error)}`));
+  const writing = writeRows(room, leader, rows).catch((error: unknown) =>
+    referee.check(false, 'works', `the transfer: ${String(error)}`),
+  );
   await room.sleep(room.draw([50, 700]));
   uplink.limit = { ...room.line, mbps: 1 };
   await Promise.all([writing, room.sleep(AFTERMATH_MS)]);
@@ -79,7 +79,7 @@ async function playStuckCall(room: UplinkRoom): Promise<Rows> {
     stuck.cluster.update('stuck', () => new Promise<string>(() => undefined));
   const upload = async (): Promise<void> => {
     while (members.includes(stuck)) {
-      await uploader.cluster.transact({ then: rows });
+      await writeRows(room, uploader, rows);
       await room.sleep(100);
     }
   };
@@ -93,6 +93,16 @@ async function playStuckCall(room: UplinkRoom): Promise<Rows> {
   room.limitUplinks();
   await Promise.all([upload(), getStuck()]);
   return rows;
+}
+
+async function writeRows(
+  { referee }: UplinkRoom,
+  { name, cluster }: UplinkMember,
+  rows: Rows,
+): Promise<void> {
+  referee.note('call', `rows of ${name}`);
+  await cluster.transact({ then: rows });
+  referee.note('answer', `rows of ${name}`);
 }
 
 async function checkSettles(

@@ -124,12 +124,7 @@ function putRows(cluster: Cluster, rows: Rows): Promise<unknown> {
 
 /** Checks that each member has all rows. It first makes a linearizable read in each, to wait for it to catch up. */
 export async function checkRows({ members, referee }: UplinkRoom, rows: Rows): Promise<void> {
-  const catchUp = async ({ name, cluster }: UplinkMember): Promise<void> => {
-    referee.note('call', `read of ${name}`);
-    await cluster.get('row/0', { timeoutMs: LIMIT_MS });
-    referee.note('answer', `read of ${name}`);
-  };
-  await Promise.all(members.map(catchUp));
+  await Promise.all(members.map(({ cluster }) => cluster.get('row/0', { timeoutMs: LIMIT_MS })));
   for (const member of members) referee.check(hasRows(member, rows), 'intact', `${member.name} lacks rows`);
 }
 
