@@ -1,11 +1,12 @@
 import type { RaftOptions } from '../../src/core/raft/interface.ts';
+import { MOVING_VOTES } from '../../src/core/raft/profiles.ts';
 import { command, configuration, CoreCluster, logOf } from './core-cluster.ts';
 
 const APP: Partial<RaftOptions> = {
   tickMs: 50,
   electionTimeoutTicks: [20, 40],
   targetVoters: 3,
-  driverPlacesVotes: true,
+  ...MOVING_VOTES,
   replaceVoterTicks: null,
   removeLearnerTicks: 1000,
 };

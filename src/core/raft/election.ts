@@ -42,7 +42,7 @@ export function tick(raft: Raft): void {
  * because `tickObserver` handles their timeout.
  */
 function forgetSilentLeader(raft: Raft): void {
-  if (raft.options.driverPlacesVotes !== true || raft.observers.parent !== null) return;
+  if (raft.options.forgetsSilentLeader !== true || raft.observers.parent !== null) return;
   const { leaderHeardAtTick, timeoutRange } = raft.election;
   if (raft.ticks - leaderHeardAtTick > timeoutRange[1]) setLeader(raft, null);
 }

@@ -36,8 +36,8 @@ export function isHeldBack(
   if (place === null || progress.state !== 'replicate' || !progress.isCaughtUp) return false;
   const { ticks, log, options } = raft;
   const isDiskShort = raft.disk.isShort;
-  // Never delay a change of voters in an app's room, because the learners must connect to the new voters.
-  if (options.driverPlacesVotes && configuration.outgoing !== null) return false;
+  // Never delay a change of voters, because the learners must connect to the new voters.
+  if (options.hurriesVoterChanges && configuration.outgoing !== null) return false;
   const waiting = log.lastIndex - progress.nextIndex + 1;
   if (waiting === 0 || waiting > (isDiskShort ? 0 : mostHeldBack(options))) return false;
   const isUsed = progress.askedAtTick !== null && ticks - progress.askedAtTick < USED_MS / options.tickMs;

@@ -1,6 +1,7 @@
 import { FIRST_CLUSTER_VERSION } from '../common/cluster-version.ts';
 import { IntegerMap } from '../common/integer-map.ts';
 import { RaftLog } from './log.ts';
+import { MOVING_VOTES } from './profiles.ts';
 import type { Rules } from './rules.ts';
 import type { Leadership, Raft } from './state.ts';
 
@@ -108,10 +109,12 @@ export function raftOf({ log, ...rest }: RaftImage, rules: Rules): Raft {
   for (const [inImage, inRaft] of PATHS) move(fields, inImage, inRaft);
   const raft = fields as unknown as Raft;
   const level = (raft.options as Partial<Raft['options']>).level ?? FIRST_CLUSTER_VERSION;
+  // In images up to release 0.8.0, this one option stands for the whole group.
+  const implied = raft.options.driverPlacesVotes && MOVING_VOTES;
   return {
     ...raft,
     leadership: raft.leadership && { ...missingOfLeader(), ...raft.leadership },
-    options: { ...raft.options, level },
+    options: { ...implied, ...raft.options, level },
     rules,
     log: new RaftLog(log.entries, log.base, rules.uncompressedLength),
   };

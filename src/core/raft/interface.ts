@@ -266,6 +266,23 @@ export interface RaftOptions {
    * (`library/worker/voters/placement.ts`).
    */
   readonly driverPlacesVotes?: true;
+  /** A sole voter changes the voters in one step, and sends and commits nothing until that entry is durable. */
+  readonly soleVoterSkipsJoint?: true;
+  /** The leader sends a joint configuration to idle learners at once, and leaves it without waiting for a tick. */
+  readonly hurriesVoterChanges?: true;
+  /**
+   * The leader gives up its vote only once a majority of the remaining voters has its whole log. This has no effect
+   * without `driverAdmitsWrites`.
+   */
+  readonly successorsNeedLog?: true;
+  /** A leader that has lost its vote tells the voter with the longest log to campaign. */
+  readonly handsOverOnStepDown?: true;
+  /** A voter that knows no leader sends join requests, as a learner does, and so finds out if it has been removed. */
+  readonly votersAskToRejoin?: true;
+  /** A server outside the configuration forgets a leader that has been silent for an election timeout. */
+  readonly forgetsSilentLeader?: true;
+  /** The driver stores the commit index of an idle node (`node/driver/commit-index-writer.ts`). */
+  readonly storesIdleCommitIndex?: true;
   /** The leader appends its own client's command only after an `admit` effect, because the driver applies flow control. */
   readonly driverAdmitsWrites?: true;
   /**

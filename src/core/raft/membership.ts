@@ -38,7 +38,7 @@ export function changeConfiguration(raft: Raft, changes: readonly ConfigurationC
   const next = applyChanges(configuration, changes, raft.options.memberNames);
   if (!next.ok) return next;
   const isDirect =
-    raft.options.driverPlacesVotes === true && raft.rules.isSoleVoter(voters(configuration), raft.id);
+    raft.options.soleVoterSkipsJoint === true && raft.rules.isSoleVoter(voters(configuration), raft.id);
   if (!isDirect || next.configuration.outgoing === null)
     return { ok: true, index: appendConfiguration(raft, next.configuration) };
   // A sole voter can skip joint consensus, because it alone is the old majority: once its disk has the new
@@ -107,8 +107,8 @@ export function wantsToJoin(raft: Raft): boolean {
   if (raft.observers.parent !== null) return false; // its parent sends the join requests
   const kind = ownKind(raft);
   // A learner that knows no leader asks to join again, because the entry that added it may never have been committed.
-  // In an app's room, voters do the same: a voter may have been removed, with no voter that it knows left to tell it.
-  const asksAgain = kind === 'learner' || raft.options.driverPlacesVotes === true;
+  // A voter may need to ask too: it may have been removed, with no voter that it knows left to tell it.
+  const asksAgain = kind === 'learner' || raft.options.votersAskToRejoin === true;
   return !raft.membership.isRemoved && (kind === null || (asksAgain && raft.leader === null));
 }
 
@@ -243,7 +243,7 @@ export function onConfigurationCommitted(raft: Raft, index: number): void {
   const stepsDown = leadership !== null && !isVoter(current, raft.id);
   // Send the commit index before stepping down, or the members would not learn it until the next election.
   if (stepsDown) tellCommitIndexToAll(raft, leadership);
-  if (stepsDown && raft.options.driverPlacesVotes) startElection(raft, leadership, current);
+  if (stepsDown && raft.options.handsOverOnStepDown) startElection(raft, leadership, current);
   if (findMember(current, raft.id) === null && findMember(previous, raft.id) !== null)
     leaveCluster(raft, index);
   else if (stepsDown) becomeFollower(raft, raft.term, null);

@@ -1,6 +1,6 @@
 import type { RaftOptions } from './interface.ts';
 
-/** The options that select a variant of the protocol. */
+/** The options that select a variant of the protocol. `RaftOptions` describes each one. */
 export type Profile = {
   readonly [Name in keyof RaftOptions as RaftOptions[Name] extends true | undefined ? Name : never]?: true;
 };
@@ -12,6 +12,18 @@ const LAB: Profile = {
   repeatsOnNewLink: true,
   forwardsWithJoin: true,
   retainsForTransfers: true,
+  storesIdleCommitIndex: true,
+};
+
+/** A room's votes move whenever tabs open and close, so each move must be short, and absent members must recover. */
+export const MOVING_VOTES: Profile = {
+  driverPlacesVotes: true,
+  soleVoterSkipsJoint: true,
+  hurriesVoterChanges: true,
+  successorsNeedLog: true,
+  handsOverOnStepDown: true,
+  votersAskToRejoin: true,
+  forgetsSilentLeader: true,
 };
 
 /** The protocol variants. The library, lab, simulators and explorer all use these, so tests run what ships. */
@@ -19,7 +31,7 @@ export const PROFILES = {
   /** The lab omits some optimizations, to show commits, split votes and joint consensus as in the paper. */
   lab: LAB,
   /** An app's room. */
-  room: { ...LAB, driverPlacesVotes: true, offersToAll: true, offersCommitted: true, yieldsToRival: true },
+  room: { ...LAB, ...MOVING_VOTES, offersToAll: true, offersCommitted: true, yieldsToRival: true },
   /** Used only to replay the simulator seeds and lab links of earlier releases. */
   released: RELEASED_SEEDS,
 } as const satisfies Record<string, Profile>;

@@ -336,7 +336,7 @@ function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
   replication.advanceCommit(raft, leadership);
   // Leave a joint configuration without waiting for a tick. It needs a majority of both the old and the new voters, so
   // one more closed tab could block the cluster.
-  if (raft.options.driverPlacesVotes && configurationInForce(raft).configuration.outgoing !== null)
+  if (raft.options.hurriesVoterChanges && configurationInForce(raft).configuration.outgoing !== null)
     membership.maintainConfiguration(raft, leadership);
   reads.confirmReadRound(raft, leadership);
   reads.startReadRound(raft, leadership);

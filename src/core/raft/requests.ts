@@ -386,7 +386,7 @@ function acceptChange(
 ): void {
   const complete = withReplacement(raft, leadership, changes);
   // Only a driver that can hold back writes may insist on the whole log, or a busy room's votes would never move.
-  const needsLog = raft.options.driverPlacesVotes === true && raft.options.driverAdmitsWrites === true;
+  const needsLog = raft.options.successorsNeedLog === true && raft.options.driverAdmitsWrites === true;
   let reason: string | null = null;
   if (changes.some(({ kind, id }) => kind === 'promote' && !isCaughtUp(raft, leadership, id)))
     reason = 'the learner to promote has not caught up yet';

@@ -25,8 +25,7 @@ export class CommitIndexWriter {
   ) {}
 
   onTurn(): void {
-    // Skip the lab's nodes: an extra write would change every simulated run, and break the shared links to those runs.
-    if (this.raft.options.driverPlacesVotes !== true || this.#cancelTimer !== null || !this.#isBehind) return;
+    if (!this.raft.options.storesIdleCommitIndex || this.#cancelTimer !== null || !this.#isBehind) return;
     const { lastSequence } = this.raft.disk;
     this.#cancelTimer = this.clock.after(IDLE_MS, () => {
       this.#cancelTimer = null;

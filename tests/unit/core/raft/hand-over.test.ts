@@ -1,11 +1,12 @@
 import { expect, it, vi } from 'vitest';
 import type { ConfigurationChange } from '../../../../src/core/raft/message.ts';
+import { MOVING_VOTES } from '../../../../src/core/raft/profiles.ts';
 import { command, CoreCluster, id, nameOf } from '../../../support/core-cluster.ts';
 
 /** Requests a change from the leader A of a room, while the `lagging` members lack its last entry. */
 function changeWhileLagging(voters: string, lagging: string, ...changes: ConfigurationChange[]) {
   const cluster = CoreCluster.ledByA(voters, 'L');
-  Object.assign(cluster.raft('A').options, { driverPlacesVotes: true, driverAdmitsWrites: true });
+  Object.assign(cluster.raft('A').options, { ...MOVING_VOTES, driverAdmitsWrites: true });
   cluster.tick(5);
   cluster.isLost = ({ type, to }) => type === 'appendRequest' && lagging.includes(nameOf(to));
   cluster.request('A', command(1));

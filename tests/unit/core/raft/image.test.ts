@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { raftImage, raftOf } from '../../../../src/core/raft/image.ts';
 import type { SnapshotMetadata } from '../../../../src/core/raft/log-entry.ts';
+import { MOVING_VOTES } from '../../../../src/core/raft/profiles.ts';
 import { CoreCluster } from '../../../support/core-cluster.ts';
 
 it.each([
@@ -25,7 +26,7 @@ it.each([
 
 it('an image keeps the names that recordings use', () => {
   const cluster = new CoreCluster();
-  cluster.add('A', undefined, { chunkBytes: 100, driverPlacesVotes: true, commitsOnResponses: true });
+  cluster.add('A', undefined, { chunkBytes: 100, ...MOVING_VOTES, commitsOnResponses: true });
   const raft = cluster.raft('A');
   const metadata = { index: 1, term: 1, bytes: 2 } as SnapshotMetadata;
   const chunks = [new Uint8Array(1)];
@@ -40,4 +41,11 @@ it('an image keeps the names that recordings use', () => {
   });
   expect(image).not.toHaveProperty('disk');
   expect(raftOf(image, raft.rules)).toEqual(raft);
+});
+
+it('a room’s image from release 0.8.0 gets the options that `driverPlacesVotes` implied', () => {
+  const cluster = new CoreCluster();
+  cluster.add('A', undefined, { driverPlacesVotes: true });
+  const raft = cluster.raft('A');
+  expect(raftOf(raftImage(raft), raft.rules).options).toMatchObject(MOVING_VOTES);
 });
