@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
@@ -61,6 +61,23 @@ test('the relative links of the docs lead to files and headings', () => {
   expect(brokenLinks(ROOT, PAGES)).toEqual([]);
   // The check finds links that leave its root.
   expect(brokenLinks(join(ROOT, 'docs/testing'), ['simulator.md'])).not.toEqual([]);
+});
+
+test('the relative imports of a sample resolve from the path on its first line', async () => {
+  const samples = new Map<string, string>();
+  for (const page of PAGES)
+    for (const { code } of await codeBlocksOf(page)) {
+      const [, path] = /^\/\/ (\S+\/\S+\.ts)\s/.exec(code) ?? [];
+      if (path !== undefined) samples.set(path, code);
+    }
+  const targets = [...samples].flatMap(([path, code]) =>
+    ts
+      .preProcessFile(code)
+      .importedFiles.filter(({ fileName }) => fileName.startsWith('.'))
+      .map(({ fileName }) => posix.join(posix.dirname(path), fileName)),
+  );
+  expect(targets).not.toEqual([]);
+  expect(targets.filter((target) => !PATHS.includes(target) && !samples.has(target))).toEqual([]);
 });
 
 // A room can open with a fork in its status, and then no event follows.
