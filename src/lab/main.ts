@@ -20,8 +20,8 @@ const NEEDS: Readonly<Record<MissingNeed['kind'], readonly [title: string, advic
   'secure-address': [
     'This address is not secure',
     'On the server’s machine, open it at localhost. For other devices, start the server with npm start ' +
-      '-- --https --host 0.0.0.0 (or npx tabraft --https --host 0.0.0.0 if you installed the package), and ' +
-      'open an https: address that it prints.',
+      '-- --https --host 0.0.0.0 (or npx --no-install tabraft --https --host 0.0.0.0 if you installed the ' +
+      'package), and open an https: address that it prints.',
   ],
   feature: ['This browser cannot run a node', 'Update it, or open this page in another one.'],
   storage: [

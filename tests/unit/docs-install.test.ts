@@ -2,7 +2,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import own from '../../package.json' with { type: 'json' };
-import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
 
 // The project does not own its name on the npm registry, so following the docs must not download that package.
 
@@ -14,17 +13,24 @@ const GUIDES = ['README.md', ...pathsIn('docs'), ...pathsIn('docs/testing')].fil
   path.endsWith('.md'),
 );
 const ARCHIVE = `tabraft-${own.version}.tgz`;
-const NPX = /npx (?:-\S+ )*tabraft/g;
+const NPX = /npx\s+(?:-\S+\s+)*tabraft/g;
 
-test('the first npx commands of each guide, in its text and its code, cannot install the package', async () => {
-  const commands: string[] = [];
-  for (const guide of GUIDES) {
-    const firstInText = textOf(guide).match(NPX)?.slice(0, 1) ?? [];
-    const firstBlock = (await codeBlocksOf(guide))
-      .map(({ code }) => code.match(NPX))
-      .find((found) => found !== null);
-    for (const command of [...firstInText, ...(firstBlock ?? [])]) commands.push(`${guide}: ${command}`);
-  }
+function textFilesIn(folder: string): string[] {
+  return readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isDirectory()) return ['node_modules', 'dist'].includes(entry.name) ? [] : textFilesIn(path);
+    return /\.(?:md|html|json|m?[jt]sx?)$/.test(path) ? [path] : [];
+  });
+}
+
+test('no npx command in the docs, examples or messages can install the package', () => {
+  const files = [
+    ...readdirSync(ROOT).filter((name) => /\.(?:md|html)$/.test(name)),
+    ...['docs', 'examples', 'signaling', 'src', 'tools'].flatMap(textFilesIn),
+  ];
+  const commands = files.flatMap((file) =>
+    Array.from(textOf(file).matchAll(NPX), ([command]) => `${file}: ${command}`),
+  );
   expect(commands).not.toEqual([]);
   expect(commands.filter((command) => !command.includes('--no-install'))).toEqual([]);
 });

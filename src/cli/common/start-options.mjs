@@ -23,7 +23,7 @@ const COMMANDS = {
     aboutConfig: 'docs/configuration.md lists the keys of config.json. Most changes need no restart.',
   },
   /** The installed package, run with `npx`. */
-  npx: installed('npx tabraft'),
+  npx: installed('npx --no-install tabraft'),
   /** The installed package, run from an npm script or from the PATH. */
   tabraft: installed('tabraft'),
 };
@@ -43,7 +43,7 @@ export function installedCommand(env) {
   return env.npm_command === 'exec' ? 'npx' : 'tabraft';
 }
 
-/** The command line with these options, such as `npx tabraft --port 5174`. */
+/** The command line with these options, such as `npx --no-install tabraft --port 5174`. */
 export function commandLine(command, options) {
   return `${COMMANDS[command].line} ${options}`;
 }

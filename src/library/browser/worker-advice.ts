@@ -38,7 +38,7 @@ function remedyFor(file: URL): string {
     return 'Vite does not serve workers from outside the project. Add the plugin of tabraft/vite, or add the folder of tabraft to server.fs.allow.';
   // Chrome blocks workers on `file:` pages, but Electron allows them, so mention this only as a possible cause.
   if (location.protocol === 'file:')
-    return `${GENERAL} Browsers may block workers on file: pages, so serve the folder, for example with npx tabraft --serve.`;
+    return `${GENERAL} Browsers may block workers on file: pages, so serve the folder, for example with npx --no-install tabraft --serve.`;
   const policy = 'A Content-Security-Policy must allow it, with';
   if (isForeign(file))
     return `${GENERAL} A file of another origin needs CORS. ${policy} worker-src blob: ${file.origin}, and that origin in script-src.`;

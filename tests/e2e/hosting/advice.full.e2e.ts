@@ -229,7 +229,7 @@ test('the advice on a page from a file works', async ({ page, site, profile }) =
   await writeFile(join(profile, 'index.html'), '<meta charset="utf-8"><script src="index.js"></script>');
   await page.goto(pathToFileURL(join(profile, 'index.html')).href);
   expect(await open(page, 'signaling: undefined', 'library')).toContain(
-    'serve the folder, for example with npx tabraft --serve',
+    'serve the folder, for example with npx --no-install tabraft --serve',
   );
 
   const server = await startServer({

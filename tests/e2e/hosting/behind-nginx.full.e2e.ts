@@ -59,7 +59,7 @@ const test = base.extend<{ appPath: string; deployment: Deployment }>({
 
 async function documentedArguments(): Promise<string[]> {
   const page = await readFile(join(ROOT, 'docs/deploying.md'), 'utf8');
-  const [, args = ''] = /On your own machine[^`]*```sh\nnpx tabraft (.*)/.exec(page) ?? [];
+  const [, args = ''] = /On your own machine[^`]*```sh\nnpx --no-install tabraft (.*)/.exec(page) ?? [];
   return args.split(' ');
 }
 

@@ -119,7 +119,7 @@ test.describe('the tools of the installed tarball', () => {
   test('each help names the commands as the user types them', async ({ profile }) => {
     for (const tool of ['check', 'sim', 'client', 'monitor', 'replay', 'keep']) {
       const { status, out } = await tabraft(profile, `${tool} --help`);
-      expect([status, out]).toEqual([0, expect.stringMatching(`^Usage: npx tabraft ${tool} `)]);
+      expect([status, out]).toEqual([0, expect.stringMatching(`^Usage: npx --no-install tabraft ${tool} `)]);
       expect(out).not.toMatch(/npm (run|start)/);
     }
     const { status, err } = await tabraft(profile, 'sim --nodes 4', { npm_command: 'run-script' });
@@ -142,7 +142,10 @@ test.describe('the tools of the installed tarball', () => {
     expect([tabs.status, JSON.parse(tabs.out)]).toMatchObject([0, { seeds: 1, violation: null }]);
     const { status, out } = await tabraft(profile, 'sim --mutant own-write-not-awaited');
     expect(out).toContain('VIOLATED: committed is durable on a majority');
-    expect([status, out]).toEqual([1, expect.stringContaining('To repeat it: npx tabraft sim --from ')]);
+    expect([status, out]).toEqual([
+      1,
+      expect.stringContaining('To repeat it: npx --no-install tabraft sim --from '),
+    ]);
   });
 
   test('replay and monitor read what sim records', async ({ profile, page }) => {

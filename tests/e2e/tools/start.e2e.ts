@@ -90,7 +90,7 @@ test('the installed command at a taken port says what to type instead', async ()
   taken.close();
   const advice = `Port ${port} is taken: stop the program that is using it, or choose another port, as in`;
   expect(results).toEqual([
-    { status: 1, out: '', err: `${advice} npx tabraft --port 5174\n` },
+    { status: 1, out: '', err: `${advice} npx --no-install tabraft --port 5174\n` },
     { status: 1, out: '', err: `${advice} tabraft --port 5174\n` },
   ]);
 });

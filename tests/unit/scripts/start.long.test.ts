@@ -102,7 +102,7 @@ describe('the installed command', () => {
   test('its help names what the person typed', async () => {
     const { status, out, err } = await tabraft('--help');
     expect([status, err]).toEqual([0, '']);
-    expect(out).toMatch(/^Usage: npx tabraft \[OPTION\.\.\.\]\n/);
+    expect(out).toMatch(/^Usage: npx --no-install tabraft \[OPTION\.\.\.\]\n/);
     expect(out).not.toContain('npm start');
   });
 
@@ -120,7 +120,7 @@ describe('the installed command', () => {
     expect(await tabraft('simulate')).toEqual({
       status: 2,
       out: '',
-      err: 'Unknown subcommand "simulate": expected one of check, sim, client, monitor, replay, keep\nSee npx tabraft --help\n',
+      err: 'Unknown subcommand "simulate": expected one of check, sim, client, monitor, replay, keep\nSee npx --no-install tabraft --help\n',
     });
   });
 

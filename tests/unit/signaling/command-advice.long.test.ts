@@ -41,7 +41,7 @@ async function run(project: string, line: string): Promise<string> {
   return page ?? errors.trim();
 }
 
-const commandIn = (error: string): string => adviceIn(error, /as in npx tabraft (.+)$/);
+const commandIn = (error: string): string => adviceIn(error, /as in npx --no-install tabraft (.+)$/);
 
 test('the command for a taken port keeps the other options', async () => {
   const project = await projectWith('my build/index.html');

@@ -3,7 +3,7 @@
  * checkout.ts. scripts/package/build-tools.mjs replaces it with that of package.ts.
  */
 export interface Home {
-  /** The command that runs a tool, such as `npx tabraft sim --seeds 3`. */
+  /** The command that runs a tool, such as `npx --no-install tabraft sim --seeds 3`. */
   command(tool: string, args?: string): string;
   /** The command that starts the server. */
   readonly serverCommand: string;

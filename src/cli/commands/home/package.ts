@@ -18,7 +18,7 @@ interface Checkout {
   runTool(name: string): Promise<void>;
 }
 
-/** Loads the source tools if `npx tabraft` was run in tabraft's own checkout. Otherwise returns null. */
+/** Loads the source tools if npx ran the command in tabraft's own checkout. Otherwise returns null. */
 export async function loadCheckout(): Promise<Checkout | null> {
   const { npm_command: npmCommand, npm_config_local_prefix: project } = process.env;
   const file = join(ROOT, 'scripts/tools/from-source.mjs');

@@ -4,7 +4,7 @@ const MAX_CLIENT_TABS = 9;
 
 /** The command that repeats a run in a new cluster. If `test` is null, the command runs all tests. */
 export function commandOf(test: TestView | null, tabs: number): string {
-  const words = ['npx tabraft client'];
+  const words = ['npx --no-install tabraft client'];
   if (test === null) return words.join(' ');
   if (tabs > 3) words.push(`--tabs ${Math.min(tabs, MAX_CLIENT_TABS)}`);
   words.push(`--test ${test.name} --algorithm ${test.algorithm} --seed ${test.seed}`);

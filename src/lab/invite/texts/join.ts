@@ -29,5 +29,5 @@ export function noDialog(reason: string): string {
 export function hereOnly(command: (line: string) => TemplateResult): TemplateResult {
   return html`Other devices cannot open a localhost link. To connect phones and other computers, start the
   server with ${command('npm start -- --https --host 0.0.0.0')} If you installed the package, use
-  ${command('npx tabraft --https --host 0.0.0.0')} Then open one of the addresses that it prints.`;
+  ${command('npx --no-install tabraft --https --host 0.0.0.0')} Then open one of the addresses that it prints.`;
 }

@@ -16,9 +16,9 @@ it('the manual has the Playwright test that the page shows', () => {
 });
 
 it('the command has the options of the run', () => {
-  expect(commandOf(null, 1)).toBe('npx tabraft client');
+  expect(commandOf(null, 1)).toBe('npx --no-install tabraft client');
   expect(commandOf(testView({ durationMs: 7000, faults: ['crash'] }), 5)).toBe(
-    'npx tabraft client --tabs 5 --test nemesis --algorithm raft --seed 7 --duration 7s --fault crash',
+    'npx --no-install tabraft client --tabs 5 --test nemesis --algorithm raft --seed 7 --duration 7s --fault crash',
   );
 });
 
