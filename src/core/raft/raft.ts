@@ -1,3 +1,32 @@
+// The Raft core has no clock, disk or network. A driver passes inputs to `step`, performs the returned effects in
+// order, and reports their completion as new inputs. This is the loop of `src/node/driver/driver.ts`, simplified:
+//
+//   // Ticks, messages and client requests are pushed to `inputs`. Every push schedules this loop.
+//   while (inputs.length > 0) {
+//     for (const effect of step(raft, inputs.splice(0))) {
+//       switch (effect.type) {
+//         case 'persist': // The loop continues while the disk writes.
+//           disk.write(effect, () => {
+//             outbox.onDurable(effect.sequence);
+//             inputs.push({ type: 'persisted', sequence: effect.sequence });
+//           });
+//           break;
+//         case 'send': // The outbox holds the message until write number `awaits` is durable. 0 means no wait.
+//           outbox.send(effect.message, effect.awaits);
+//           break;
+//         case 'apply': // The entries are committed.
+//           const answers = applyToStateMachine(effect.entries, effect.wanted);
+//           inputs.push({ type: 'applied', index: effect.entries.at(-1).index, answers });
+//           break;
+//         case 'reply':
+//           requests.answer(effect.request, effect.result);
+//           break;
+//       }
+//     }
+//   }
+//
+// The other effects are for snapshots, retries, flow control and tracing. `interface.ts` states what each requires.
+
 import { unreachable } from '../common/assert.ts';
 import type { MemberId } from '../common/ids.ts';
 import { forgetSilent, hearChild, supplyChildren } from './children.ts';
