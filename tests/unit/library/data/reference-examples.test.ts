@@ -1,0 +1,76 @@
+import { transformSync } from 'esbuild';
+import { expect, it } from 'vitest';
+import { z } from 'zod';
+import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
+import type { Cluster } from '../../../../src/library/index.ts';
+import { play } from '../../../support/play-block.ts';
+import { inTabs } from '../../../support/sim-tabs.ts';
+import { inSlowRoom, MOBILE, noise } from '../../../support/slow-room.ts';
+
+const blocks = await codeBlocksOf('docs/library-reference.md');
+
+function exampleOf(section: string): { code: string } {
+  const code = blocks.find(({ heading }) => heading === section)?.code ?? '';
+  return transformSync(code.replace(/^import .*/gm, ''), { loader: 'ts' });
+}
+
+it(
+  'the example of unknown properties stores what its comments say',
+  inTabs(async (tabs) => {
+    const first = tabs.openTab();
+    const newer = await first.openCluster<object>({ app: 'bills', codec: 'json' });
+    for (const key of ['bill/1', 'bill/2', 'bill/3']) await newer.put(key, { title: 'Rent', due: 5 });
+
+    const second = tabs.openTab(first.browser);
+    await play(exampleOf('Unknown properties'), { z, openCluster: second.openCluster.bind(second) });
+
+    const bills = await newer.entries({ prefix: 'bill/' });
+    expect(bills.map(({ value }) => value)).toEqual([
+      { title: 'Tax', due: 5 },
+      { title: 'Tax' },
+      { title: 'Tax' },
+    ]);
+  }),
+);
+
+it(
+  'the bandwidth example imports 550 KB over slow uplinks',
+  inSlowRoom({ ...MOBILE, path: 'direct' }, async (room) => {
+    const [leader, follower] = room.members;
+    const rows = Array.from({ length: 550 }, (_, at) => ({ id: `${at}`, text: noise(`${at}`, 1000) }));
+    await room.slowDown();
+    await room.expectCalm(() =>
+      play(exampleOf('Bandwidth'), { room: follower.cluster, rows }, 'importRows(rows)'),
+    );
+    expect(await leader.cluster.entries({ prefix: 'row/' })).toHaveLength(rows.length);
+  }),
+);
+
+it(
+  'the watch example resumes with the changes that were made while its room was closed',
+  inTabs(async (tabs) => {
+    const [writer, reader] = await tabs.openThree();
+    const saved = new Map<string, string>();
+    const sessionStorage = {
+      getItem: (key: string) => saved.get(key) ?? null,
+      setItem: saved.set.bind(saved),
+    };
+    async function visit(room: Cluster): Promise<string[]> {
+      const lines: string[] = [];
+      const log = (label: string, changes: { key: string }[]) =>
+        lines.push(`${label} ${changes.map(({ key }) => key).join()}`);
+      const watching = play(exampleOf('Resuming a watch'), { room, sessionStorage, console: { log } });
+      await tabs.until(() => lines.length > 0);
+      await room.close();
+      await watching;
+      return lines;
+    }
+
+    await writer.cluster.put('order/1', 'tea');
+    expect(await visit(reader.cluster)).toEqual(['All orders: order/1']);
+
+    await writer.cluster.transact({ then: [{ put: 'order/2', value: 'cake' }, { delete: 'order/1' }] });
+    const reopened = await tabs.open(reader.tab);
+    expect(await visit(reopened.cluster)).toEqual(['Changed orders: order/2,order/1']);
+  }),
+);
