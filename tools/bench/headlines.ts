@@ -32,6 +32,11 @@ export const HEADLINE_TABLES: readonly HeadlineTable[] = [
         'peers',
         'the leader’s device goes silent, until a write shows',
       ],
+      [
+        'A guest’s action completes after its host goes offline',
+        'peers',
+        'a guest’s host goes silent, until its action completes',
+      ],
       ['First visit, member', 'peers', 'a member’s link, until its data shows'],
       ['First visit, guest', 'peers', 'a guest’s link, until its data shows'],
       ['Reload, member', 'peers', 'a member reloads, until its data shows'],
